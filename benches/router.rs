@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq::codec::packet::QoS;
-use rumormq::router::{MatchCache, MatchOptions, PeerIndex, RetainedTrie, Router, Search};
+use rumormq::router::{MatchCache, MatchOptions, PeerIndex, RetainedTreeSearch, RetainedTrie, Router};
 use rumormq::topic::{Topic, TopicFilter};
 
 type Subscriber = Arc<str>;
@@ -127,7 +127,7 @@ fn million_retained() {
     for (text, matches) in [("devices/7/+/state", 1000), ("devices/+/7/#", 1), ("devices/#", 1_000_000)] {
         let filter = filter(text);
         measure(&format!("retained messages of {matches} out of 1,000,000 topics"), |_| {
-            let (mut search, mut found) = (Search::default(), Vec::new());
+            let (mut search, mut found) = (RetainedTreeSearch::default(), Vec::new());
             retained.search_on(&filter, &mut search, &mut found, usize::MAX, usize::MAX);
             assert_eq!(black_box(found).len(), matches);
         });

@@ -24,7 +24,7 @@ use tokio::time::timeout;
 use tokio_rustls::rustls::{ClientConfig, Error as TlsError, RootCertStore};
 
 use crate::pki::tls_cryptography;
-pub use connector::Connector;
+pub use connector::ServerConnector;
 pub use headers::{HeaderError, ServiceHeaders};
 
 /// How long a connection is kept without a request.
@@ -59,7 +59,7 @@ pub struct InvalidServiceUrl;
 /// Sends requests. Clones share their connections.
 #[derive(Clone)]
 pub struct HttpClient {
-    client: Client<HttpsConnector<Connector>, Full<Bytes>>,
+    client: Client<HttpsConnector<ServerConnector>, Full<Bytes>>,
     /// Whether a GET without TLS follows a redirect to another server without TLS.
     follows_open: bool,
 }
@@ -121,7 +121,7 @@ impl HttpClient {
             );
             trusting_nobody()
         });
-        HttpClient::with(connector, Connector::default())
+        HttpClient::with(connector, ServerConnector::default())
     }
 
     /// Creates a client for a command that asks a node at this address. It reads the authorities of the system only if
@@ -129,18 +129,19 @@ impl HttpClient {
     pub fn for_command(url: &ServiceUrl) -> HttpClient {
         match url.0.scheme_str() {
             Some("https") => HttpClient::new(),
-            _ => {
-                HttpClient { follows_open: true, ..HttpClient::with(trusting_nobody(), Connector::default()) }
-            }
+            _ => HttpClient {
+                follows_open: true,
+                ..HttpClient::with(trusting_nobody(), ServerConnector::default())
+            },
         }
     }
 
     /// Creates a client with its own authorities and certificate.
-    pub fn with_tls(config: ClientConfig, connector: Connector) -> HttpClient {
+    pub fn with_tls(config: ClientConfig, connector: ServerConnector) -> HttpClient {
         HttpClient::with(HttpsConnectorBuilder::new().with_tls_config(config), connector)
     }
 
-    fn with(tls: HttpsConnectorBuilder<WantsSchemes>, connector: Connector) -> HttpClient {
+    fn with(tls: HttpsConnectorBuilder<WantsSchemes>, connector: ServerConnector) -> HttpClient {
         let mut builder = Client::builder(TokioExecutor::new());
         builder.pool_idle_timeout(IDLE_MAX).pool_timer(TokioTimer::new());
         HttpClient {

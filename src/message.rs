@@ -23,7 +23,7 @@ pub(crate) use delivery_token::tests::OtherNode;
 pub use delivery_token::{DeliveryToken, PortableToken, ShareOutcome, StoredJob, TokenOrigin};
 pub use in_block::{BLOCK_MESSAGES_MAX, BLOCK_NAME_BITS, InBlock};
 pub use lease::{JobFailure, LeaseId};
-pub use on_disk::{OnDisk, Unneeded};
+pub use on_disk::{DeletableMessages, OnDisk};
 
 /// Payloads of at least this many bytes are shared instead of copied.
 pub const SHARED_PAYLOAD_MIN: usize = 2048;

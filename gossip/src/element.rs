@@ -10,11 +10,11 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 /// A key with its value. Clones are cheap: a short element needs no allocation, and the clones of a long one share its
 /// bytes.
 #[derive(Clone)]
-pub struct Element(Storage);
+pub struct Element(ElementStorage);
 
 /// The key followed by the value.
 #[derive(Clone)]
-enum Storage {
+enum ElementStorage {
     Inline { bytes: [u8; INLINE], len: u8, key_len: u8 },
     Shared { bytes: Arc<[u8]>, key_len: u32 },
 }
@@ -35,14 +35,14 @@ impl Element {
             // Messages are bounded, so no peer can send a key of more than 4 GiB. A longer local key is cut short, not
             // wrapped.
             let key_len = u32::try_from(key.len()).unwrap_or(u32::MAX);
-            return Element(Storage::Shared { bytes: parts.concat().into(), key_len });
+            return Element(ElementStorage::Shared { bytes: parts.concat().into(), key_len });
         }
         let (mut bytes, mut len) = ([0; INLINE], 0);
         for part in parts {
             bytes[len..len + part.len()].copy_from_slice(part);
             len += part.len();
         }
-        Element(Storage::Inline { bytes, len: len as u8, key_len: key.len() as u8 })
+        Element(ElementStorage::Inline { bytes, len: len as u8, key_len: key.len() as u8 })
     }
 
     /// Returns the key. A lane holds at most one live element with a given key.
@@ -70,8 +70,10 @@ impl Element {
     /// Returns the key followed by the value, and the length of the key.
     fn content(&self) -> (&[u8], usize) {
         match &self.0 {
-            Storage::Inline { bytes, len, key_len } => (&bytes[..usize::from(*len)], usize::from(*key_len)),
-            Storage::Shared { bytes, key_len } => (bytes, *key_len as usize),
+            ElementStorage::Inline { bytes, len, key_len } => {
+                (&bytes[..usize::from(*len)], usize::from(*key_len))
+            }
+            ElementStorage::Shared { bytes, key_len } => (bytes, *key_len as usize),
         }
     }
 }

@@ -84,8 +84,8 @@ impl Entry {
 
     /// Reads an element. Returns `None` if the element does not have the format, which a faulty peer can cause.
     pub fn read(element: &Element) -> Option<Entry> {
-        let header = Header::read(element)?;
-        let Header { stamp, is_tombstone, len, .. } = header;
+        let header = EntryHeader::read(element)?;
+        let EntryHeader { stamp, is_tombstone, len, .. } = header;
         Some(Entry { element: element.clone(), stamp, body_at: len, is_tombstone })
     }
 
@@ -126,7 +126,7 @@ impl fmt::Debug for Entry {
 
 /// The part of a stamped set's element that precedes the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Header<'a> {
+pub(crate) struct EntryHeader<'a> {
     pub stamp: Stamp,
     pub is_tombstone: bool,
     /// Name and incarnation of the writer, if it is not the lane's owner.
@@ -135,8 +135,8 @@ pub(crate) struct Header<'a> {
     len: u32,
 }
 
-impl<'a> Header<'a> {
-    pub fn read(element: &'a Element) -> Option<Header<'a>> {
+impl<'a> EntryHeader<'a> {
+    pub fn read(element: &'a Element) -> Option<EntryHeader<'a>> {
         let all = element.value();
         let (stamp, rest) = all.split_first_chunk::<8>()?;
         let (flags, mut rest) = rest.split_first()?;
@@ -151,7 +151,7 @@ impl<'a> Header<'a> {
         let stamp = Stamp(u64::from_be_bytes(*stamp));
         let is_tombstone = flags & TOMBSTONE != 0;
         // At most 9 + 1 + 255 + 8.
-        Some(Header { stamp, is_tombstone, writer, len: (all.len() - rest.len()) as u32 })
+        Some(EntryHeader { stamp, is_tombstone, writer, len: (all.len() - rest.len()) as u32 })
     }
 
     /// Returns the writer of an entry in the lane of `owner`. If the stated name is invalid, which only a faulty peer

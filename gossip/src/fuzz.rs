@@ -1,10 +1,10 @@
 //! Everything that reads what members and strangers send, as functions of any bytes. See `fuzz` in the broker's crate.
 
 /// A function with its name. The folder `fuzz/corpus` has one of this name.
-pub type Target = (&'static str, fn(&[u8]));
+pub type NamedFuzzTarget = (&'static str, fn(&[u8]));
 
 /// All functions.
-pub const TARGETS: &[Target] = &[
+pub const TARGETS: &[NamedFuzzTarget] = &[
     ("gossip_datagram", crate::chitchat::codec::fuzz),
     ("gossip_probe", crate::chitchat::codec::fuzz_probes),
 ];

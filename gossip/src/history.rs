@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 /// inside the interval may have seen it. So an interval for that peer must begin at a number that this node has held: a
 /// *boundary*.
 #[derive(Clone, Debug)]
-pub(crate) struct History {
+pub(crate) struct RemoveHistory {
     /// (Boundary at which the dot was no longer live, removed dot), ascending by boundary.
     removes: VecDeque<(u64, u64)>,
     /// Boundaries as ascending runs, first and last included. Never empty. The first one is the oldest number since
@@ -18,10 +18,10 @@ pub(crate) struct History {
     window: usize,
 }
 
-impl History {
+impl RemoveHistory {
     /// Starts at sequence number `at`, without knowledge of the time before. Remembers at most `window` removes.
-    pub fn new(at: u64, window: usize) -> History {
-        History { removes: VecDeque::new(), boundaries: VecDeque::from([(at, at)]), window }
+    pub fn new(at: u64, window: usize) -> RemoveHistory {
+        RemoveHistory { removes: VecDeque::new(), boundaries: VecDeque::from([(at, at)]), window }
     }
 
     /// Records that the lane is complete at `at`, and which dots were `removed` since the previous boundary.
@@ -70,11 +70,11 @@ mod tests {
 
     #[test]
     fn owner_has_every_number_and_others_the_ends_of_intervals() {
-        let mut owner = History::new(0, 10);
+        let mut owner = RemoveHistory::new(0, 10);
         (1..=20).for_each(|seq| owner.record(seq, []));
         assert_eq!(owner.boundary_at_or_below(13), Some(13));
 
-        let mut third_party = History::new(0, 10);
+        let mut third_party = RemoveHistory::new(0, 10);
         third_party.record(10, []);
         third_party.record(17, [3]);
         assert_eq!(third_party.boundary_at_or_below(9), Some(0));
@@ -86,7 +86,7 @@ mod tests {
 
     #[test]
     fn window_forgets_whole_steps() {
-        let mut history = History::new(0, 3);
+        let mut history = RemoveHistory::new(0, 3);
         history.record(5, [1, 2]);
         history.record(6, [3, 4]);
         assert_eq!(history.boundary_at_or_below(4), None);
@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn boundaries_are_bounded_too() {
-        let mut history = History::new(0, 3);
+        let mut history = RemoveHistory::new(0, 3);
         (1..=10).for_each(|step| history.record(step * 10, []));
         assert_eq!(history.boundary_at_or_below(79), None);
         assert_eq!(history.boundary_at_or_below(89), Some(80));

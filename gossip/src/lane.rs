@@ -12,7 +12,7 @@ use crate::dots::{DotBitmapBuilder, DotList};
 use crate::element::Element;
 use crate::hash::{LaneKey, SetHash};
 use crate::head::Head;
-use crate::history::History;
+use crate::history::RemoveHistory;
 use dot_map::DotMap;
 use staging::Staged;
 
@@ -49,17 +49,17 @@ pub struct Lane {
     elements: DotMap,
     /// Length of all keys and values.
     bytes: usize,
-    history: History,
+    history: RemoveHistory,
     limits: LaneLimits,
     staged: Option<Box<Staged>>,
-    doubt: Option<Doubt>,
+    doubt: Option<LaneDivergence>,
     turns: turns::Turns,
 }
 
 /// This copy was found to differ from the owner's lane at the same sequence number. The variant says what to request
 /// instead of the next interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Doubt {
+enum LaneDivergence {
     /// The list of live dots, and everything newer. That is enough if a dot was missed, or kept after its removal.
     Dots,
     /// The whole lane: the elements themselves differ.
@@ -102,7 +102,7 @@ impl Lane {
             hash: SetHash::default(),
             elements: DotMap::default(),
             bytes: 0,
-            history: History::new(0, limits.remove_window),
+            history: RemoveHistory::new(0, limits.remove_window),
             limits,
             staged: None,
             doubt: None,
@@ -171,8 +171,8 @@ impl Lane {
     fn base(&self) -> (Frontier, u64) {
         match self.doubt {
             None => (Frontier::complete(self.seq), self.seq),
-            Some(Doubt::Dots) => (Frontier::START, self.seq),
-            Some(Doubt::Elements) => (Frontier::START, 0),
+            Some(LaneDivergence::Dots) => (Frontier::START, self.seq),
+            Some(LaneDivergence::Elements) => (Frontier::START, 0),
         }
     }
 
@@ -195,7 +195,7 @@ impl Lane {
     /// false if that was known already.
     pub fn doubt(&mut self) -> bool {
         let first = self.doubt.is_none();
-        self.doubt.get_or_insert(Doubt::Dots);
+        self.doubt.get_or_insert(LaneDivergence::Dots);
         first
     }
 
@@ -317,7 +317,8 @@ impl Lane {
             hash.add(self.key.element_hash(dot, element));
         }
         if hash != expected {
-            self.doubt = Some(if self.doubt.is_none() { Doubt::Dots } else { Doubt::Elements });
+            self.doubt =
+                Some(if self.doubt.is_none() { LaneDivergence::Dots } else { LaneDivergence::Elements });
             return Outcome::Diverged;
         }
 
@@ -331,7 +332,7 @@ impl Lane {
         self.seq = seq;
         if self.doubt.take().is_some() {
             // The copy was wrong, so its removes are not known either.
-            self.history = History::new(seq, self.limits.remove_window);
+            self.history = RemoveHistory::new(seq, self.limits.remove_window);
         } else {
             self.history.record(seq, staged.removed);
         }

@@ -20,14 +20,14 @@ pub struct LinkGraph {
     pongs: BTreeMap<IncarnationId, Instant>,
     /// The peers whose answers and reports count until they fall silent.
     quiet: BTreeSet<IncarnationId>,
-    reports: BTreeMap<IncarnationId, Report>,
+    reports: BTreeMap<IncarnationId, PeerLinksReport>,
     /// The peers that name an incarnation in their report, old reports included. A large cluster has many reports, and
     /// for most incarnations the only question is whether any peer names it at all.
     named_by: HashMap<IncarnationId, Vec<IncarnationId>, BuildHasherDefault<SipHasher13>>,
 }
 
 #[derive(Clone, Debug)]
-struct Report {
+struct PeerLinksReport {
     at: Instant,
     /// The linked peers, each with whether it reports the link as well.
     links: BTreeMap<IncarnationId, bool>,
@@ -38,12 +38,12 @@ struct Report {
     hash: ReportHash,
 }
 
-impl Report {
-    fn new(peer: &IncarnationId, links: BTreeMap<IncarnationId, bool>, at: Instant) -> Report {
+impl PeerLinksReport {
+    fn new(peer: &IncarnationId, links: BTreeMap<IncarnationId, bool>, at: Instant) -> PeerLinksReport {
         let mut ids: Vec<u64> = links.keys().map(id).collect();
         ids.sort_unstable();
         let hash = report_hash(links.iter().map(|(peer, mutual)| (peer, *mutual)));
-        Report { at, links, id: id(peer), ids, hash }
+        PeerLinksReport { at, links, id: id(peer), ids, hash }
     }
 }
 
@@ -101,7 +101,7 @@ impl LinkGraph {
             return;
         }
         let links = links.iter().map(|link| (link.peer.clone(), link.mutual)).collect();
-        self.replace_report(peer, Some(Report::new(peer, links, now)));
+        self.replace_report(peer, Some(PeerLinksReport::new(peer, links, now)));
     }
 
     /// Handles the changes of a linked peer's report. Returns false if they do not follow on the report that is known
@@ -124,20 +124,22 @@ impl LinkGraph {
         for gone in &beat.gone {
             links.remove(gone);
         }
-        let report = Report::new(peer, links, now);
+        let report = PeerLinksReport::new(peer, links, now);
         let is_complete = report.hash == beat.after;
         self.replace_report(peer, Some(report));
         is_complete
     }
 
-    fn replace_report(&mut self, peer: &IncarnationId, report: Option<Report>) {
+    fn replace_report(&mut self, peer: &IncarnationId, report: Option<PeerLinksReport>) {
         let before = match report {
             Some(report) => self.reports.insert(peer.clone(), report),
             None => self.reports.remove(peer),
         };
         let (before, after) = (before.as_ref(), self.reports.get(peer));
         // Most links are in both reports.
-        let named_only_in = |one: Option<&Report>, other: Option<&Report>| -> Vec<IncarnationId> {
+        let named_only_in = |one: Option<&PeerLinksReport>,
+                             other: Option<&PeerLinksReport>|
+         -> Vec<IncarnationId> {
             let named = one.into_iter().flat_map(|report| report.links.keys());
             let is_new = |named: &&IncarnationId| other.is_none_or(|other| !other.links.contains_key(*named));
             named.filter(is_new).cloned().collect()
@@ -271,7 +273,7 @@ impl LinkGraph {
         ChangeRelay { graph: self, owner: self.fresh(owner, now), owner_id: id(owner), now }
     }
 
-    fn fresh(&self, peer: &IncarnationId, now: Instant) -> Option<&Report> {
+    fn fresh(&self, peer: &IncarnationId, now: Instant) -> Option<&PeerLinksReport> {
         let report = self.reports.get(peer)?;
         let is_fresh = match self.quiet.contains(peer) {
             true => self.pongs.contains_key(peer),
@@ -289,7 +291,7 @@ impl LinkGraph {
 #[derive(Clone, Copy, Debug)]
 pub struct ChangeRelay<'a> {
     graph: &'a LinkGraph,
-    owner: Option<&'a Report>,
+    owner: Option<&'a PeerLinksReport>,
     owner_id: u64,
     now: Instant,
 }

@@ -73,20 +73,20 @@ pub fn neighbours(me: &NodeName, others: &BTreeSet<&NodeName>) -> BTreeSet<NodeN
     let grid = Grid::of(others.len() + 1);
     let mine = grid.position(me);
     let mut taken = vec![false; grid.rows as usize * grid.columns as usize];
-    let mut is_taken = |position: Position, take: bool| {
+    let mut is_taken = |position: GridPosition, take: bool| {
         let crossing = &mut taken[(position.row * grid.columns + position.column) as usize];
         *crossing |= take;
         *crossing
     };
-    let positions: Vec<(&NodeName, Position)> =
+    let positions: Vec<(&NodeName, GridPosition)> =
         others.iter().map(|name| (*name, grid.position(name))).collect();
     for (_, position) in &positions {
         is_taken(*position, true);
     }
     let linked = positions.into_iter().filter(|(_, theirs)| {
         let crossings = [
-            Position { row: mine.row, column: theirs.column },
-            Position { row: theirs.row, column: mine.column },
+            GridPosition { row: mine.row, column: theirs.column },
+            GridPosition { row: theirs.row, column: mine.column },
         ];
         mine.row == theirs.row
             || mine.column == theirs.column
@@ -103,7 +103,7 @@ struct Grid {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Position {
+struct GridPosition {
     row: u32,
     column: u32,
 }
@@ -115,12 +115,12 @@ impl Grid {
         Grid { rows, columns: if crossings >= rows * (rows + 1) { rows + 1 } else { rows } }
     }
 
-    fn position(self, name: &NodeName) -> Position {
+    fn position(self, name: &NodeName) -> GridPosition {
         // Both hashes are fixed by their papers, so nodes on different machines and versions agree.
         let mut hasher = SipHasher13::new();
         hasher.write(name.as_str().as_bytes());
         let hash = hasher.finish128();
-        Position { row: bucket(hash.h1, self.rows), column: bucket(hash.h2, self.columns) }
+        GridPosition { row: bucket(hash.h1, self.rows), column: bucket(hash.h2, self.columns) }
     }
 }
 

@@ -56,14 +56,14 @@ use crate::registers::{Orphans, Registers};
 use crate::set::ReplicatedSet;
 use crate::stamp::HybridClock;
 use beat::BeatState;
-use departed::{Departed, Revoked};
+use departed::{Departed, RevokedIncarnations};
 pub use far::FarMessage;
-use members::Member;
-use push::Pushes;
+use members::MemberRecord;
+use push::LanePushes;
 pub use registers::Written;
 use repair::{EarlyDeltas, Repair};
-use settlement::Settlement;
-use slot::{Slot, Slots, Versions};
+use settlement::SetSettlement;
+use slot::{MemberSlot, MemberSlots, Versions};
 pub use status::{LaneStatus, LinkState, MemberStatus};
 pub use wan_links::LineSets;
 
@@ -91,14 +91,14 @@ pub struct Node {
     /// The winners of stamped sets, by set; `None` for plain sets.
     registers: Vec<Option<Registers>>,
     clock: HybridClock,
-    members: BTreeMap<IncarnationId, Member>,
-    slots: Slots,
+    members: BTreeMap<IncarnationId, MemberRecord>,
+    slots: MemberSlots,
     departed: Departed,
-    revoked: Revoked,
+    revoked: RevokedIncarnations,
     /// Whether the application was asked to restart the lane, so that it is asked once.
     restart_asked: bool,
-    links: BTreeMap<IncarnationId, Link>,
-    wan_links: BTreeMap<IncarnationId, wan_links::Line>,
+    links: BTreeMap<IncarnationId, LinkSync>,
+    wan_links: BTreeMap<IncarnationId, wan_links::WanLinkSync>,
     wan_link_sets: LineSets,
     /// See [`Node::set_line_holders`].
     wan_link_holders: BTreeSet<crate::NodeName>,
@@ -107,7 +107,7 @@ pub struct Node {
     far_outbox: VecDeque<(IncarnationId, FarMessage)>,
     far_asked: Instant,
     graph: LinkGraph,
-    paths: paths::Paths,
+    paths: paths::ReachableMembers,
     mesh: Mesh,
     /// Whether the live members have changed since the mesh was told.
     mesh_stale: bool,
@@ -117,8 +117,8 @@ pub struct Node {
     beat_state: BeatState,
     repairs: BTreeMap<(SetId, IncarnationId), Repair>,
     early_deltas: EarlyDeltas,
-    settlement: Vec<Settlement>,
-    outbox: VecDeque<(IncarnationId, Outgoing)>,
+    settlement: Vec<SetSettlement>,
+    outbox: VecDeque<(IncarnationId, PendingMessage)>,
     events: VecDeque<Event>,
     counters: Counters,
     /// The earliest time at which collected changes may be sent.
@@ -167,25 +167,25 @@ impl SetSpec {
 }
 
 /// The state of the link to a peer.
-struct Link {
+struct LinkSync {
     /// The state that the peer has applied.
     applied: Versions,
     /// Lanes that this node pushes to the peer.
-    pushes: BTreeMap<Slot, Pushes>,
+    pushes: BTreeMap<MemberSlot, LanePushes>,
     /// Requests of the peer that are not answered yet, the newest of each lane.
     asked: BTreeMap<(SetId, IncarnationId), (Frontier, u64)>,
     /// Lanes whose acknowledgement is to be sent.
     acks: BTreeSet<(SetId, IncarnationId)>,
     /// The exchange of digests and beats.
-    exchange: beat::Exchange,
+    exchange: beat::BeatExchange,
     /// Whether the link is needed.
-    need: neighbours::Need,
+    need: neighbours::LinkNeed,
     /// Set if the link is quiet.
-    told: Option<quiet::Told>,
+    told: Option<quiet::LastSentState>,
 }
 
 /// A message that is made from the state at the time when the link takes it.
-enum Outgoing {
+enum PendingMessage {
     Push(SetId, IncarnationId),
     Answer(SetId, IncarnationId),
     Ack(SetId, IncarnationId),
@@ -219,12 +219,12 @@ impl Node {
         Node {
             registers,
             clock: HybridClock::default(),
-            settlement: sets.iter().map(|_| Settlement::default()).collect(),
+            settlement: sets.iter().map(|_| SetSettlement::default()).collect(),
             sets,
             members: BTreeMap::new(),
-            slots: Slots::default(),
+            slots: MemberSlots::default(),
             departed: Departed::new(config.max_departed),
-            revoked: Revoked::default(),
+            revoked: RevokedIncarnations::default(),
             restart_asked: false,
             links: BTreeMap::new(),
             wan_links: BTreeMap::new(),
@@ -234,7 +234,7 @@ impl Node {
             far_outbox: VecDeque::new(),
             far_asked: now,
             graph: Node::new_graph(&config, &me),
-            paths: paths::Paths::default(),
+            paths: paths::ReachableMembers::default(),
             mesh: Mesh::new(config.full_mesh_up_to),
             mesh_stale: false,
             last_tick: (now, now),
@@ -359,7 +359,7 @@ impl Node {
         self.restart_asked = true;
         let digest = Arc::new(Digest { left: vec![self.me.clone()], ..Digest::default() });
         for peer in self.links.keys().chain(self.wan_links.keys()) {
-            self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Digest(digest.clone()))));
+            self.outbox.push_back((peer.clone(), PendingMessage::Message(Message::Digest(digest.clone()))));
         }
     }
 
@@ -376,7 +376,7 @@ impl Node {
         &mut self,
         peer: IncarnationId,
         hello: Hello,
-        told: Option<quiet::Told>,
+        told: Option<quiet::LastSentState>,
         now: Instant,
     ) -> bool {
         if self.check_digest(&hello).is_err() {
@@ -394,14 +394,14 @@ impl Node {
                 self.next_digest = self.next_digest.min(now + self.round());
             }
         }
-        let link = Link {
+        let link = LinkSync {
             told,
             applied: Versions::new(self.sets.len(), &self.slots),
             pushes: BTreeMap::new(),
             asked: BTreeMap::new(),
             acks: BTreeSet::new(),
-            exchange: beat::Exchange::new(self.digest_round),
-            need: neighbours::Need::default(),
+            exchange: beat::BeatExchange::new(self.digest_round),
+            need: neighbours::LinkNeed::default(),
         };
         self.links.insert(peer.clone(), link);
         // The exchange of greetings counts as an answer.
@@ -548,7 +548,7 @@ impl Node {
 
     /// Returns when the next work is due that is not periodic.
     fn next_deadline(&self) -> Option<Instant> {
-        let settling = self.settlement.iter().filter_map(Settlement::next_check);
+        let settling = self.settlement.iter().filter_map(SetSettlement::next_check);
         let repairs = self.repairs.values().map(|repair| repair.due);
         let other = self.next_flush.into_iter().chain(self.next_upkeep()).chain(self.next_turn());
         settling.chain(repairs).chain(other).min()
@@ -559,10 +559,10 @@ impl Node {
     pub fn poll_transmit(&mut self) -> Option<(IncarnationId, Message)> {
         while let Some((peer, outgoing)) = self.outbox.pop_front() {
             let message = match outgoing {
-                Outgoing::Push(set, incarnation_id) => self.make_push(&peer, set, incarnation_id),
-                Outgoing::Answer(set, incarnation_id) => self.make_answer(&peer, set, incarnation_id),
-                Outgoing::Ack(set, incarnation_id) => self.make_ack(&peer, set, incarnation_id),
-                Outgoing::Message(message) => Some(message),
+                PendingMessage::Push(set, incarnation_id) => self.make_push(&peer, set, incarnation_id),
+                PendingMessage::Answer(set, incarnation_id) => self.make_answer(&peer, set, incarnation_id),
+                PendingMessage::Ack(set, incarnation_id) => self.make_ack(&peer, set, incarnation_id),
+                PendingMessage::Message(message) => Some(message),
             };
             if let Some(message) = message {
                 self.note_told(&peer, &message);
@@ -597,9 +597,9 @@ impl Node {
     }
 
     /// Returns the slot of a member or of this node itself.
-    fn slot(&self, incarnation_id: &IncarnationId) -> Option<Slot> {
+    fn slot(&self, incarnation_id: &IncarnationId) -> Option<MemberSlot> {
         if *incarnation_id == self.me {
-            Some(Slot::OWN)
+            Some(MemberSlot::OWN)
         } else {
             Some(self.members.get(incarnation_id)?.slot)
         }

@@ -15,14 +15,14 @@ use std::time::{Duration, Instant};
 use hashbrown::HashTable;
 
 use crate::element::Element;
-use crate::entry::{Entry, Header};
+use crate::entry::{Entry, EntryHeader};
 use crate::hash::LaneKey;
 use crate::incarnation_id::{Incarnation, IncarnationId};
 use crate::lane::{Change, Lane};
 use crate::set::ReplicatedSet;
 use crate::stamp::{HybridClock, Stamp};
 use adoption::Orphan;
-pub(crate) use tombstones::Expiry;
+pub(crate) use tombstones::TombstoneExpiry;
 use tombstones::Tombstones;
 
 /// The treatment of entries whose incarnation is dropped.
@@ -53,7 +53,7 @@ impl Winner {
 
 /// A callback for each key whose winning value has changed. It gets the previous and the new winner; a tombstone counts
 /// as none.
-pub(crate) type Sink<'a> = &'a mut dyn FnMut(Option<Winner>, Option<Winner>);
+pub(crate) type WinnerCallback<'a> = &'a mut dyn FnMut(Option<Winner>, Option<Winner>);
 
 /// The index and the maintenance state of a stamped set.
 pub(crate) struct Registers {
@@ -96,36 +96,36 @@ fn spread(hash: u32) -> u64 {
 }
 
 /// An entry, prepared for comparison with others of its key.
-struct Version<'a> {
+struct RankedEntry<'a> {
     location: EntryLocation,
     element: &'a Element,
     stamp: Stamp,
     writer: (&'a str, Incarnation),
     /// The owner of the lane; `None` for an orphan.
     owner: Option<&'a IncarnationId>,
-    header: Header<'a>,
+    header: EntryHeader<'a>,
     /// The writer, if the entry is an orphan.
     orphaned_by: Option<&'a IncarnationId>,
 }
 
-impl<'a> Version<'a> {
+impl<'a> RankedEntry<'a> {
     fn in_lane(
         location: EntryLocation,
         owner: &'a IncarnationId,
         element: &'a Element,
-    ) -> Option<Version<'a>> {
-        let header = Header::read(element)?;
+    ) -> Option<RankedEntry<'a>> {
+        let header = EntryHeader::read(element)?;
         let writer = header.writer.unwrap_or((owner.name.as_str(), owner.incarnation));
         let stamp = header.stamp;
-        Some(Version { location, element, stamp, writer, owner: Some(owner), header, orphaned_by: None })
+        Some(RankedEntry { location, element, stamp, writer, owner: Some(owner), header, orphaned_by: None })
     }
 
-    fn of_orphan(location: EntryLocation, orphan: &'a Orphan) -> Option<Version<'a>> {
-        let header = Header::read(&orphan.element)?;
+    fn of_orphan(location: EntryLocation, orphan: &'a Orphan) -> Option<RankedEntry<'a>> {
+        let header = EntryHeader::read(&orphan.element)?;
         let writer = (orphan.writer.name.as_str(), orphan.writer.incarnation);
         let (element, stamp) = (&orphan.element, header.stamp);
         let orphaned_by = Some(&orphan.writer);
-        Some(Version { location, element, stamp, writer, owner: None, header, orphaned_by })
+        Some(RankedEntry { location, element, stamp, writer, owner: None, header, orphaned_by })
     }
 
     /// Returns what identifies the write, whichever lane has its entry.
@@ -236,13 +236,13 @@ impl Registers {
         self.key.key_hash(key) as u32
     }
 
-    fn version<'a>(&'a self, set: &'a ReplicatedSet, location: EntryLocation) -> Option<Version<'a>> {
+    fn version<'a>(&'a self, set: &'a ReplicatedSet, location: EntryLocation) -> Option<RankedEntry<'a>> {
         match location.slot {
-            ORPHAN => Version::of_orphan(location, self.orphans.get(&location.dot)?),
-            OWN => Version::in_lane(location, set.me(), set.own().element(location.dot)?),
+            ORPHAN => RankedEntry::of_orphan(location, self.orphans.get(&location.dot)?),
+            OWN => RankedEntry::in_lane(location, set.me(), set.own().element(location.dot)?),
             copy => {
                 let owner = self.slots.get((copy - FIRST_COPY) as usize)?.as_ref()?;
-                Version::in_lane(location, owner, set.lane(owner)?.counting(location.dot)?)
+                RankedEntry::in_lane(location, owner, set.lane(owner)?.counting(location.dot)?)
             }
         }
     }
@@ -252,13 +252,13 @@ impl Registers {
         set: &'a ReplicatedSet,
         hash: u32,
         key: &[u8],
-    ) -> impl Iterator<Item = Version<'a>> {
+    ) -> impl Iterator<Item = RankedEntry<'a>> {
         let locations = self.locations.iter_hash(spread(hash)).filter(move |location| location.hash == hash);
         let versions = locations.filter_map(move |location| self.version(set, *location));
         versions.filter(move |version| version.element.key() == key)
     }
 
-    fn best<'a>(&'a self, set: &'a ReplicatedSet, hash: u32, key: &[u8]) -> Option<Version<'a>> {
+    fn best<'a>(&'a self, set: &'a ReplicatedSet, hash: u32, key: &[u8]) -> Option<RankedEntry<'a>> {
         self.versions(set, hash, key).max_by(|one, other| one.rank().cmp(&other.rank()))
     }
 
@@ -272,7 +272,7 @@ impl Registers {
         change: &Change,
         clock: &mut HybridClock,
         prune_at: Instant,
-        sink: Sink<'_>,
+        sink: WinnerCallback<'_>,
     ) {
         let slot = self.slot(incarnation_id);
         // Removed winners, by key. Most of them have a successor among the added elements, and the two make one change.
@@ -283,7 +283,7 @@ impl Registers {
             if !self.take(location) {
                 continue;
             }
-            let Some(gone) = Version::in_lane(location, incarnation_id, element) else { continue };
+            let Some(gone) = RankedEntry::in_lane(location, incarnation_id, element) else { continue };
             let beaten = self.best(set, hash, element.key()).is_some_and(|best| best.rank() > gone.rank());
             if !beaten && let Some(winner) = gone.winner() {
                 let known = dethroned.entry(element.key()).or_insert_with(|| winner.clone());
@@ -293,7 +293,7 @@ impl Registers {
             }
         }
         for (dot, element) in &change.added {
-            let Some(header) = Header::read(element) else { continue };
+            let Some(header) = EntryHeader::read(element) else { continue };
             clock.absorb(header.stamp);
             let (key, hash) = (element.key(), self.hash(element.key()));
             let before = match dethroned.remove(key) {
@@ -317,14 +317,14 @@ impl Registers {
         incarnation_id: &IncarnationId,
         lane: Lane,
         now: Instant,
-        sink: Sink<'_>,
+        sink: WinnerCallback<'_>,
     ) {
         let slot = self.slot(incarnation_id);
         for (dot, element) in lane.into_elements() {
             let hash = self.hash(element.key());
             let location = EntryLocation { hash, slot, dot };
             self.take(location);
-            let Some(gone) = Version::in_lane(location, incarnation_id, &element) else { continue };
+            let Some(gone) = RankedEntry::in_lane(location, incarnation_id, &element) else { continue };
             let rest = self.best(set, hash, element.key());
             if let Some(rest) = rest.as_ref().filter(|rest| rest.write() >= gone.write()) {
                 // An own entry that has lost only to the same write in this lane is the last one now.
@@ -384,7 +384,7 @@ impl Registers {
             self.take(location);
             self.tombstones.removed(is_tombstone);
         }
-        let is_tombstone = Header::read(&element).is_some_and(|header| header.is_tombstone);
+        let is_tombstone = EntryHeader::read(&element).is_some_and(|header| header.is_tombstone);
         self.tombstones.added(is_tombstone);
         let seq = set.write(element.clone(), superseded.map(|(location, _)| location.dot));
         self.put(EntryLocation { hash, slot: OWN, dot: seq });
@@ -394,12 +394,12 @@ impl Registers {
     }
 
     /// Removes a dot from the own lane. Returns false if it is not there.
-    fn erase(&mut self, set: &mut ReplicatedSet, dot: u64, sink: Sink<'_>) -> bool {
+    fn erase(&mut self, set: &mut ReplicatedSet, dot: u64, sink: WinnerCallback<'_>) -> bool {
         let Some(element) = set.own().element(dot).cloned() else { return false };
         let (key, hash) = (element.key(), self.hash(element.key()));
         let before = self.best(set, hash, key).and_then(|best| best.winner());
         self.take(EntryLocation { hash, slot: OWN, dot });
-        self.tombstones.removed(Header::read(&element).is_some_and(|header| header.is_tombstone));
+        self.tombstones.removed(EntryHeader::read(&element).is_some_and(|header| header.is_tombstone));
         set.erase(dot);
         let after = self.best(set, hash, key).and_then(|best| best.winner());
         self.report_change(before, after, sink);
@@ -420,7 +420,7 @@ impl Registers {
         set: &mut ReplicatedSet,
         is_everywhere: impl Fn(&IncarnationId, u64) -> bool,
         now: Instant,
-        sink: Sink<'_>,
+        sink: WinnerCallback<'_>,
     ) {
         for _ in 0..MAX_AT_ONCE {
             let Some((_, dot)) = self.losers.front().copied().filter(|(due, _)| *due <= now) else { return };
@@ -449,7 +449,7 @@ impl Registers {
         self.locations.retain(|location| location.slot != OWN);
         for dot in renumbered.values() {
             let Some(element) = set.own().element(*dot) else { continue };
-            if Header::read(element).is_some() {
+            if EntryHeader::read(element).is_some() {
                 self.put(EntryLocation { hash: self.hash(element.key()), slot: OWN, dot: *dot });
             }
         }
@@ -516,7 +516,7 @@ impl Registers {
     }
 
     /// Updates the count, and calls `sink` if the winning value has changed.
-    fn report_change(&mut self, before: Option<Winner>, after: Option<Winner>, sink: Sink<'_>) {
+    fn report_change(&mut self, before: Option<Winner>, after: Option<Winner>, sink: WinnerCallback<'_>) {
         let (before, after) = (before.filter(Winner::is_value), after.filter(Winner::is_value));
         match (&before, &after) {
             (None, None) => return,

@@ -18,11 +18,11 @@ use super::actions::Actions;
 use super::origin::ClientOrigin;
 use super::pattern::{Subject, has_names};
 use super::rule_filter::as_topic;
-use super::rule_set::{Roots, RuleSet};
+use super::rule_set::{AccessRuleSet, Roots};
 use crate::topic::{NodeId, Topic, TopicFilter};
 use conditional::ConditionalRules;
-use file::{About, Rule, RuleOrder};
-use index::{Index, Line};
+use file::{AclRule, RuleClients, RuleOrder};
+use index::{AclIndex, AclLineNumber};
 
 pub use file::{AclError, AclFault, is_role_name, is_well_worded};
 pub(super) use file::{Effect, Permission, permission};
@@ -43,7 +43,7 @@ pub(super) use file::{Effect, Permission, permission};
 /// The rules are found by topic level, so a decision takes as long with 100,000 rules as with ten.
 #[derive(Default)]
 pub struct Acl {
-    index: Index,
+    index: AclIndex,
     everyone: Roots,
     anonymous: Roots,
     users: HashMap<Box<str>, Roots>,
@@ -190,7 +190,7 @@ impl Acl {
         subject: Subject<'_>,
         roles: &[SmolStr],
         origin: Option<&ClientOrigin>,
-    ) -> Box<[RuleSet]> {
+    ) -> Box<[AccessRuleSet]> {
         self.conditional.find(subject, roles, origin)
     }
 
@@ -238,8 +238,8 @@ impl Acl {
         qos: u8,
         looks_max: usize,
     ) -> Result<(), Refusal> {
-        let is_allowed =
-            self.first_allow(subject, Actions::read(qos), filter.as_str(), Some(filter)) != Line::NONE;
+        let is_allowed = self.first_allow(subject, Actions::read(qos), filter.as_str(), Some(filter))
+            != AclLineNumber::NONE;
         match self.check_denies(subject, filter, qos, looks_max) {
             Ok(()) | Err(Refusal::TooWide) if !is_allowed => Err(Refusal::NotAllowed),
             checked => checked,
@@ -259,8 +259,8 @@ impl Acl {
         self.check_covering_denials(subject, action, filter.as_str(), Some(filter), end)?;
         let denies = self.roots(subject, action, |roots| roots.denies);
         match self.index.overlapping_denial(&denies, subject, filter, end, looks_max) {
-            Some(Line::NONE) => Ok(()),
-            Some(Line(line)) => Err(Refusal::Denied(line)),
+            Some(AclLineNumber::NONE) => Ok(()),
+            Some(AclLineNumber(line)) => Err(Refusal::Denied(line)),
             None => Err(Refusal::TooWide),
         }
     }
@@ -281,7 +281,7 @@ impl Acl {
             subscription,
             self.end_of_denials(allow),
         )?;
-        if allow == Line::NONE { Err(Refusal::NotAllowed) } else { Ok(()) }
+        if allow == AclLineNumber::NONE { Err(Refusal::NotAllowed) } else { Ok(()) }
     }
 
     /// Returns the first rule that allows the action for all of `wanted`, which is a topic or a filter.
@@ -291,7 +291,7 @@ impl Acl {
         action: Actions,
         wanted: &str,
         subscription: Option<&TopicFilter>,
-    ) -> Line {
+    ) -> AclLineNumber {
         let allows = self.roots(subject, action, |roots| roots.allows);
         let covering = self.index.covering_allow(&allows, subject, action, wanted);
         let Some(filter) = subscription else { return covering };
@@ -305,9 +305,9 @@ impl Acl {
     }
 
     /// Returns the line before which denials beat the rule in the line `allow`.
-    fn end_of_denials(&self, allow: Line) -> Line {
+    fn end_of_denials(&self, allow: AclLineNumber) -> AclLineNumber {
         match self.index.order {
-            RuleOrder::DenialWins => Line::NONE,
+            RuleOrder::DenialWins => AclLineNumber::NONE,
             RuleOrder::FirstMatch => allow,
         }
     }
@@ -319,7 +319,7 @@ impl Acl {
         action: Actions,
         wanted: &str,
         subscription: Option<&TopicFilter>,
-        end: Line,
+        end: AclLineNumber,
     ) -> Result<(), Refusal> {
         let denies = self.roots(subject, action, |roots| roots.denies);
         let denial = self.index.covering_denial(&denies, subject, wanted);
@@ -328,11 +328,11 @@ impl Acl {
                 subject.conditional.iter().filter(|set| set.disconnects && set.actions.overlaps(action));
             let roots: SmallVec<[NodeId; 4]> = sets.filter_map(|set| set.roots.denies).collect();
             let disconnect = self.index.covering_denial(&roots, subject, wanted);
-            if disconnect != Line::NONE && disconnect <= self.end_of_denials(denial) {
+            if disconnect != AclLineNumber::NONE && disconnect <= self.end_of_denials(denial) {
                 return Err(Refusal::Disconnected(disconnect.0));
             }
         }
-        match subscription.map_or(Line::NONE, |filter| self.index.exact_denial(&denies, filter)) {
+        match subscription.map_or(AclLineNumber::NONE, |filter| self.index.exact_denial(&denies, filter)) {
             exact if exact < end => Err(Refusal::FilterDenied(exact.0)),
             _ if denial < end => Err(Refusal::Denied(denial.0)),
             _ => Ok(()),
@@ -356,7 +356,7 @@ impl Acl {
         plain.chain(conditional.map(|set| &set.roots)).filter_map(of).collect()
     }
 
-    fn add(&mut self, rule: &Rule<'_>) {
+    fn add(&mut self, rule: &AclRule<'_>) {
         if !rule.is_pattern && has_names(rule.filter.as_str()) {
             self.names_as_text.get_or_insert(rule.line);
         }
@@ -365,15 +365,15 @@ impl Acl {
             return self.conditional.add(rule, |roots| index.add(roots, rule));
         }
         let roots = match rule.about {
-            About::User(name) if rule.effect == Effect::AllowAll => {
+            RuleClients::User(name) if rule.effect == Effect::AllowAll => {
                 self.superusers.insert(name.into());
                 return;
             }
-            About::All => &mut self.everyone,
-            About::Anonymous => &mut self.anonymous,
-            About::User(name) => self.users.entry(name.into()).or_default(),
-            About::Client(id) => self.clients.entry(id.into()).or_default(),
-            About::Role(_) => unreachable!("a role is a condition"),
+            RuleClients::All => &mut self.everyone,
+            RuleClients::Anonymous => &mut self.anonymous,
+            RuleClients::User(name) => self.users.entry(name.into()).or_default(),
+            RuleClients::Client(id) => self.clients.entry(id.into()).or_default(),
+            RuleClients::Role(_) => unreachable!("a role is a condition"),
         };
         index.add(roots, rule);
     }

@@ -41,11 +41,11 @@ pub struct Ban {
 pub struct Bans {
     /// The number of bans. While it is 0, a check costs no more than reading it.
     count: AtomicUsize,
-    index: RwLock<Index>,
+    index: RwLock<BanIndex>,
 }
 
 #[derive(Debug, Default)]
-struct Index {
+struct BanIndex {
     bans: HashMap<BanTarget, Ban>,
     /// The lengths of the banned networks' prefixes, each with the number of networks. An address has one network of
     /// each length to look up.

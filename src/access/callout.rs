@@ -23,22 +23,22 @@ use super::identity::Grant;
 use super::password::fair_queue::QueuePlace;
 use super::pattern::Subject;
 use super::token_rules::TokenRules;
-use super::{Access, Authenticator, Credentials, Denial, Identity, Verdict};
+use super::{Access, AccessVerdict, Authenticator, ClientCredentials, Denial, Identity};
 use crate::http_client::ServiceEndpoint;
 use crate::machine::clock;
 use cache::Cache;
 use reply::{ServiceDecision, ServiceReply};
-use service::{Away, Service};
+use service::{CalloutService, ServiceUnavailable};
 
 /// Asks the service. Only the clients that it is asked about wait for it.
 pub struct Callout {
-    service: Service,
+    service: CalloutService,
     cache: Mutex<Cache>,
 }
 
 /// The service's answer about a client.
 #[derive(Clone, Debug, PartialEq)]
-enum ServiceVerdict {
+enum AuthnVerdict {
     /// The client is accepted with this identity.
     Allow(Identity),
     /// The client is refused.
@@ -48,7 +48,7 @@ enum ServiceVerdict {
 }
 
 /// The credentials of a client that waits.
-struct Waiting {
+struct PendingCredentials {
     client_id: String,
     username: Option<String>,
     password: Option<Vec<u8>>,
@@ -59,7 +59,7 @@ struct Waiting {
 impl Callout {
     /// Creates the authenticator for a service. An answer must arrive within `timeout`.
     pub fn new(endpoint: ServiceEndpoint, timeout: Duration) -> Callout {
-        Callout { service: Service::new(endpoint, "auth_url", timeout), cache: Mutex::default() }
+        Callout { service: CalloutService::new(endpoint, "auth_url", timeout), cache: Mutex::default() }
     }
 
     /// Returns the answer for a client. Returns `None` if the service is known to leave it to the next authenticator.
@@ -67,11 +67,11 @@ impl Callout {
     pub(super) fn check(
         self: &Arc<Self>,
         access: &Arc<Access>,
-        credentials: Credentials<'_>,
+        credentials: ClientCredentials<'_>,
         waiting_max: usize,
-    ) -> Option<Verdict> {
+    ) -> Option<AccessVerdict> {
         let Ok(password) = credentials.password.map(std::str::from_utf8).transpose() else {
-            return Some(Verdict::Denied(Denial::WrongPassword)); // JSON has no place for it.
+            return Some(AccessVerdict::Denied(Denial::WrongPassword)); // JSON has no place for it.
         };
         let question = json!({
             "clientid": credentials.client_id,
@@ -83,29 +83,29 @@ impl Callout {
         let question = question.to_string().into_bytes();
         let now = clock::now();
         match self.cache.lock().find(&question, now) {
-            Some(ServiceVerdict::Allow(identity))
+            Some(AuthnVerdict::Allow(identity))
                 if identity.ends_at().is_some_and(|at| at <= clock::wall()) => {}
-            Some(ServiceVerdict::Allow(identity)) => return Some(Verdict::Known(identity)),
-            Some(ServiceVerdict::Deny) => return Some(Verdict::Denied(Denial::Service)),
-            Some(ServiceVerdict::Ignore) => return None,
+            Some(AuthnVerdict::Allow(identity)) => return Some(AccessVerdict::Known(identity)),
+            Some(AuthnVerdict::Deny) => return Some(AccessVerdict::Denied(Denial::Service)),
+            Some(AuthnVerdict::Ignore) => return None,
             None => {}
         }
         let Some(place) = self.service.enter(credentials.peer, waiting_max) else {
-            return Some(Verdict::Denied(self.no_turn()));
+            return Some(AccessVerdict::Denied(self.no_turn()));
         };
         if !self.service.may_ask(now) {
-            return Some(Verdict::Denied(Denial::NoService));
+            return Some(AccessVerdict::Denied(Denial::NoService));
         }
-        let (callout, access, waiting) = (self.clone(), access.clone(), Waiting::new(credentials));
-        Some(Verdict::Hashing(Box::pin(async move {
+        let (callout, access, waiting) = (self.clone(), access.clone(), PendingCredentials::new(credentials));
+        Some(AccessVerdict::Hashing(Box::pin(async move {
             match callout.ask(question, waiting.credentials(), place).await? {
-                ServiceVerdict::Allow(identity) => Ok(identity),
-                ServiceVerdict::Deny => Err(Denial::Service),
-                ServiceVerdict::Ignore => {
+                AuthnVerdict::Allow(identity) => Ok(identity),
+                AuthnVerdict::Deny => Err(Denial::Service),
+                AuthnVerdict::Ignore => {
                     match access.check_after(Some(Authenticator::Http), waiting.credentials()) {
-                        Verdict::Known(identity) => Ok(identity),
-                        Verdict::Denied(denial) => Err(denial),
-                        Verdict::Hashing(verification) => verification.await,
+                        AccessVerdict::Known(identity) => Ok(identity),
+                        AccessVerdict::Denied(denial) => Err(denial),
+                        AccessVerdict::Hashing(verification) => verification.await,
                     }
                 }
             }
@@ -121,11 +121,12 @@ impl Callout {
     async fn ask(
         &self,
         question: Vec<u8>,
-        credentials: Credentials<'_>,
+        credentials: ClientCredentials<'_>,
         place: QueuePlace,
-    ) -> Result<ServiceVerdict, Denial> {
+    ) -> Result<AuthnVerdict, Denial> {
         let _turn = timeout(self.service.timeout, place.wait()).await.map_err(|_| self.no_turn())?;
-        let answer = self.service.ask(question.clone()).await.map_err(|Away| Denial::NoService)?;
+        let answer =
+            self.service.ask(question.clone()).await.map_err(|ServiceUnavailable| Denial::NoService)?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age);
         let verdict =
             ServiceReply::parse(answer).and_then(|reply| verdict(reply, credentials)).map_err(|error| {
@@ -140,12 +141,12 @@ impl Callout {
 }
 
 /// Returns the decision about a client. The error says why the answer cannot be used.
-fn verdict(reply: ServiceReply, credentials: Credentials<'_>) -> Result<ServiceVerdict, String> {
+fn verdict(reply: ServiceReply, credentials: ClientCredentials<'_>) -> Result<AuthnVerdict, String> {
     let ServiceReply { outcome, mut fields } = reply;
     match outcome {
         ServiceDecision::Allow => {}
-        ServiceDecision::Deny => return Ok(ServiceVerdict::Deny),
-        ServiceDecision::Ignore | ServiceDecision::Missing => return Ok(ServiceVerdict::Ignore),
+        ServiceDecision::Deny => return Ok(AuthnVerdict::Deny),
+        ServiceDecision::Ignore | ServiceDecision::Missing => return Ok(AuthnVerdict::Ignore),
     }
     let username = fields.username()?.or_else(|| credentials.username.map(str::to_owned));
     let subject =
@@ -158,15 +159,15 @@ fn verdict(reply: ServiceReply, credentials: Credentials<'_>) -> Result<ServiceV
     let now = clock::wall();
     let ends_at = fields.ends_at(now)?;
     if ends_at.is_some_and(|ends_at| ends_at <= now) {
-        return Ok(ServiceVerdict::Deny);
+        return Ok(AuthnVerdict::Deny);
     }
     let grant = Grant { ends_at, is_superuser: fields.is_superuser(), rules };
-    Ok(ServiceVerdict::Allow(Identity::with_grant(username.map(Into::into), grant)))
+    Ok(AuthnVerdict::Allow(Identity::with_grant(username.map(Into::into), grant)))
 }
 
-impl Waiting {
-    fn new(credentials: Credentials<'_>) -> Waiting {
-        Waiting {
+impl PendingCredentials {
+    fn new(credentials: ClientCredentials<'_>) -> PendingCredentials {
+        PendingCredentials {
             client_id: credentials.client_id.to_owned(),
             username: credentials.username.map(str::to_owned),
             password: credentials.password.map(<[u8]>::to_vec),
@@ -175,8 +176,8 @@ impl Waiting {
         }
     }
 
-    fn credentials(&self) -> Credentials<'_> {
-        Credentials {
+    fn credentials(&self) -> ClientCredentials<'_> {
+        ClientCredentials {
             client_id: &self.client_id,
             username: self.username.as_deref(),
             password: self.password.as_deref(),

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::lane::{Lane, check_urgent};
+use super::lane::{EdgeLane, check_urgent};
 use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
 use crate::unit::{ByteSize, TimeSpan};
 
@@ -25,17 +25,17 @@ const AWAY_MAX_SECS: u64 = 3650 * 24 * 3600;
 /// Returns the name of the edge that has this client identifier.
 #[inline]
 pub fn edge_name(client_id: &str) -> Option<&str> {
-    client_id.strip_prefix(EDGE_CLIENTS).map(|rest| Lane::of_session(rest).1)
+    client_id.strip_prefix(EDGE_CLIENTS).map(|rest| EdgeLane::of_session(rest).1)
 }
 
 /// Returns the client identifier of one of an edge's sessions at its hub.
-pub fn edge_session(name: &str, lane: Lane) -> String {
+pub fn edge_session(name: &str, lane: EdgeLane) -> String {
     lane.session(&format!("{EDGE_CLIENTS}{name}"))
 }
 
 /// A table `[[grant]]`: the topics and the limits of some edges. A program makes one by deserializing such a table.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(try_from = "Fields")]
+#[serde(try_from = "GrantFields")]
 pub struct GrantConfig {
     pub(crate) name: String,
     /// The topics of its edges. Their prefix has [`NAME`] in place of a name.
@@ -67,7 +67,7 @@ pub struct EdgeTopics {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Fields {
+struct GrantFields {
     name: String,
     prefix: String,
     #[serde(default)]
@@ -129,11 +129,11 @@ impl GrantConfig {
     }
 }
 
-impl TryFrom<Fields> for GrantConfig {
+impl TryFrom<GrantFields> for GrantConfig {
     type Error = String;
 
-    fn try_from(fields: Fields) -> Result<GrantConfig, String> {
-        let Fields { name, prefix, up, down, common, urgent, .. } = fields;
+    fn try_from(fields: GrantFields) -> Result<GrantConfig, String> {
+        let GrantFields { name, prefix, up, down, common, urgent, .. } = fields;
         check_name(&name)?;
         let max_away = TimeSpan::or_secs("max_away", fields.max_away, fields.max_away_secs)
             .map_err(|reason| format!("grant {name}: {reason}"))?;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::acl::{Acl, Refusal};
 use super::actions::Actions;
 use super::origin::ClientOrigin;
-use super::rules::Rules;
+use super::rules::ClientAccessRules;
 use super::{Identity, Roles};
 use crate::topic::{Topic, TopicFilter};
 
@@ -24,7 +24,7 @@ pub enum TopicAction {
 }
 
 /// A client that need not exist, and a topic or a filter.
-pub struct Attempt<'a> {
+pub struct AccessAttempt<'a> {
     /// The client identifier.
     pub client_id: &'a str,
     /// The user name.
@@ -63,7 +63,7 @@ pub struct Explanation {
     pub line: Option<(usize, String)>,
 }
 
-impl Attempt<'_> {
+impl AccessAttempt<'_> {
     /// Returns the actions that are possible with its topic or filter.
     pub fn actions(&self) -> &'static [TopicAction] {
         match self.filter.has_wildcards() {
@@ -81,7 +81,7 @@ impl Attempt<'_> {
             |_| self.roles.clone(),
             || Some(self.origin.clone()),
         );
-        let Some(rules) = Rules::of(Some(acl), &identity) else { return Ok(()) };
+        let Some(rules) = ClientAccessRules::of(Some(acl), &identity) else { return Ok(()) };
         match (action, Topic::new(self.filter.as_str())) {
             (TopicAction::Publish, Ok(topic)) => {
                 rules.check_publish(self.client_id, topic, Actions::publish(self.qos, self.retain))
@@ -99,7 +99,7 @@ impl RuleSource<'_> {
     pub const BUT_SERVICE: &'static str = "; the service at acl_url may deny it";
 
     /// Returns whether the rules allow an action, and why.
-    pub fn explain(&self, attempt: &Attempt<'_>, action: TopicAction) -> Explanation {
+    pub fn explain(&self, attempt: &AccessAttempt<'_>, action: TopicAction) -> Explanation {
         let checked = attempt.check(self.acl, action);
         let line_if = |ignores_conditions| {
             Acl::allowing_line(self.text?, ignores_conditions, |acl| attempt.check(acl, action).is_ok())

@@ -9,7 +9,7 @@ use smol_str::SmolStr;
 use super::acl::Acl;
 use super::origin::ClientOrigin;
 use super::pattern::Subject;
-use super::rule_set::RuleSet;
+use super::rule_set::AccessRuleSet;
 use super::token_rules::TokenRules;
 
 /// The identity of a connection's client. An anonymous client has no name, whatever its CONNECT says. Two identities
@@ -45,7 +45,7 @@ struct MetConditions {
     roles: Roles,
     /// The client's connection, or its last one. `None` if neither is known.
     origin: Option<ClientOrigin>,
-    rules: Box<[RuleSet]>,
+    rules: Box<[AccessRuleSet]>,
 }
 
 /// The permission that a token gives.
@@ -123,7 +123,7 @@ impl Identity {
     }
 
     /// Returns the rules with conditions that apply to the client, and the ACL that they belong to.
-    pub fn conditional(&self) -> Option<(&Acl, &[RuleSet])> {
+    pub fn conditional(&self) -> Option<(&Acl, &[AccessRuleSet])> {
         self.conditional.as_ref().map(|met| (&*met.acl, &*met.rules))
     }
 

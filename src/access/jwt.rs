@@ -20,14 +20,14 @@ use jsonwebtoken::{Algorithm, Validation, decode};
 use serde::Deserialize;
 use tokio::time::timeout;
 
-use super::method::{AuthStep, Exchange, Method};
-use super::{Credentials, Denial, Identity, Verdict};
-use claims::Claims;
+use super::method::{AuthExchange, AuthMethod, AuthStep};
+use super::{AccessVerdict, ClientCredentials, Denial, Identity};
+use claims::JwtClaims;
 
 use keys::{JwtKey, TRIED_MAX};
 
 use crate::machine::clock;
-pub use claims::Groups;
+pub use claims::ClaimedGroups;
 pub use keys::{JwtKeyError, JwtKeys};
 pub use remote_keys::RemoteKeys;
 
@@ -97,7 +97,7 @@ pub struct JwtCheck {
 }
 
 /// The result of the first check of a token.
-enum Decision<T> {
+enum JwtDecision<T> {
     Final(Result<T, Denial>),
     /// The token has to be checked again when these keys have been fetched.
     AfterFetch(Arc<RemoteKeys>),
@@ -105,13 +105,13 @@ enum Decision<T> {
 
 /// The part of a token's header that says how to check it.
 #[derive(Deserialize)]
-struct Header {
+struct JwtHeader {
     alg: String,
     kid: Option<String>,
 }
 
 /// The name of an operator, and its groups if they are asked for.
-type NameAndGroups = (String, Option<Groups>);
+type NameAndGroups = (String, Option<ClaimedGroups>);
 
 impl JwtCheck {
     /// Creates the check for a configuration.
@@ -138,17 +138,17 @@ impl JwtCheck {
     }
 
     /// Returns the answer for a client whose password or user name is a token, and `None` for all other clients.
-    pub fn check(&self, credentials: Credentials<'_>) -> Option<Verdict> {
+    pub fn check(&self, credentials: ClientCredentials<'_>) -> Option<AccessVerdict> {
         let texts = [credentials.password, credentials.username.map(str::as_bytes)];
         let (token, header) = texts.into_iter().flatten().find_map(|text| Some((text, header(text)?)))?;
         // Clients that arrive while the keys are fetched wait for the same answer.
         let remote = match self.decide(self.identity(token, &header, credentials.client_id), &header) {
-            Decision::Final(Ok(identity)) => return Some(Verdict::Known(identity)),
-            Decision::Final(Err(denial)) => return Some(Verdict::Denied(denial)),
-            Decision::AfterFetch(remote) => remote,
+            JwtDecision::Final(Ok(identity)) => return Some(AccessVerdict::Known(identity)),
+            JwtDecision::Final(Err(denial)) => return Some(AccessVerdict::Denied(denial)),
+            JwtDecision::AfterFetch(remote) => remote,
         };
         let (check, token, client_id) = (self.clone(), token.to_vec(), credentials.client_id.to_owned());
-        Some(Verdict::Hashing(Box::pin(async move {
+        Some(AccessVerdict::Hashing(Box::pin(async move {
             let _ = timeout(KEYS_WAIT, remote.answer()).await;
             check.identity(&token, &header, &client_id).map_err(|fault| check.denial(fault, &header))
         })))
@@ -167,8 +167,8 @@ impl JwtCheck {
             Ok((name, groups_claim.map(|claim| claims.groups(claim))))
         });
         Some(match self.decide(read, &header) {
-            Decision::Final(result) => result,
-            Decision::AfterFetch(_) => Err(Denial::NoKeys),
+            JwtDecision::Final(result) => result,
+            JwtDecision::AfterFetch(_) => Err(Denial::NoKeys),
         })
     }
 
@@ -181,20 +181,20 @@ impl JwtCheck {
 
     /// Decides about a token that was checked with the keys that are there. If it may be signed with a new key of the
     /// issuer, the keys are requested.
-    fn decide<T>(&self, checked: Result<T, TokenFault>, header: &Header) -> Decision<T> {
+    fn decide<T>(&self, checked: Result<T, TokenFault>, header: &JwtHeader) -> JwtDecision<T> {
         let fault = match checked {
-            Ok(content) => return Decision::Final(Ok(content)),
+            Ok(content) => return JwtDecision::Final(Ok(content)),
             Err(fault) => fault,
         };
         match self.issuer_of_missing_key(fault, header).filter(|remote| remote.ask(clock::now())) {
-            Some(remote) => Decision::AfterFetch(remote.clone()),
-            None => Decision::Final(Err(self.denial(fault, header))),
+            Some(remote) => JwtDecision::AfterFetch(remote.clone()),
+            None => JwtDecision::Final(Err(self.denial(fault, header))),
         }
     }
 
     /// Returns the keys of the issuer if the token is refused for want of a key that the issuer may have. A key without
     /// a Key ID is tried for every token, so the fault alone does not tell.
-    fn issuer_of_missing_key(&self, fault: TokenFault, header: &Header) -> Option<&Arc<RemoteKeys>> {
+    fn issuer_of_missing_key(&self, fault: TokenFault, header: &JwtHeader) -> Option<&Arc<RemoteKeys>> {
         let remote = self.remote.as_ref()?;
         let is_unverified = matches!(fault, TokenFault::Key | TokenFault::Algorithm | TokenFault::Signature);
         let has_key =
@@ -204,7 +204,7 @@ impl JwtCheck {
     }
 
     /// Returns the reason for refusing a client. It is not to blame while the node cannot get the key of its token.
-    fn denial(&self, fault: TokenFault, header: &Header) -> Denial {
+    fn denial(&self, fault: TokenFault, header: &JwtHeader) -> Denial {
         match self.issuer_of_missing_key(fault, header) {
             Some(remote) if remote.are_unavailable() => Denial::NoKeys,
             _ => Denial::Token(fault),
@@ -212,7 +212,7 @@ impl JwtCheck {
     }
 
     /// Returns the identity that a token gives to the client with this identifier.
-    fn identity(&self, token: &[u8], header: &Header, client_id: &str) -> Result<Identity, TokenFault> {
+    fn identity(&self, token: &[u8], header: &JwtHeader, client_id: &str) -> Result<Identity, TokenFault> {
         let (claims, ends_at) = self.valid_claims(token, header)?;
         claims.identity(client_id, self.username_claim.as_deref(), ends_at)
     }
@@ -221,8 +221,8 @@ impl JwtCheck {
     fn valid_claims(
         &self,
         token: &[u8],
-        header: &Header,
-    ) -> Result<(Claims, Option<SystemTime>), TokenFault> {
+        header: &JwtHeader,
+    ) -> Result<(JwtClaims, Option<SystemTime>), TokenFault> {
         let claims = self.verify(token, header)?;
         // The library accepts a token for a while after it has expired. The connection would end at once.
         let exp = claims.exp.map(|exp| if exp >= MILLISECONDS_FROM { exp / 1000.0 } else { exp });
@@ -235,7 +235,7 @@ impl JwtCheck {
     }
 
     /// Returns the claims of a token that is signed with one of the keys.
-    fn verify(&self, token: &[u8], header: &Header) -> Result<Claims, TokenFault> {
+    fn verify(&self, token: &[u8], header: &JwtHeader) -> Result<JwtClaims, TokenFault> {
         let algorithm: Algorithm = header.alg.parse().map_err(|_| TokenFault::Algorithm)?;
         let is_named = |key: &&JwtKey| key.id.is_none() || header.kid.is_none() || key.id == header.kid;
         let remote = self.remote.as_ref().and_then(|remote| remote.current());
@@ -252,7 +252,7 @@ impl JwtCheck {
         for key in tried {
             let mut validation = Validation::clone(&self.validation);
             validation.algorithms.clone_from(&key.algorithms);
-            match decode::<Claims>(token, &key.key, &validation) {
+            match decode::<JwtClaims>(token, &key.key, &validation) {
                 Ok(token) => return Ok(token.claims),
                 Err(error) => fault = self::fault(&error),
             }
@@ -270,7 +270,7 @@ pub fn looks_like_token(text: &[u8]) -> bool {
 }
 
 /// Returns the header of a token. Returns `None` if the text is not a token, but a user name or a password.
-fn header(text: &[u8]) -> Option<Header> {
+fn header(text: &[u8]) -> Option<JwtHeader> {
     // Three parts, the first of which is a JSON object. Its `{` makes the first letter.
     if !text.starts_with(b"e") || text.iter().filter(|byte| **byte == b'.').count() != 2 {
         return None;
@@ -294,13 +294,13 @@ fn fault(error: &Error) -> TokenFault {
     }
 }
 
-impl Method for JwtCheck {
+impl AuthMethod for JwtCheck {
     /// The name that other brokers use, too.
     fn name(&self) -> &str {
         "OAUTH2-JWT"
     }
 
-    fn begin(&self, client_id: &str) -> Box<dyn Exchange> {
+    fn begin(&self, client_id: &str) -> Box<dyn AuthExchange> {
         Box::new(JwtExchange { check: self.clone(), client_id: client_id.into() })
     }
 }
@@ -311,17 +311,17 @@ struct JwtExchange {
     client_id: Box<str>,
 }
 
-impl Exchange for JwtExchange {
+impl AuthExchange for JwtExchange {
     fn step(&mut self, data: Option<&[u8]>) -> AuthStep {
         let token = data.unwrap_or_default();
         let Some(header) = header(token) else {
             return AuthStep::Refused(Denial::Token(TokenFault::Malformed));
         };
         match self.check.decide(self.check.identity(token, &header, &self.client_id), &header) {
-            Decision::Final(Ok(identity)) => AuthStep::Done(identity, Vec::new()),
-            Decision::Final(Err(denial)) => AuthStep::Refused(denial),
+            JwtDecision::Final(Ok(identity)) => AuthStep::Done(identity, Vec::new()),
+            JwtDecision::Final(Err(denial)) => AuthStep::Refused(denial),
             // An exchange cannot wait. The client finds the key when it tries again.
-            Decision::AfterFetch(_) => AuthStep::Refused(Denial::NoKeys),
+            JwtDecision::AfterFetch(_) => AuthStep::Refused(Denial::NoKeys),
         }
     }
 }

@@ -10,7 +10,7 @@ const URGENT_MAX: usize = 100;
 
 /// One of the two lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Lane {
+pub enum EdgeLane {
     /// The lane of all topics that are not urgent.
     #[default]
     Ordinary,
@@ -22,30 +22,32 @@ pub enum Lane {
 #[derive(Clone, Debug, Default)]
 pub struct LaneTopics {
     /// The lane.
-    pub lane: Lane,
+    pub lane: EdgeLane,
     /// The urgent filters, as the node of the bridge names them.
     pub urgent: Vec<TopicFilter>,
 }
 
-impl Lane {
+impl EdgeLane {
     /// Both lanes.
-    pub const BOTH: [Lane; 2] = [Lane::Ordinary, Lane::Urgent];
+    pub const BOTH: [EdgeLane; 2] = [EdgeLane::Ordinary, EdgeLane::Urgent];
 
     /// Returns the client identifier of this lane's session, from that of the ordinary one.
     pub fn session(self, ordinary: &str) -> String {
-        format!("{ordinary}{}", if self == Lane::Urgent { URGENT_SUFFIX } else { "" })
+        format!("{ordinary}{}", if self == EdgeLane::Urgent { URGENT_SUFFIX } else { "" })
     }
 
     /// Returns the lane of a session, and the client identifier of the ordinary one.
-    pub fn of_session(client_id: &str) -> (Lane, &str) {
-        client_id.strip_suffix(URGENT_SUFFIX).map_or((Lane::Ordinary, client_id), |rest| (Lane::Urgent, rest))
+    pub fn of_session(client_id: &str) -> (EdgeLane, &str) {
+        client_id
+            .strip_suffix(URGENT_SUFFIX)
+            .map_or((EdgeLane::Ordinary, client_id), |rest| (EdgeLane::Urgent, rest))
     }
 }
 
 impl LaneTopics {
     /// Returns whether new messages of a topic take this lane.
     pub fn has(&self, topic: Topic<'_>) -> bool {
-        self.urgent.iter().any(|filter| filter.matches(topic)) == (self.lane == Lane::Urgent)
+        self.urgent.iter().any(|filter| filter.matches(topic)) == (self.lane == EdgeLane::Urgent)
     }
 }
 

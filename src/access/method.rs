@@ -4,16 +4,16 @@
 use super::{Denial, Identity};
 
 /// A method of enhanced authentication.
-pub trait Method: Send + Sync {
+pub trait AuthMethod: Send + Sync {
     /// Returns the name that clients use in the Authentication Method.
     fn name(&self) -> &str;
 
     /// Begins an exchange with the client that has this identifier.
-    fn begin(&self, client_id: &str) -> Box<dyn Exchange>;
+    fn begin(&self, client_id: &str) -> Box<dyn AuthExchange>;
 }
 
 /// The running exchange with one client. It runs on the threads that serve all clients, so it must not block.
-pub trait Exchange: Send {
+pub trait AuthExchange: Send {
     /// Handles the client's data. `None` means that the client sent none, which is possible only in the first step.
     fn step(&mut self, data: Option<&[u8]>) -> AuthStep;
 }

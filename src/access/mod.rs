@@ -45,7 +45,7 @@ use callout::actions::ActionService;
 pub use denial::{Denial, DenialLog};
 pub use identity::{Identity, ListenerScope, Roles};
 use jwt::{JwtCheck, JwtConfig};
-use method::Method;
+use method::AuthMethod;
 use mountpoint::Mountpoint;
 pub use network::{network_of, parse_network};
 use password::check::PasswordCheck;
@@ -53,7 +53,7 @@ use password::file::{PasswordFile, User};
 use password::hashing::Hashing;
 use password::scram_exchange::Scram;
 use pattern::Subject;
-use rules::Rules;
+use rules::ClientAccessRules;
 
 /// Decides which clients may connect and what they may do.
 pub struct Access {
@@ -70,7 +70,7 @@ pub struct Access {
     callout: Option<Arc<Callout>>,
     waiting_max: usize,
     certificate_as_username: bool,
-    methods: Vec<Box<dyn Method>>,
+    methods: Vec<Box<dyn AuthMethod>>,
     allow_anonymous: bool,
     /// The access rules; `None` if clients may do everything.
     acl: Option<Arc<Acl>>,
@@ -159,7 +159,7 @@ impl AccessConfig {
 
 /// The credentials of a client.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Credentials<'a> {
+pub struct ClientCredentials<'a> {
     /// Client Identifier; empty if the client asks for one.
     pub client_id: &'a str,
     /// User Name.
@@ -172,16 +172,16 @@ pub struct Credentials<'a> {
     pub peer: Option<IpAddr>,
 }
 
-impl Credentials<'_> {
+impl ClientCredentials<'_> {
     /// Removes the user name and the password if both are empty. Many devices send the empty fields of their settings.
     fn without_blanks(self) -> Self {
         let is_blank = self.username.is_none_or(str::is_empty) && self.password.is_none_or(<[u8]>::is_empty);
-        if is_blank { Credentials { username: None, password: None, ..self } } else { self }
+        if is_blank { ClientCredentials { username: None, password: None, ..self } } else { self }
     }
 }
 
 /// The immediate result of a check.
-pub enum Verdict {
+pub enum AccessVerdict {
     /// The client has this identity.
     Known(Identity),
     /// The client is refused.
@@ -244,7 +244,7 @@ impl Access {
         let original = config.clone();
         let AccessConfig { authenticators, passwords, jwt, acl, refuse_wide_subscriptions, .. } = config;
         let AccessConfig { allow_anonymous, certificate_as_username, callout, .. } = config;
-        let mut methods: Vec<Box<dyn Method>> = Vec::new();
+        let mut methods: Vec<Box<dyn AuthMethod>> = Vec::new();
         if let Some(passwords) = passwords.as_ref().filter(|passwords| passwords.has_scram())
             && authenticators.contains(&Authenticator::Scram)
         {
@@ -330,7 +330,7 @@ impl Access {
 
     /// Returns the service that is asked about what a client with this identity does, if there is one.
     pub fn action_service(&self, identity: &Identity) -> Option<&Arc<ActionService>> {
-        self.config.actions.as_ref().filter(|_| !Rules::allow_all(self.acl.as_deref(), identity))
+        self.config.actions.as_ref().filter(|_| !ClientAccessRules::allow_all(self.acl.as_deref(), identity))
     }
 
     /// Returns [`AccessConfig::refuse_wide_subscriptions`].
@@ -339,7 +339,7 @@ impl Access {
     }
 
     /// Returns the method with this name.
-    pub fn method(&self, name: &str) -> Option<&dyn Method> {
+    pub fn method(&self, name: &str) -> Option<&dyn AuthMethod> {
         self.methods.iter().map(Box::as_ref).find(|method| method.name() == name)
     }
 
@@ -352,15 +352,19 @@ impl Access {
     /// Returns the identity that the credentials prove. The authenticators are asked in their order, and the first one
     /// that says yes or no decides. If all leave the client to the next one, a client without a user name and password
     /// may be accepted as anonymous, and every other one is refused.
-    pub fn check(self: &Arc<Self>, credentials: Credentials<'_>) -> Verdict {
+    pub fn check(self: &Arc<Self>, credentials: ClientCredentials<'_>) -> AccessVerdict {
         if !self.is_configured() {
-            return Verdict::Known(Identity::ANONYMOUS);
+            return AccessVerdict::Known(Identity::ANONYMOUS);
         }
         self.check_after(None, credentials.without_blanks())
     }
 
     /// Like [`Access::check`], but asks only the authenticators after this one.
-    fn check_after(self: &Arc<Self>, after: Option<Authenticator>, credentials: Credentials<'_>) -> Verdict {
+    fn check_after(
+        self: &Arc<Self>,
+        after: Option<Authenticator>,
+        credentials: ClientCredentials<'_>,
+    ) -> AccessVerdict {
         let first = after.and_then(|after| self.authenticators.iter().position(|it| *it == after));
         let authenticators = &self.authenticators[first.map_or(0, |asked| asked + 1)..];
         let answers = authenticators.iter().map(|authenticator| self.ask(*authenticator, credentials));
@@ -368,11 +372,15 @@ impl Access {
     }
 
     /// Asks one authenticator. Returns `None` if it leaves the client to the next one.
-    fn ask(self: &Arc<Self>, authenticator: Authenticator, credentials: Credentials<'_>) -> Option<Verdict> {
+    fn ask(
+        self: &Arc<Self>,
+        authenticator: Authenticator,
+        credentials: ClientCredentials<'_>,
+    ) -> Option<AccessVerdict> {
         match authenticator {
             Authenticator::Certificate => {
                 let name = credentials.certificate.filter(|_| self.certificate_as_username)?;
-                Some(Verdict::Known(Identity::user(name.into())))
+                Some(AccessVerdict::Known(Identity::user(name.into())))
             }
             Authenticator::Scram => None,
             Authenticator::Jwt => self.jwt.as_ref()?.check(credentials),
@@ -382,15 +390,15 @@ impl Access {
     }
 
     /// Decides about a client that no authenticator knows.
-    fn check_unclaimed(&self, credentials: Credentials<'_>) -> Verdict {
+    fn check_unclaimed(&self, credentials: ClientCredentials<'_>) -> AccessVerdict {
         match (credentials.username, credentials.password) {
-            (None, None) if self.allow_anonymous => Verdict::Known(Identity::ANONYMOUS),
-            (None, None) => Verdict::Denied(Denial::Anonymous),
+            (None, None) if self.allow_anonymous => AccessVerdict::Known(Identity::ANONYMOUS),
+            (None, None) => AccessVerdict::Denied(Denial::Anonymous),
             _ => match &self.passwords {
                 Some(passwords) if self.authenticators.contains(&Authenticator::Password) => {
                     passwords.refuse(credentials)
                 }
-                _ => Verdict::Denied(Denial::WrongPassword),
+                _ => AccessVerdict::Denied(Denial::WrongPassword),
             },
         }
     }

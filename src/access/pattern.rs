@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use super::rule_set::RuleSet;
+use super::rule_set::AccessRuleSet;
 use crate::topic::TopicFilter;
 
 /// The client that a rule is checked for.
@@ -14,7 +14,7 @@ pub struct Subject<'a> {
     pub client_id: &'a str,
     /// The rules with conditions that apply to the client's connection; see
     /// [`Acl::conditional`](super::acl::Acl::conditional).
-    pub conditional: &'a [RuleSet],
+    pub conditional: &'a [AccessRuleSet],
 }
 
 impl Subject<'_> {

@@ -12,7 +12,7 @@ pub(super) struct Roots {
 
 /// Rules that apply to the same clients under the same conditions.
 #[derive(Clone, Copy, Debug)]
-pub struct RuleSet {
+pub struct AccessRuleSet {
     /// The actions that the rules are about.
     pub(super) actions: Actions,
     /// Whether a client that does what the rules deny is disconnected.
@@ -20,7 +20,7 @@ pub struct RuleSet {
     pub(super) roots: Roots,
 }
 
-impl RuleSet {
+impl AccessRuleSet {
     /// Returns whether the rules depend on the QoS or the retain flag of publishes.
     pub fn depends_on_publish(&self) -> bool {
         self.actions.depends_on_publish()

@@ -4,31 +4,35 @@ use super::Identity;
 use super::acl::{Acl, Refusal};
 use super::actions::Actions;
 use super::pattern::Subject;
-use super::rule_set::RuleSet;
+use super::rule_set::AccessRuleSet;
 use super::token_rules::TokenRules;
 use crate::topic::{Topic, TopicFilter};
 
 /// All rules for a client. Topics that the ACL file denies stay denied. Otherwise the token decides, and then the ACL
 /// file about everything that the token leaves open.
 #[derive(Clone, Copy)]
-pub struct Rules<'a> {
+pub struct ClientAccessRules<'a> {
     file: Option<&'a Acl>,
     token: Option<&'a TokenRules>,
     /// The client, without its identifier.
     subject: Subject<'a>,
 }
 
-impl<'a> Rules<'a> {
+impl<'a> ClientAccessRules<'a> {
     /// Returns the rules for a client with this identity, or `None` if it may do everything.
-    pub fn of(file: Option<&'a Acl>, identity: &'a Identity) -> Option<Rules<'a>> {
+    pub fn of(file: Option<&'a Acl>, identity: &'a Identity) -> Option<ClientAccessRules<'a>> {
         // Its conditions belong to one version of the file.
         let (file, conditional) = match identity.conditional() {
             Some((file, rules)) => (Some(file), rules),
             None => (file, &[][..]),
         };
         let (token, username) = (identity.rules(), identity.username());
-        let are_any = !Rules::allow_all(file, identity) && (file.is_some() || token.is_some());
-        are_any.then_some(Rules { file, token, subject: Subject { username, client_id: "", conditional } })
+        let are_any = !ClientAccessRules::allow_all(file, identity) && (file.is_some() || token.is_some());
+        are_any.then_some(ClientAccessRules {
+            file,
+            token,
+            subject: Subject { username, client_id: "", conditional },
+        })
     }
 
     /// Returns whether a client with this identity may do everything, whatever the rules say.
@@ -45,7 +49,7 @@ impl<'a> Rules<'a> {
     /// Returns the ways in which the client may publish to the topic.
     pub fn publishes(self, client_id: &str, topic: Topic<'_>) -> Actions {
         let is_allowed = |publish: &Actions| self.check_publish(client_id, topic, *publish).is_ok();
-        let in_sets = self.subject.conditional.iter().any(RuleSet::depends_on_publish);
+        let in_sets = self.subject.conditional.iter().any(AccessRuleSet::depends_on_publish);
         if in_sets || self.token.is_some_and(TokenRules::depend_on_publish) {
             return Actions::each_publish().filter(is_allowed).fold(Actions::NONE, Actions::or);
         }
@@ -53,10 +57,10 @@ impl<'a> Rules<'a> {
     }
 
     /// Returns whether rules depend on the filter or the QoS of the subscription that brings a message. Then a delivery
-    /// needs [`Rules::check_delivery`].
+    /// needs [`ClientAccessRules::check_delivery`].
     pub fn depend_on_subscription(self) -> bool {
         self.file.is_some_and(Acl::has_exact_rules)
-            || self.subject.conditional.iter().any(RuleSet::depends_on_subscription)
+            || self.subject.conditional.iter().any(AccessRuleSet::depends_on_subscription)
             || self.token.is_some_and(TokenRules::depend_on_subscription)
     }
 

@@ -23,24 +23,25 @@ fn config(authenticators: &[Authenticator]) -> AccessConfig {
 }
 
 /// Returns who the client is, why it is refused, or that its password is hashed.
-fn answer(config: AccessConfig, credentials: Credentials<'_>) -> String {
+fn answer(config: AccessConfig, credentials: ClientCredentials<'_>) -> String {
     match Arc::new(Access::new(config)).check(credentials) {
-        Verdict::Known(identity) => format!("known as {:?}", identity.username()),
-        Verdict::Denied(denial) => denial.label().to_owned(),
-        Verdict::Hashing(_) => "hashing".to_owned(),
+        AccessVerdict::Known(identity) => format!("known as {:?}", identity.username()),
+        AccessVerdict::Denied(denial) => denial.label().to_owned(),
+        AccessVerdict::Hashing(_) => "hashing".to_owned(),
     }
 }
 
-const NOBODY: Credentials<'_> =
-    Credentials { client_id: "c", username: None, password: None, certificate: None, peer: None };
-const ALICE: Credentials<'_> = Credentials { username: Some("alice"), password: Some(b"guess"), ..NOBODY };
+const NOBODY: ClientCredentials<'_> =
+    ClientCredentials { client_id: "c", username: None, password: None, certificate: None, peer: None };
+const ALICE: ClientCredentials<'_> =
+    ClientCredentials { username: Some("alice"), password: Some(b"guess"), ..NOBODY };
 
 #[test]
 #[ignore = "slow"]
 fn the_first_authenticator_that_knows_a_client_decides() {
     use Authenticator::{Certificate, Password};
-    let both = Credentials { certificate: Some("device"), ..ALICE };
-    let stranger = Credentials { username: Some("stranger"), ..both };
+    let both = ClientCredentials { certificate: Some("device"), ..ALICE };
+    let stranger = ClientCredentials { username: Some("stranger"), ..both };
     for (order, credentials, expected) in [
         (&[Certificate, Password][..], both, "known as Some(\"device\")"),
         (&[Password, Certificate], both, "hashing"),
@@ -57,14 +58,14 @@ fn the_first_authenticator_that_knows_a_client_decides() {
 /// The time of the answer must not reveal which users are in the password file.
 #[test]
 fn an_unknown_user_is_refused_as_slowly_as_a_known_one() {
-    let stranger = Credentials { username: Some("stranger"), ..ALICE };
+    let stranger = ClientCredentials { username: Some("stranger"), ..ALICE };
     assert_eq!(answer(config(&Authenticator::ALL), stranger), "hashing");
 }
 
 #[test]
 fn an_anonymous_client_needs_permission_once_there_is_an_authenticator() {
     let open = AccessConfig { allow_anonymous: true, ..config(&Authenticator::ALL) };
-    let password = Credentials { password: Some(b"pencil"), ..NOBODY };
+    let password = ClientCredentials { password: Some(b"pencil"), ..NOBODY };
     assert_eq!(answer(open.clone(), NOBODY), "known as None");
     assert_eq!(answer(open, password), "wrong_password");
     assert_eq!(answer(config(&Authenticator::ALL), NOBODY), "anonymous");
@@ -74,7 +75,7 @@ fn an_anonymous_client_needs_permission_once_there_is_an_authenticator() {
 #[test]
 fn an_empty_name_with_an_empty_password_is_anonymous() {
     let open = AccessConfig { allow_anonymous: true, ..config(&Authenticator::ALL) };
-    let of = |username, password: Option<&'static str>| Credentials {
+    let of = |username, password: Option<&'static str>| ClientCredentials {
         username,
         password: password.map(str::as_bytes),
         ..NOBODY

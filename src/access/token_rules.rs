@@ -25,13 +25,13 @@ use crate::topic::{Topic, TopicFilter};
 /// rules are for the connection that the token opens, so they have no conditions about connections.
 #[derive(Debug, PartialEq)]
 pub struct TokenRules {
-    rules: Vec<Rule>,
+    rules: Vec<TokenRule>,
     /// Whether everything is denied that no rule allows. Otherwise the ACL file decides about it.
     is_complete: bool,
 }
 
 #[derive(Debug, PartialEq)]
-struct Rule {
+struct TokenRule {
     allows: bool,
     actions: Actions,
     topics: RuleFilter,
@@ -85,15 +85,15 @@ impl TokenRules {
         self.rules.iter().any(|rule| rule.is_exact || rule.actions.depends_on_subscription())
     }
 
-    fn about(&self, action: Actions) -> impl Iterator<Item = &Rule> {
+    fn about(&self, action: Actions) -> impl Iterator<Item = &TokenRule> {
         self.rules.iter().filter(move |rule| rule.actions.overlaps(action))
     }
 
     /// Returns the result if this rule decides, or none does.
-    fn verdict(&self, rule: Option<&Rule>) -> Option<Result<(), Refusal>> {
+    fn verdict(&self, rule: Option<&TokenRule>) -> Option<Result<(), Refusal>> {
         match rule {
-            Some(Rule { allows: true, .. }) => Some(Ok(())),
-            Some(Rule { is_exact: true, .. }) => Some(Err(Refusal::FilterDeniedByToken)),
+            Some(TokenRule { allows: true, .. }) => Some(Ok(())),
+            Some(TokenRule { is_exact: true, .. }) => Some(Err(Refusal::FilterDeniedByToken)),
             Some(_) => Some(Err(Refusal::DeniedByToken)),
             None => self.is_complete.then_some(Err(Refusal::NotListed)),
         }

@@ -10,7 +10,7 @@ use axum::http::{StatusCode, Uri, header};
 use axum::middleware::{from_fn_with_state, map_request};
 use axum::response::{IntoResponse, Response};
 
-use super::authorization::{Guard, Rule, authorize};
+use super::authorization::{EndpointPolicy, Guard, authorize};
 use super::endpoint::{ApiEndpoint, document};
 use super::handlers::team::{audit, login, operators};
 use super::handlers::{
@@ -31,7 +31,7 @@ use super::parameters::{
     TopTopicsParameters, TopicParameter,
 };
 use super::refusal::ApiError;
-use super::shared::{ApiView, Shared, Watchers};
+use super::shared::{ApiView, HandlerState, Watchers};
 use super::view::{
     AccessView, AppliedView, ApplyRequest, ConfigView, DiagnosisView, HistoriesView, HistoryView, MeshView,
     MessagesView, OverviewView, RecordsPage, RightsView, RuleTestRequest, RuleTestView, SearchView,
@@ -68,7 +68,7 @@ use crate::team::{AuditKind, Right};
 pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
     let endpoints: Vec<_> =
         [endpoints(), console_endpoints(), team_endpoints()].into_iter().flatten().collect();
-    let shared = Shared {
+    let shared = HandlerState {
         view,
         guard,
         watchers: Watchers::default(),
@@ -82,7 +82,7 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
     for ApiEndpoint { path, rule, handler, .. } in endpoints {
         router = router.route(path, handler.route_layer(guarded(rule)));
     }
-    let unknown = Rule { action: "unknown", path: "(unknown)", right: Right::Read, audit: None };
+    let unknown = EndpointPolicy { action: "unknown", path: "(unknown)", right: Right::Read, audit: None };
     let router = router
         .method_not_allowed_fallback(wrong_method.layer(guarded(unknown)))
         .fallback(unknown_path.layer(guarded(unknown)))

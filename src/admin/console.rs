@@ -13,16 +13,16 @@ const MARKUP: &str = include_str!("console/page.html");
 const STYLE: &str = include_str!("console/built/console.css");
 const SCRIPT: &str = include_str!("console/built/console.js");
 
-static PAGE: LazyLock<Page> = LazyLock::new(Page::make);
+static PAGE: LazyLock<ConsolePage> = LazyLock::new(ConsolePage::make);
 
-struct Page {
+struct ConsolePage {
     html: String,
     /// The content security policy: a browser may run the page's own script and style, and send requests to the node.
     policy: String,
 }
 
-impl Page {
-    fn make() -> Page {
+impl ConsolePage {
+    fn make() -> ConsolePage {
         let html = MARKUP.replacen("/* STYLE */", STYLE, 1).replacen("/* SCRIPT */", SCRIPT, 1);
         let hash = |text: &str| BASE64_STANDARD.encode(digest(&SHA256, text.as_bytes()));
         let policy = format!(
@@ -31,7 +31,7 @@ impl Page {
             hash(SCRIPT),
             hash(STYLE),
         );
-        Page { html, policy }
+        ConsolePage { html, policy }
     }
 }
 
@@ -60,7 +60,7 @@ mod tests {
 
     #[test]
     fn the_page_needs_nothing_from_elsewhere() {
-        let Page { html, policy } = Page::make();
+        let ConsolePage { html, policy } = ConsolePage::make();
         assert!(html.contains(STYLE) && html.contains(SCRIPT));
         // The hashes cover exactly the bytes between these tags.
         assert!(html.contains(&format!("<style>{STYLE}</style>")));

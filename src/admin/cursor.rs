@@ -3,14 +3,14 @@
 /// The last filter of a page, encoded so that clients do not rely on its meaning. It stays valid when entries are added
 /// or removed between two pages: the next page has the entries that then follow it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Cursor(pub(crate) String);
+pub(crate) struct PageCursor(pub(crate) String);
 
-impl Cursor {
+impl PageCursor {
     pub(super) fn encode(&self) -> String {
         self.0.bytes().map(|byte| format!("{byte:02x}")).collect()
     }
 
-    pub(crate) fn decode(text: &str) -> Option<Cursor> {
+    pub(crate) fn decode(text: &str) -> Option<PageCursor> {
         let bytes = text.as_bytes().chunks(2).map(|digits| match digits {
             [high, low] => {
                 let digit = |byte: &u8| char::from(*byte).to_digit(16);
@@ -18,6 +18,6 @@ impl Cursor {
             }
             _ => None,
         });
-        String::from_utf8(bytes.collect::<Option<_>>()?).ok().map(Cursor)
+        String::from_utf8(bytes.collect::<Option<_>>()?).ok().map(PageCursor)
     }
 }

@@ -9,8 +9,8 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};
 
-use super::authorization::Rule;
-use super::shared::Shared;
+use super::authorization::EndpointPolicy;
+use super::shared::HandlerState;
 use super::view::ErrorView;
 use crate::team::{AuditKind, Right};
 
@@ -22,7 +22,7 @@ fn schema_of<T: JsonSchema>(generator: &mut SchemaGenerator) -> Schema {
 
 /// The content of an answer.
 #[derive(Clone, Copy)]
-enum Content {
+enum ResponseContent {
     Json(SchemaOf),
     /// Text of this media type.
     Text(&'static str),
@@ -32,14 +32,14 @@ enum Content {
 pub(super) struct ApiEndpoint {
     pub(super) path: &'static str,
     method: &'static str,
-    pub(super) rule: Rule,
-    pub(super) handler: MethodRouter<Shared>,
+    pub(super) rule: EndpointPolicy,
+    pub(super) handler: MethodRouter<HandlerState>,
     summary: &'static str,
     /// The name and the description of the parameter in the path.
     in_path: Option<(&'static str, &'static str)>,
     query: Option<SchemaOf>,
     body: Option<SchemaOf>,
-    answers: Vec<(StatusCode, &'static str, Content)>,
+    answers: Vec<(StatusCode, &'static str, ResponseContent)>,
 }
 
 impl ApiEndpoint {
@@ -48,7 +48,7 @@ impl ApiEndpoint {
         path: &'static str,
         name: &'static str,
         summary: &'static str,
-        handler: impl Handler<T, Shared>,
+        handler: impl Handler<T, HandlerState>,
     ) -> ApiEndpoint {
         ApiEndpoint::new("get", path, name, summary, get(handler))
     }
@@ -58,7 +58,7 @@ impl ApiEndpoint {
         path: &'static str,
         name: &'static str,
         summary: &'static str,
-        handler: impl Handler<T, Shared>,
+        handler: impl Handler<T, HandlerState>,
     ) -> ApiEndpoint {
         ApiEndpoint::new("post", path, name, summary, post(handler))
     }
@@ -68,7 +68,7 @@ impl ApiEndpoint {
         path: &'static str,
         name: &'static str,
         summary: &'static str,
-        handler: impl Handler<T, Shared>,
+        handler: impl Handler<T, HandlerState>,
     ) -> ApiEndpoint {
         ApiEndpoint::new("delete", path, name, summary, delete(handler))
     }
@@ -78,7 +78,7 @@ impl ApiEndpoint {
         path: &'static str,
         name: &'static str,
         summary: &'static str,
-        handler: impl Handler<T, Shared>,
+        handler: impl Handler<T, HandlerState>,
     ) -> ApiEndpoint {
         ApiEndpoint::new("patch", path, name, summary, patch(handler))
     }
@@ -89,23 +89,23 @@ impl ApiEndpoint {
         path: &'static str,
         name: &'static str,
         summary: &'static str,
-        handler: MethodRouter<Shared>,
+        handler: MethodRouter<HandlerState>,
     ) -> ApiEndpoint {
         let (in_path, query, body, answers) = (None, None, None, Vec::new());
         let (right, audit) =
             if method == "get" { (Right::Read, None) } else { (Right::Change, Some(AuditKind::Change)) };
-        let rule = Rule { action: name, path, right, audit };
+        let rule = EndpointPolicy { action: name, path, right, audit };
         ApiEndpoint { path, method, rule, handler, summary, in_path, query, body, answers }
     }
 
     /// Sets the right that the caller needs.
     pub(super) fn needs(self, right: Right) -> ApiEndpoint {
-        ApiEndpoint { rule: Rule { right, ..self.rule }, ..self }
+        ApiEndpoint { rule: EndpointPolicy { right, ..self.rule }, ..self }
     }
 
     /// Sets the kind of its entries in the audit log.
     pub(super) fn audited_as(self, audit: Option<AuditKind>) -> ApiEndpoint {
-        ApiEndpoint { rule: Rule { audit, ..self.rule }, ..self }
+        ApiEndpoint { rule: EndpointPolicy { audit, ..self.rule }, ..self }
     }
 
     /// Adds a parameter in the path.
@@ -125,13 +125,13 @@ impl ApiEndpoint {
 
     /// Adds an answer of type `T`.
     pub(super) fn answers<T: JsonSchema>(mut self, status: StatusCode, what: &'static str) -> ApiEndpoint {
-        self.answers.push((status, what, Content::Json(schema_of::<T>)));
+        self.answers.push((status, what, ResponseContent::Json(schema_of::<T>)));
         self
     }
 
     /// Adds an answer that is text of this media type.
     pub(super) fn answers_text(mut self, media_type: &'static str, what: &'static str) -> ApiEndpoint {
-        self.answers.push((StatusCode::OK, what, Content::Text(media_type)));
+        self.answers.push((StatusCode::OK, what, ResponseContent::Text(media_type)));
         self
     }
 
@@ -154,8 +154,8 @@ impl ApiEndpoint {
         let mut responses: Map<String, Value> = Map::new();
         for (status, what, content) in &self.answers {
             let content = match content {
-                Content::Json(schema) => json!({"application/json": {"schema": schema(answered)}}),
-                Content::Text(media_type) => json!({*media_type: {"schema": {"type": "string"}}}),
+                ResponseContent::Json(schema) => json!({"application/json": {"schema": schema(answered)}}),
+                ResponseContent::Text(media_type) => json!({*media_type: {"schema": {"type": "string"}}}),
             };
             responses.insert(status.as_u16().to_string(), json!({"description": what, "content": content}));
         }

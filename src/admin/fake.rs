@@ -26,7 +26,7 @@ use crate::cluster::observe::Newest;
 use crate::cluster::requests::Dispatcher;
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull, TopTopics};
-use crate::observation::trace::{Happening, Order, Part as TracePart, TraceEvent, Tracer, TracerFull};
+use crate::observation::trace::{Happening, Order, TraceEvent, TracePart, Tracer, TracerFull};
 use crate::topic::{Topic, TopicFilter};
 
 /// A fake node. Its routes can change between two requests.

@@ -16,7 +16,7 @@ use super::view::{
 };
 use super::{Later, NodeView, PageRange};
 use crate::access::Roles;
-use crate::access::explanation::Attempt;
+use crate::access::explanation::AccessAttempt;
 use crate::broker::{EdgeRefused, Revision, UserEdit, UsersRefused};
 use crate::config::JsonTable;
 use crate::sensitive::Audience;
@@ -46,11 +46,11 @@ pub trait Inspection: Send + Sync + 'static {
     /// Returns the oldest messages that a client has not acknowledged.
     fn waiting_messages(&self, id: &str) -> Vec<MessageView>;
     /// Returns the first retained messages that a search finds, by topic.
-    fn retained_messages(&self, search: &RetainedSearch) -> RetainedMessagesView;
+    fn retained_messages(&self, search: &RetainedTextSearch) -> RetainedMessagesView;
     /// Returns the node's topics below `$SYS` with their values, as far as the subscribers of the node `asker` get them.
     fn system_topics(&self, asker: &str) -> Vec<(String, String)>;
     /// Returns the decisions of the node's access rules.
-    fn explain(&self, attempt: &Attempt<'_>) -> Vec<DecisionView>;
+    fn explain(&self, attempt: &AccessAttempt<'_>) -> Vec<DecisionView>;
     /// Returns the cluster's configuration.
     fn config(&self) -> ConfigView;
     /// Returns the rules of the node's own file.
@@ -161,7 +161,7 @@ pub enum RecordsRefused {
 }
 
 /// A search among the retained messages.
-pub struct RetainedSearch {
+pub struct RetainedTextSearch {
     /// The filter that their topics match.
     pub filter: TopicFilter,
     /// The text that their topics have, in any letter case.

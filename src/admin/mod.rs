@@ -36,11 +36,11 @@ pub mod view;
 pub use api::router;
 pub use authorization::Guard;
 #[doc(hidden)]
-pub(crate) use cursor::Cursor;
+pub(crate) use cursor::PageCursor;
 #[doc(hidden)]
 pub use handlers::backup::{MemberPageError, MemberPageRequest};
 #[doc(hidden)]
-pub use inspection::{Inspection, RecordsRefused, RecordsSearch, RetainedSearch};
+pub use inspection::{Inspection, RecordsRefused, RecordsSearch, RetainedTextSearch};
 pub(crate) use page::ListPage;
 pub use page::{
     ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,
@@ -69,7 +69,7 @@ use crate::cluster::AccessWatermark;
 pub use crate::cluster::observe::Newest;
 use crate::message::Message;
 pub use crate::observation::top_topics::{Counted, CountsFull};
-pub use crate::observation::trace::{Order, Part as TracePart, TracerFull};
+pub use crate::observation::trace::{Order, TracePart, TracerFull};
 use crate::topic::Topic;
 use view::{
     BackupList, BackupPage, BansPage, ClientView, ClientsPage, ClusterView, EventView, LeavingView,

@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use serde::{Deserialize, Serialize};
 
-use super::cursor::Cursor;
+use super::cursor::PageCursor;
 use super::view::{
     BanView, BansPage, ClientView, ClientsPage, Missing, RetainedPage, RetainedView, RouteView, RoutesPage,
     SlowSubscriberView, SlowSubscribersPage, SubscriptionView, SubscriptionsPage, UserView, UsersPage,
@@ -36,7 +36,7 @@ impl Default for PageRange {
 
 /// Returns the cursor of the page that follows the entry with this key.
 pub fn next_page(last: &str) -> String {
-    Cursor(last.to_owned()).encode()
+    PageCursor(last.to_owned()).encode()
 }
 
 /// Collects the first entries of a part from all entries, which may come in any order. It keeps only as many as are
@@ -95,7 +95,7 @@ impl<T> FirstEntries<T> {
     pub fn into_page(mut self) -> (Vec<T>, Option<String>) {
         let more = self.entries.len() > self.part.limit.max(1) && self.entries.pop_last().is_some();
         let next =
-            self.entries.last_key_value().filter(|_| more).map(|(last, _)| Cursor(last.clone()).encode());
+            self.entries.last_key_value().filter(|_| more).map(|(last, _)| PageCursor(last.clone()).encode());
         (self.entries.into_values().collect(), next)
     }
 }

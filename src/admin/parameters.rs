@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use super::cursor::Cursor;
+use super::cursor::PageCursor;
 use super::page::{DEFAULT_LIMIT, MAX_LIMIT, PageRange};
 use super::refusal::ApiError;
 use crate::broker::Kick;
@@ -362,7 +362,7 @@ pub(super) fn part(limit: Option<usize>, cursor: Option<String>) -> Result<PageR
         Some(_) => return Err(ApiError::bad_request(format!("limit is from 1 to {MAX_LIMIT}"))),
     };
     let unknown = || ApiError::bad_request("cursor is not one that an earlier answer gave as next");
-    let after = cursor.map(|text| Cursor::decode(&text).map(|cursor| cursor.0).ok_or_else(unknown));
+    let after = cursor.map(|text| PageCursor::decode(&text).map(|cursor| cursor.0).ok_or_else(unknown));
     Ok(PageRange { after: after.transpose()?, limit })
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::cursor::Cursor;
+use super::cursor::PageCursor;
 use super::page::{ClientsQuery, SlowQuery, SubscriptionsQuery};
 use super::parameters::Scope;
 use super::topic_count::CountedReply;
@@ -221,7 +221,7 @@ fn join<T>(
     let mut end: Option<String> = None;
     let mut all: Vec<(String, T)> = Vec::new();
     for (entries, next) in pages {
-        if let Some(last) = next.and_then(|next| Cursor::decode(&next)) {
+        if let Some(last) = next.and_then(|next| PageCursor::decode(&next)) {
             end = Some(end.map_or(last.0.clone(), |end| end.min(last.0)));
         }
         all.extend(entries.into_iter().map(|entry| (key(&entry), entry)));
@@ -233,7 +233,7 @@ fn join<T>(
         all.retain(|(key, _)| *key <= last);
     }
     let more = end.is_some() || all.len() < had;
-    let next = all.last().filter(|_| more).map(|(last, _)| Cursor(last.clone()).encode());
+    let next = all.last().filter(|_| more).map(|(last, _)| PageCursor(last.clone()).encode());
     (all.into_iter().map(|(_, entry)| entry).collect(), next)
 }
 
@@ -268,7 +268,7 @@ mod tests {
                 got.extend(entries);
                 match next {
                     None => break,
-                    Some(next) => after = Cursor::decode(&next).map(|cursor| cursor.0),
+                    Some(next) => after = PageCursor::decode(&next).map(|cursor| cursor.0),
                 }
             }
             got.sort_by(|(a, _), (b, _)| a.cmp(b));

@@ -15,7 +15,7 @@ pub(super) const MAX_WATCHERS: usize = 16;
 
 /// The data that all handlers share.
 #[derive(Clone)]
-pub(super) struct Shared {
+pub(super) struct HandlerState {
     pub view: Arc<dyn NodeView>,
     pub guard: super::Guard,
     pub watchers: Watchers,
@@ -29,7 +29,7 @@ pub(super) struct Shared {
 }
 
 /// The argument through which a handler gets this data.
-pub(super) type ApiView = State<Shared>;
+pub(super) type ApiView = State<HandlerState>;
 
 /// The places for watchers of events.
 #[derive(Clone)]

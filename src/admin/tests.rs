@@ -10,7 +10,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::task::JoinHandle;
 
-use super::cursor::Cursor;
+use super::cursor::PageCursor;
 use super::fake::FakeNode;
 use super::schema_check::fault;
 use super::view::{RouteView, RoutesPage};
@@ -988,7 +988,7 @@ async fn connections_end_with_the_server() {
 fn pages(routes: &[RouteView], limit: usize) -> Vec<RoutesPage> {
     let mut pages: Vec<RoutesPage> = Vec::new();
     loop {
-        let after = pages.last().map(|page| Cursor::decode(page.next.as_ref().unwrap()).unwrap().0);
+        let after = pages.last().map(|page| PageCursor::decode(page.next.as_ref().unwrap()).unwrap().0);
         let query = RoutesQuery { part: PageRange { after, limit }, ..RoutesQuery::default() };
         pages.push(query.page(routes.iter().cloned()));
         if pages.last().unwrap().next.is_none() {
@@ -1013,8 +1013,8 @@ proptest! {
 
     #[test]
     fn no_cursor_causes_a_panic(filter in ".*", garbage in ".{0,12}") {
-        let cursor = Cursor(filter);
-        prop_assert_eq!(Cursor::decode(&cursor.encode()), Some(cursor));
-        let _ = Cursor::decode(&garbage);
+        let cursor = PageCursor(filter);
+        prop_assert_eq!(PageCursor::decode(&cursor.encode()), Some(cursor));
+        let _ = PageCursor::decode(&garbage);
     }
 }

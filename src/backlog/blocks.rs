@@ -11,7 +11,7 @@ use tokio::sync::Notify;
 use super::block_ref::{Block, BlockRef, Released};
 use super::{BacklogBudget, Losses, Usage};
 use crate::message::BLOCK_NAME_BITS;
-use crate::store::{Changes, StateFile};
+use crate::store::{StateFile, StoreChanges};
 
 /// A block of message bodies that no backlog on this node refers to.
 #[derive(Clone, Copy, Debug)]
@@ -305,14 +305,14 @@ impl Blocks {
     // The disk and the keeper.
 
     /// Adds the removals of deleted blocks to `changes`. Call this before the backlogs' changes are added to the batch.
-    pub fn take_removed(&self, changes: &mut Changes) {
+    pub fn take_removed(&self, changes: &mut StoreChanges) {
         std::mem::take(&mut self.table.lock().removed)
             .into_iter()
             .for_each(|name| changes.remove_block(name));
     }
 
     /// Adds the new blocks to `changes`. Call this after the backlogs' changes are added to the batch.
-    pub fn take_unsaved(&self, changes: &mut Changes) {
+    pub fn take_unsaved(&self, changes: &mut StoreChanges) {
         let table = &mut *self.table.lock();
         for name in std::mem::take(&mut table.unsaved) {
             if let Some(bytes) = table.slots.get(&name).and_then(|slot| slot.bytes.clone()) {

@@ -14,7 +14,7 @@ use tokio::time::timeout;
 use super::connection::{BenchConnection, ClientError};
 use super::histogram::Histogram;
 use super::plan::Plan;
-use super::report::Times;
+use super::report::LatencyPercentiles;
 use crate::codec::packet::{Ack, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode};
 use crate::machine::spawn_in;
 use crate::topic::Topic;
@@ -25,7 +25,7 @@ const ATTEMPTS: u32 = 10;
 /// A step of a fleet's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
-pub enum Step {
+pub enum FleetStep {
     /// Each device connects, subscribes and disconnects
     Enroll,
     /// Each device is sent its commands
@@ -51,13 +51,13 @@ pub struct Fleet {
 #[derive(Clone, Debug, Serialize)]
 pub struct StepReport {
     /// The step.
-    pub step: Step,
+    pub step: FleetStep,
     /// The devices or the publishes.
     pub count: u64,
     /// The time for all of them.
     pub seconds: f64,
     /// The times for each: until a device is done, or until a window of publishes is acknowledged.
-    pub times_us: Times,
+    pub times_us: LatencyPercentiles,
     /// The broken promises.
     #[serde(flatten)]
     pub faults: Faults,
@@ -82,14 +82,14 @@ pub struct Faults {
 
 /// The work of one task.
 #[derive(Default)]
-struct Part {
+struct TaskOutcome {
     count: u64,
     times: Histogram,
     faults: Faults,
 }
 
 /// The messages that one device has got.
-struct Inbox {
+struct DeviceInbox {
     device: usize,
     commands: usize,
     /// Whether each command has arrived, and then each broadcast.
@@ -102,41 +102,41 @@ impl Fleet {
     ///
     /// # Errors
     /// A client cannot connect or subscribe, or loses its connection.
-    pub async fn run(self: &Arc<Self>, step: Step) -> Result<StepReport, ClientError> {
+    pub async fn run(self: &Arc<Self>, step: FleetStep) -> Result<StepReport, ClientError> {
         let (began, next, mut tasks) = (Instant::now(), Arc::new(AtomicUsize::new(0)), JoinSet::new());
         let count = match step {
-            Step::Enroll | Step::Return => self.plan.connecting,
-            Step::Command => self.plan.publish_at.len(),
-            Step::Broadcast => 1,
+            FleetStep::Enroll | FleetStep::Return => self.plan.connecting,
+            FleetStep::Command => self.plan.publish_at.len(),
+            FleetStep::Broadcast => 1,
         };
         for task in 0..count {
             let (fleet, next) = (self.clone(), next.clone());
             spawn_in(&mut tasks, async move {
                 match step {
-                    Step::Enroll | Step::Return => fleet.visit_all(step, &next).await,
-                    Step::Command | Step::Broadcast => fleet.publish_all(step, task).await,
+                    FleetStep::Enroll | FleetStep::Return => fleet.visit_all(step, &next).await,
+                    FleetStep::Command | FleetStep::Broadcast => fleet.publish_all(step, task).await,
                 }
             });
         }
-        let mut all = Part::default();
+        let mut all = TaskOutcome::default();
         while let Some(joined) = tasks.join_next().await {
             let part = joined.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))?;
             all.count += part.count;
             all.times.add(&part.times);
             all.faults.add(part.faults);
         }
-        let (seconds, times_us) = (began.elapsed().as_secs_f64(), Times::from(&all.times));
+        let (seconds, times_us) = (began.elapsed().as_secs_f64(), LatencyPercentiles::from(&all.times));
         Ok(StepReport { step, count: all.count, seconds, times_us, faults: all.faults })
     }
 
-    async fn visit_all(&self, step: Step, next: &AtomicUsize) -> Result<Part, ClientError> {
-        let mut part = Part::default();
+    async fn visit_all(&self, step: FleetStep, next: &AtomicUsize) -> Result<TaskOutcome, ClientError> {
+        let mut part = TaskOutcome::default();
         while let device = next.fetch_add(1, Ordering::Relaxed)
             && device < self.plan.publishers
         {
             let began = Instant::now();
             match step {
-                Step::Enroll => self.enroll(device).await?,
+                FleetStep::Enroll => self.enroll(device).await?,
                 _ => part.faults.add(self.come_back(device).await?),
             }
             part.times.record(began.elapsed());
@@ -177,7 +177,7 @@ impl Fleet {
     async fn come_back(&self, device: usize) -> Result<Faults, ClientError> {
         let mut connection = self.connect(device, device + 1, false).await?;
         let (commands, all) = (self.commands as usize, (self.commands + self.broadcasts) as usize);
-        let mut inbox = Inbox { device, commands, has: vec![false; all], faults: Faults::default() };
+        let mut inbox = DeviceInbox { device, commands, has: vec![false; all], faults: Faults::default() };
         inbox.faults.sessions_missing = u64::from(!connection.had_session);
         loop {
             let mut received = Vec::new();
@@ -203,7 +203,7 @@ impl Fleet {
     }
 
     /// Publishes at the broker with this number: the broadcasts, or the commands for the devices of the next broker.
-    async fn publish_all(&self, step: Step, broker: usize) -> Result<Part, ClientError> {
+    async fn publish_all(&self, step: FleetStep, broker: usize) -> Result<TaskOutcome, ClientError> {
         let (plan, brokers) = (&self.plan, self.plan.publish_at.len());
         let id = plan.client_id("fleet", broker);
         let transient = Plan { session_expiry: None, ..plan.clone() };
@@ -212,11 +212,11 @@ impl Fleet {
         let commands =
             (0..self.commands).flat_map(|number| devices.clone().map(move |it| (Some(it), number)));
         let mut messages: Box<dyn Iterator<Item = _> + Send> = match step {
-            Step::Command => Box::new(commands),
+            FleetStep::Command => Box::new(commands),
             _ => Box::new((0..self.broadcasts).map(|number| (None, number))),
         };
         let window = plan.window.min(connection.receive_maximum.into());
-        let mut part = Part::default();
+        let mut part = TaskOutcome::default();
         loop {
             let (began, mut open) = (Instant::now(), 0);
             for ((to, number), id) in messages.by_ref().take(window).zip((1..).map_while(NonZeroU16::new)) {
@@ -269,7 +269,7 @@ fn name_of(device: Option<usize>, number: usize) -> String {
     device.map_or_else(|| format!("all {number} "), |device| format!("{device} {number} "))
 }
 
-impl Inbox {
+impl DeviceInbox {
     fn take(&mut self, payload: &[u8]) {
         let mut words =
             payload.splitn(3, |byte| *byte == b' ').filter_map(|word| std::str::from_utf8(word).ok());
@@ -320,7 +320,8 @@ mod tests {
 
     #[test]
     fn an_inbox_tells_each_kind_of_wrong_message() {
-        let mut inbox = Inbox { device: 7, commands: 3, has: vec![false; 4], faults: Faults::default() };
+        let mut inbox =
+            DeviceInbox { device: 7, commands: 3, has: vec![false; 4], faults: Faults::default() };
         for (to, number) in [(Some(7), 1), (None, 0), (Some(7), 0), (Some(7), 1), (Some(8), 2), (None, 1)] {
             inbox.take(name_of(to, number).as_bytes());
         }

@@ -19,6 +19,6 @@ pub mod subscriber;
 pub mod tally;
 
 pub use connection::ClientError;
-pub use plan::{Plan, Shape};
-pub use report::Report;
+pub use plan::{LoadShape, Plan};
+pub use report::BenchReport;
 pub use run::{RunProgress, run};

@@ -26,7 +26,7 @@ const TIMER_SLACK: Duration = Duration::from_millis(2);
 
 /// The progress of a publisher, which other tasks read.
 #[derive(Debug, Default)]
-pub struct Flow {
+pub struct PublisherProgress {
     /// Number of messages that were sent.
     pub sent: AtomicU64,
     /// Number of messages that were acknowledged and not refused.
@@ -40,7 +40,7 @@ pub struct Flow {
     room: Notify,
 }
 
-impl Flow {
+impl PublisherProgress {
     /// Adds this many deliveries.
     pub fn deliver(&self, count: u64) {
         self.delivered.fetch_add(count, Ordering::Relaxed);
@@ -51,10 +51,10 @@ impl Flow {
 /// A connected publisher.
 pub struct BenchPublisher {
     connection: BenchConnection,
-    flow: Arc<Flow>,
-    messages: Messages,
+    flow: Arc<PublisherProgress>,
+    messages: BenchMessages,
     unacknowledged: Unacknowledged,
-    limits: Limits,
+    limits: PublisherLimits,
     clock: Clock,
     sent: u64,
     /// Number of deliveries for which the publisher no longer waits.
@@ -62,7 +62,7 @@ pub struct BenchPublisher {
 }
 
 /// The limits of a publisher.
-struct Limits {
+struct PublisherLimits {
     count: u64,
     /// `None` if there is no rate.
     schedule: Option<Schedule>,
@@ -83,7 +83,7 @@ impl BenchPublisher {
         plan: &Plan,
         number: usize,
         connection: BenchConnection,
-        flow: Arc<Flow>,
+        flow: Arc<PublisherProgress>,
         clock: Clock,
     ) -> Result<BenchPublisher, ClientError> {
         let ids =
@@ -91,9 +91,9 @@ impl BenchPublisher {
         Ok(BenchPublisher {
             connection,
             flow,
-            messages: Messages::new(plan, number)?,
+            messages: BenchMessages::new(plan, number)?,
             unacknowledged: Unacknowledged::new(ids),
-            limits: Limits {
+            limits: PublisherLimits {
                 count: plan.count_of(number).unwrap_or(u64::MAX),
                 schedule: plan.rate.map(|rate| Schedule::new(rate, number, plan.publishers)),
                 receivers: plan.receivers() as u64,
@@ -260,7 +260,7 @@ pub fn answer(packet_id: PacketId) -> Ack<'static> {
 }
 
 /// The encoded messages of a publisher. Stamp and packet identifier are written into them.
-struct Messages {
+struct BenchMessages {
     version: codec::packet::ProtocolVersion,
     /// Everything before the payload for each topic, and where the packet identifier is in it.
     heads: Vec<(Vec<u8>, Option<usize>)>,
@@ -269,8 +269,8 @@ struct Messages {
     publisher: u32,
 }
 
-impl Messages {
-    fn new(plan: &Plan, number: usize) -> Result<Messages, ClientError> {
+impl BenchMessages {
+    fn new(plan: &Plan, number: usize) -> Result<BenchMessages, ClientError> {
         let payload = vec![b'x'; plan.size];
         let head = |message| {
             let topic = plan.topic_of(number, message);
@@ -289,7 +289,7 @@ impl Messages {
             Ok((head, packet_id_at))
         };
         let heads = (0..plan.topics.max(1)).map(head).collect::<Result<_, ClientError>>()?;
-        Ok(Messages { version: plan.version, heads, payload, run: plan.run, publisher: number as u32 })
+        Ok(BenchMessages { version: plan.version, heads, payload, run: plan.run, publisher: number as u32 })
     }
 
     #[inline]

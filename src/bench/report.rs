@@ -5,13 +5,13 @@ use std::time::Duration;
 use serde::Serialize;
 
 use super::histogram::Histogram;
-use super::plan::{Plan, Shape};
+use super::plan::{LoadShape, Plan};
 use super::tally::Sums;
 use crate::codec::packet::QoS;
 
 /// Times in microseconds. `None` if nothing was measured.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Times {
+pub struct LatencyPercentiles {
     /// Half of the times are not longer.
     pub p50: Option<u64>,
     /// 99 of 100 times are not longer.
@@ -22,10 +22,10 @@ pub struct Times {
     pub max: Option<u64>,
 }
 
-impl From<&Histogram> for Times {
-    fn from(histogram: &Histogram) -> Times {
+impl From<&Histogram> for LatencyPercentiles {
+    fn from(histogram: &Histogram) -> LatencyPercentiles {
         let micros = |time: Option<Duration>| Some(time?.as_micros() as u64);
-        Times {
+        LatencyPercentiles {
             p50: micros(histogram.percentile(0.5)),
             p99: micros(histogram.percentile(0.99)),
             p999: micros(histogram.percentile(0.999)),
@@ -36,7 +36,7 @@ impl From<&Histogram> for Times {
 
 /// The result of a run.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Report {
+pub struct BenchReport {
     /// Time from the first publish to the last message.
     pub seconds: f64,
     /// Connections that were opened.
@@ -48,7 +48,7 @@ pub struct Report {
     /// Connections a second while they were opened.
     pub connections_per_second: f64,
     /// Times for opening a connection, until CONNACK.
-    pub connect_us: Times,
+    pub connect_us: LatencyPercentiles,
     /// Messages sent.
     pub published: u64,
     /// Messages sent a second.
@@ -58,7 +58,7 @@ pub struct Report {
     /// Messages refused, at QoS 1 and 2.
     pub refused: u64,
     /// Times from PUBLISH to PUBACK or PUBCOMP.
-    pub acknowledged_us: Times,
+    pub acknowledged_us: LatencyPercentiles,
     /// Number of deliveries that the sent messages need.
     pub expected: u64,
     /// Messages received, without repeated ones.
@@ -68,7 +68,7 @@ pub struct Report {
     /// Bytes of payload received a second.
     pub bytes_per_second: f64,
     /// Times from sending a message to receiving it. With a rate, they count from when the message was due.
-    pub latency_us: Times,
+    pub latency_us: LatencyPercentiles,
     /// Deliveries that did not arrive.
     pub lost: u64,
     /// Lost deliveries of messages that were not acknowledged. The broker had not promised them.
@@ -114,40 +114,40 @@ pub struct ReportCounts {
     pub latency: Histogram,
 }
 
-impl Report {
+impl BenchReport {
     /// Creates the report.
-    pub fn new(plan: &Plan, counts: &ReportCounts) -> Report {
+    pub fn new(plan: &Plan, counts: &ReportCounts) -> BenchReport {
         let receivers = plan.receivers() as u64;
         let sums = &counts.sums;
         let a_second = |count: u64, time: Duration| count as f64 / time.as_secs_f64().max(1e-9);
-        let acknowledges = plan.qos != QoS::AtMostOnce && plan.shape != Shape::Subscribe;
+        let acknowledges = plan.qos != QoS::AtMostOnce && plan.shape != LoadShape::Subscribe;
         // A refused message need not arrive, although it may have.
         let expected = (counts.sent - counts.refused.min(counts.sent)) * receivers;
         let lost = match plan.shape {
-            Shape::Subscribe => sums.missing,
+            LoadShape::Subscribe => sums.missing,
             _ => expected.saturating_sub(sums.received),
         };
         let in_doubt = match acknowledges {
             true => counts.sent.saturating_sub(counts.acknowledged + counts.refused) * receivers,
             false => 0,
         };
-        let mut report = Report {
+        let mut report = BenchReport {
             seconds: counts.publishing.max(counts.receiving).as_secs_f64(),
             connections: counts.connections,
             connections_failed: counts.failed.len() as u64,
             connections_lost: counts.lost.len() as u64,
             connections_per_second: a_second(counts.connections, counts.connecting),
-            connect_us: Times::from(&counts.connect),
+            connect_us: LatencyPercentiles::from(&counts.connect),
             published: counts.sent,
             published_per_second: a_second(counts.sent, counts.publishing),
             acknowledged: counts.acknowledged,
             refused: counts.refused,
-            acknowledged_us: Times::from(&counts.acknowledgement),
+            acknowledged_us: LatencyPercentiles::from(&counts.acknowledgement),
             expected,
             received: sums.received,
             received_per_second: a_second(sums.received, counts.receiving),
             bytes_per_second: a_second(sums.bytes, counts.receiving),
-            latency_us: Times::from(&counts.latency),
+            latency_us: LatencyPercentiles::from(&counts.latency),
             lost,
             lost_unacknowledged: lost.min(in_doubt),
             duplicates: sums.duplicates,
@@ -173,7 +173,7 @@ impl Report {
             find(self.duplicates, "QoS 2 messages arrived more than once");
         }
         find(self.out_of_order, "messages arrived after a later one of the same publisher");
-        if plan.shape != Shape::Subscribe {
+        if plan.shape != LoadShape::Subscribe {
             find(self.unexpected, "messages were not from this run, or reached the wrong subscriber");
         }
         for (what, reasons) in [("could not be opened", &counts.failed), ("ended early", &counts.lost)] {

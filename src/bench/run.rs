@@ -13,12 +13,12 @@ use tokio::time::{MissedTickBehavior, interval, sleep_until};
 
 use super::connection::{BenchConnection, ClientError};
 use super::histogram::Histogram;
-use super::plan::{Plan, Shape};
-use super::publisher::{BenchPublisher, Flow};
-use super::report::{Report, ReportCounts, Times};
+use super::plan::{LoadShape, Plan};
+use super::publisher::{BenchPublisher, PublisherProgress};
+use super::report::{BenchReport, LatencyPercentiles, ReportCounts};
 use super::stamp::Clock;
 use super::subscriber::BenchSubscriber;
-use super::tally::{Sums, Tally};
+use super::tally::{SubscriberTally, Sums};
 use crate::machine::spawn_in;
 
 /// How often progress is reported.
@@ -40,7 +40,7 @@ pub struct RunProgress {
     /// Messages received since the last report.
     pub received: u64,
     /// Delivery times of these messages.
-    pub latency: Times,
+    pub latency: LatencyPercentiles,
     /// Deliveries that have not arrived yet.
     pub outstanding: u64,
 }
@@ -48,16 +48,16 @@ pub struct RunProgress {
 /// Performs a run until it is complete or `stop` is ready. `tell` gets the progress every second.
 ///
 /// # Errors
-/// A client cannot connect or subscribe, so there is nothing to measure. With [`Shape::Idle`], such clients are counted
+/// A client cannot connect or subscribe, so there is nothing to measure. With [`LoadShape::Idle`], such clients are counted
 /// instead.
 pub async fn run(
     plan: Plan,
     stop: impl Future<Output = ()>,
     mut tell: impl FnMut(&RunProgress),
-) -> Result<Report, ClientError> {
+) -> Result<BenchReport, ClientError> {
     let mut stop = pin!(stop);
     let plan = Arc::new(plan);
-    let mut run = Run::new(&plan);
+    let mut run = BenchRun::new(&plan);
     let connected = {
         let connecting = run.connect(&plan, &mut tell);
         tokio::select! {
@@ -78,32 +78,32 @@ struct Clients {
     subscribers: Vec<BenchConnection>,
 }
 
-struct Run {
-    flows: Arc<Vec<Arc<Flow>>>,
-    tallies: Vec<Arc<Mutex<Tally>>>,
+struct BenchRun {
+    flows: Arc<Vec<Arc<PublisherProgress>>>,
+    tallies: Vec<Arc<Mutex<SubscriberTally>>>,
     counts: ReportCounts,
     before: (Sums, Histogram, u64),
 }
 
 #[derive(Clone, Copy)]
-enum Role {
+enum BenchRole {
     Publisher,
     Subscriber,
 }
 
-impl Run {
-    fn new(plan: &Plan) -> Run {
+impl BenchRun {
+    fn new(plan: &Plan) -> BenchRun {
         let publishers =
-            if plan.receivers() > 0 || plan.shape == Shape::Publish { plan.publishers } else { 0 };
+            if plan.receivers() > 0 || plan.shape == LoadShape::Publish { plan.publishers } else { 0 };
         let tally = |subscriber| match plan.shape {
-            Shape::Pairs | Shape::Fleet => Tally::new(plan.run, subscriber as u32, 1),
-            Shape::Subscribe => Tally::of_others(),
-            Shape::FanOut | Shape::Share | Shape::Publish | Shape::Idle => {
-                Tally::new(plan.run, 0, plan.publishers)
+            LoadShape::Pairs | LoadShape::Fleet => SubscriberTally::new(plan.run, subscriber as u32, 1),
+            LoadShape::Subscribe => SubscriberTally::of_others(),
+            LoadShape::FanOut | LoadShape::Share | LoadShape::Publish | LoadShape::Idle => {
+                SubscriberTally::new(plan.run, 0, plan.publishers)
             }
         };
-        Run {
-            flows: Arc::new((0..publishers).map(|_| Arc::new(Flow::default())).collect()),
+        BenchRun {
+            flows: Arc::new((0..publishers).map(|_| Arc::new(PublisherProgress::default())).collect()),
             tallies: (0..subscribers(plan))
                 .map(|subscriber| Arc::new(Mutex::new(tally(subscriber))))
                 .collect(),
@@ -122,12 +122,13 @@ impl Run {
     ) -> Result<Clients, ClientError> {
         let began = Instant::now();
         let mut clients = Clients::default();
-        let publishers = if plan.shape == Shape::Subscribe { 0 } else { plan.publishers };
-        for (role, count) in [(Role::Subscriber, subscribers(plan)), (Role::Publisher, publishers)] {
+        let publishers = if plan.shape == LoadShape::Subscribe { 0 } else { plan.publishers };
+        for (role, count) in [(BenchRole::Subscriber, subscribers(plan)), (BenchRole::Publisher, publishers)]
+        {
             let connections = self.connect_all(plan, role, count, tell).await?;
             match role {
-                Role::Publisher => clients.publishers = connections,
-                Role::Subscriber => clients.subscribers = connections,
+                BenchRole::Publisher => clients.publishers = connections,
+                BenchRole::Subscriber => clients.subscribers = connections,
             }
         }
         self.counts.connecting = began.elapsed();
@@ -137,7 +138,7 @@ impl Run {
     async fn connect_all(
         &mut self,
         plan: &Arc<Plan>,
-        role: Role,
+        role: BenchRole,
         count: usize,
         tell: &mut impl FnMut(&RunProgress),
     ) -> Result<Vec<BenchConnection>, ClientError> {
@@ -172,7 +173,7 @@ impl Run {
                     self.counts.connect.record(took);
                     opened.push((number, connection));
                 }
-                Err(error) if plan.shape == Shape::Idle => self.counts.failed.push(error.to_string()),
+                Err(error) if plan.shape == LoadShape::Idle => self.counts.failed.push(error.to_string()),
                 Err(error) => return Err(error),
             }
         }
@@ -304,13 +305,13 @@ impl Run {
             connections: connections as u64,
             published: sent - self.before.2,
             received: sums.received - self.before.0.received,
-            latency: Times::from(&latency.since(&self.before.1)),
+            latency: LatencyPercentiles::from(&latency.since(&self.before.1)),
             outstanding: self.owed(plan).saturating_sub(sums.received),
         });
         self.before = (sums, latency, sent);
     }
 
-    fn report(mut self, plan: &Plan) -> Report {
+    fn report(mut self, plan: &Plan) -> BenchReport {
         let counts = &mut self.counts;
         for flow in self.flows.iter() {
             counts.sent += flow.sent.load(Ordering::Relaxed);
@@ -321,27 +322,27 @@ impl Run {
         for tally in &self.tallies {
             tally.lock().add_to(&mut counts.sums, &mut counts.latency);
         }
-        Report::new(plan, counts)
+        BenchReport::new(plan, counts)
     }
 }
 
 fn subscribers(plan: &Plan) -> usize {
     match plan.shape {
-        Shape::Pairs | Shape::Fleet => plan.publishers,
-        Shape::FanOut | Shape::Share | Shape::Subscribe => plan.subscribers,
-        Shape::Publish | Shape::Idle => 0,
+        LoadShape::Pairs | LoadShape::Fleet => plan.publishers,
+        LoadShape::FanOut | LoadShape::Share | LoadShape::Subscribe => plan.subscribers,
+        LoadShape::Publish | LoadShape::Idle => 0,
     }
 }
 
-async fn open(plan: &Plan, role: Role, number: usize) -> Result<BenchConnection, ClientError> {
+async fn open(plan: &Plan, role: BenchRole, number: usize) -> Result<BenchConnection, ClientError> {
     let (addresses, name) = match role {
-        Role::Publisher => (&plan.publish_at, "publisher"),
-        Role::Subscriber => (&plan.subscribe_at, "subscriber"),
+        BenchRole::Publisher => (&plan.publish_at, "publisher"),
+        BenchRole::Subscriber => (&plan.subscribe_at, "subscriber"),
     };
     let address = &addresses[number % addresses.len()];
-    let idle = plan.shape == Shape::Idle;
+    let idle = plan.shape == LoadShape::Idle;
     let mut connection = BenchConnection::open(plan, address, &plan.client_id(name, number), idle).await?;
-    if matches!(role, Role::Subscriber) {
+    if matches!(role, BenchRole::Subscriber) {
         for filters in plan.filters_of(number).chunks(FILTERS_MAX) {
             connection.subscribe(filters, plan.qos).await?;
         }

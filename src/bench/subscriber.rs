@@ -8,9 +8,9 @@ use tokio::sync::watch;
 
 use super::connection::{BenchConnection, ClientError};
 use super::plan::Plan;
-use super::publisher::{Flow, answer};
+use super::publisher::{PublisherProgress, answer};
 use super::stamp::Clock;
-use super::tally::Tally;
+use super::tally::SubscriberTally;
 use crate::codec;
 use crate::codec::packet::{Packet, ProtocolVersion, QoS};
 
@@ -19,9 +19,9 @@ pub struct BenchSubscriber {
     connection: BenchConnection,
     version: ProtocolVersion,
     /// The lock is held while the messages of one read are counted.
-    tally: Arc<Mutex<Tally>>,
+    tally: Arc<Mutex<SubscriberTally>>,
     /// The flows of all publishers, by number.
-    flows: Arc<Vec<Arc<Flow>>>,
+    flows: Arc<Vec<Arc<PublisherProgress>>>,
     clock: Clock,
 }
 
@@ -30,8 +30,8 @@ impl BenchSubscriber {
     pub fn new(
         plan: &Plan,
         connection: BenchConnection,
-        tally: Arc<Mutex<Tally>>,
-        flows: Arc<Vec<Arc<Flow>>>,
+        tally: Arc<Mutex<SubscriberTally>>,
+        flows: Arc<Vec<Arc<PublisherProgress>>>,
         clock: Clock,
     ) -> BenchSubscriber {
         BenchSubscriber { connection, version: plan.version, tally, flows, clock }

@@ -96,7 +96,7 @@ fn set(missing: &mut [u64; WORDS], number: u64, to: bool) -> bool {
 
 /// The messages that one subscriber has received.
 #[derive(Clone, Debug, Default)]
-pub struct Tally {
+pub struct SubscriberTally {
     /// The run whose messages count. `None` for the run of the first message.
     run: Option<u32>,
     /// Whether the messages are from another process, which may have begun earlier.
@@ -126,15 +126,20 @@ pub struct Sums {
     pub bytes: u64,
 }
 
-impl Tally {
+impl SubscriberTally {
     /// Creates a tally for `count` publishers, beginning with number `first`.
-    pub fn new(run: u32, first: u32, count: usize) -> Tally {
-        Tally { run: Some(run), first, streams: vec![PairTally::default(); count], ..Tally::default() }
+    pub fn new(run: u32, first: u32, count: usize) -> SubscriberTally {
+        SubscriberTally {
+            run: Some(run),
+            first,
+            streams: vec![PairTally::default(); count],
+            ..SubscriberTally::default()
+        }
     }
 
     /// Creates a tally for the messages of another process.
-    pub fn of_others() -> Tally {
-        Tally { of_others: true, ..Tally::default() }
+    pub fn of_others() -> SubscriberTally {
+        SubscriberTally { of_others: true, ..SubscriberTally::default() }
     }
 
     /// Notes a message that arrived at this time, in nanoseconds since 1970. Returns the number of its publisher if the
@@ -254,7 +259,7 @@ mod tests {
 
     #[test]
     fn a_tally_counts_only_messages_for_its_subscriber() {
-        let mut tally = Tally::new(9, 5, 2);
+        let mut tally = SubscriberTally::new(9, 5, 2);
         let message =
             |run, publisher, number| PayloadStamp { run, publisher, number, sent: 1_000_000 }.to_bytes();
         assert_eq!(tally.note(&message(9, 5, 0), 3_000_000), Some(5));
@@ -276,7 +281,7 @@ mod tests {
 
     #[test]
     fn messages_of_another_process_count_from_the_first_one() {
-        let mut tally = Tally::of_others();
+        let mut tally = SubscriberTally::of_others();
         for (run, publisher, number) in [(3, 1, 100), (3, 1, 103), (3, 0, 7), (3, 1, 102), (4, 1, 104)] {
             tally.note(&PayloadStamp { run, publisher, number, sent: 0 }.to_bytes(), 0);
         }

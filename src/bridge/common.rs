@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 
 use super::local::LocalSession;
 use super::{BridgeConfig, BridgeContext, OptionsByBridge, WAIT_MAX, run};
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::broker::BRIDGE_CLIENTS;
 use crate::machine::spawn_in;
 
@@ -75,7 +75,7 @@ impl CommonBridges {
     pub async fn retire_others(&self, configs: &[BridgeConfig]) {
         let (broker, node) = (&self.node.broker, &self.node.name);
         for id in broker.sessions.bridge_sessions_here() {
-            let (lane, ordinary) = Lane::of_session(&id);
+            let (lane, ordinary) = EdgeLane::of_session(&id);
             let name = ordinary
                 .strip_prefix(BRIDGE_CLIENTS)
                 .and_then(|rest| rest.strip_suffix(node)?.strip_suffix('/'));

@@ -11,7 +11,7 @@ use super::relay::LOCAL_VERSION;
 use super::retained::{LocalRetained, NONE, PayloadDigest, digest};
 use super::state_topic;
 use super::subscriptions::BridgeSubscribeOptions;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::broker::{BRIDGE_CLIENTS, Broker, Capabilities, KEEP_ORDER, Kick};
 use crate::codec;
 use crate::codec::encoded;
@@ -58,7 +58,7 @@ pub enum LocalError {
 
 impl LocalSession {
     /// Describes the session of the bridge `name` on the node `node`.
-    pub fn new(broker: Arc<Broker>, name: &str, node: &str, lane: Lane) -> LocalSession {
+    pub fn new(broker: Arc<Broker>, name: &str, node: &str, lane: EdgeLane) -> LocalSession {
         LocalSession {
             broker,
             id: lane.session(&format!("{BRIDGE_CLIENTS}{name}/{node}")),
@@ -79,7 +79,7 @@ impl LocalSession {
             let frame = stream.ask(&[]).await?;
             unanswered -= usize::from(matches!(codec::decode(&frame, LOCAL_VERSION), Ok(Packet::SubAck(_))));
         }
-        if Lane::of_session(&self.id).0 == Lane::Ordinary {
+        if EdgeLane::of_session(&self.id).0 == EdgeLane::Ordinary {
             self.unsubscribe_others();
         }
         Ok((was_present, self.broker.sessions.keep_queued(&self.id, goes_out)))
@@ -298,7 +298,7 @@ pub async fn close(mut stream: PacketStream) {
 /// session for urgent topics is listed as the bridge's name with the suffix of its client identifier.
 pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
     for id in broker.sessions.bridge_sessions() {
-        let (lane, ordinary) = Lane::of_session(&id);
+        let (lane, ordinary) = EdgeLane::of_session(&id);
         let Some((name, of)) = ordinary.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.split_once('/'))
         else {
             continue;

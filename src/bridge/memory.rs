@@ -12,7 +12,7 @@ use super::config::BridgeConfig;
 use super::exchange::CrossConnectionState;
 use super::retained::RetainedEntry;
 use super::topics::TopicMapping;
-use crate::access::lane::{Lane, LaneTopics};
+use crate::access::lane::{EdgeLane, LaneTopics};
 use crate::machine::{BlockingTask, clock, spawn_blocking};
 use crate::store::DataDir;
 
@@ -73,7 +73,7 @@ impl BridgeStateFile {
                 .collect(),
             ..SavedBridgeState::default()
         };
-        let lane = if topics.lane == Lane::Urgent { URGENT } else { "" };
+        let lane = if topics.lane == EdgeLane::Urgent { URGENT } else { "" };
         let name = format!("{PREFIX}{}{lane}{SUFFIX}", config.name);
         let reading = spawn_blocking({
             let (dir, name) = (dir.clone(), name.clone());

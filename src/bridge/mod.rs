@@ -50,7 +50,7 @@ pub(crate) use config::BridgeTable;
 pub use config::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, OptionsByBridge, RenamedTopic};
 pub use remote::RemoteError;
 
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
 use crate::broker::{BRIDGE_CLIENTS, Broker};
 use crate::edge::Uplink;
@@ -152,7 +152,7 @@ impl Bridges {
         let (dir, mut stopping) = (self.dir.take(), self.stopping.subscribe());
         self.running.push(spawn(async move {
             let mut kept: HashSet<String> =
-                names.iter().flat_map(|name| Lane::BOTH.map(|lane| lane.session(name))).collect();
+                names.iter().flat_map(|name| EdgeLane::BOTH.map(|lane| lane.session(name))).collect();
             local::retire_others(&broker, &node, &mut kept).await;
             if let Some(dir) = dir {
                 let _ = spawn_blocking(move || memory::forget_others(&dir, &names)).await;
@@ -207,7 +207,7 @@ impl BridgeStates {
     pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
         let is_late = |bridge: &str, owner: &str| {
             let id = format!("{BRIDGE_CLIENTS}{bridge}/{owner}");
-            Lane::BOTH
+            EdgeLane::BOTH
                 .into_iter()
                 .filter_map(|lane| self.0.broker.sessions.find(&lane.session(&id)))
                 .filter_map(|it| it.lock().session.oldest()?.taken_at)

@@ -32,7 +32,7 @@ use super::subscriptions::{BridgeSubscribeOptions, RemoteSubscriptions};
 use super::suspects::{DisconnectCause, SuspectedPackets};
 use super::topics::{BridgedTopics, TopicMapping};
 use super::watchdog::Watchdog;
-use crate::access::lane::{Lane, LaneTopics};
+use crate::access::lane::{EdgeLane, LaneTopics};
 use crate::broker::Capabilities;
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling};
 use crate::codec::{self, DecodeError};
@@ -148,7 +148,7 @@ impl BridgeLane {
         node: BridgeContext,
     ) -> Result<BridgeLane, RemoteError> {
         let remote = Remote::new(&config, &options)?;
-        Ok(BridgeLane::new(Lane::Ordinary, config, options, node, remote))
+        Ok(BridgeLane::new(EdgeLane::Ordinary, config, options, node, remote))
     }
 
     /// Creates the second lane (pair of connections), for urgent topics. It has no state topics: the ordinary lane
@@ -157,7 +157,7 @@ impl BridgeLane {
         let (config, node) = (self.config.clone(), self.node.clone());
         let options =
             BridgeOptions { local_state_topic: None, remote_state_topic: None, ..self.options.clone() };
-        let lane = BridgeLane::new(Lane::Urgent, config, options, node, self.remote.clone());
+        let lane = BridgeLane::new(EdgeLane::Urgent, config, options, node, self.remote.clone());
         BridgeLane {
             client_id: format!("{}-urgent", self.client_id),
             own_mark: self.own_mark.clone(),
@@ -166,7 +166,7 @@ impl BridgeLane {
     }
 
     fn new(
-        lane: Lane,
+        lane: EdgeLane,
         config: BridgeConfig,
         options: BridgeOptions,
         node: BridgeContext,
@@ -202,7 +202,7 @@ impl BridgeLane {
     }
 
     /// Returns this bridge's local session for its urgent or its ordinary topics.
-    fn session(&self, lane: Lane) -> LocalSession {
+    fn session(&self, lane: EdgeLane) -> LocalSession {
         LocalSession::new(self.node.broker.clone(), &self.config.name, &self.node.name, lane)
     }
 
@@ -298,7 +298,7 @@ impl BridgeLane {
         let keep_alive = accepted.keep_alive;
         let mut exchange = self.begin_exchange(accepted).await;
         // The connection for ordinary topics opens after the one for urgent topics, so the whole bridge is up now.
-        if self.topics.lane == Lane::Ordinary {
+        if self.topics.lane == EdgeLane::Ordinary {
             self.node.metrics.up.with_label_values(&[&self.config.name]).set(1);
             tracing::info!(bridge = self.config.name, address = self.config.address, "bridge connected");
         }
@@ -491,7 +491,7 @@ impl BridgeLane {
     /// Returns whether these connections are for urgent topics, no topic is urgent any more, and no message is known to
     /// wait on either side.
     fn is_unused(&self, exchange: &BridgeExchange) -> bool {
-        self.topics.lane == Lane::Urgent
+        self.topics.lane == EdgeLane::Urgent
             && self.topics.urgent.is_empty()
             && self.bridge_state.subscriptions.known.is_empty()
             && exchange.gate.is_ping_answered()
@@ -501,7 +501,7 @@ impl BridgeLane {
 
     /// Returns the number of messages in the bridge's urgent and ordinary sessions on this node.
     fn waiting(&self) -> usize {
-        Lane::BOTH.into_iter().map(|lane| self.session(lane).backlog()).sum()
+        EdgeLane::BOTH.into_iter().map(|lane| self.session(lane).backlog()).sum()
     }
 
     /// Handles the packets that have come from the other broker. A message that cannot be read is skipped, because it

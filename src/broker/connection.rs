@@ -17,14 +17,14 @@ use super::publish::{PublishRejection, PublishSource, Publisher, RecentTopics, a
 use super::settings::Limits;
 use super::subscribe::LongRequest;
 use crate::access::ListenerScope;
-use crate::access::callout::actions::Action;
+use crate::access::callout::actions::CalloutAction;
 use crate::backlog::{BacklogReceiver, Exit};
 use crate::codec::packet::{Disconnect, Packet, PacketId, Properties, Publish, QoS, ReasonCode, Subscribe};
 use crate::codec::{AckKind, PlainAck};
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening, TraceEvent};
 use crate::session::Session;
-use crate::session::ack_ring::Owed;
+use crate::session::ack_ring::OwedAck;
 use crate::session::alias::TopicAliases;
 use crate::topic::Topic;
 
@@ -145,7 +145,7 @@ impl ClientConnection {
                 let of_alias = || topic_of_alias(&self.aliases, self.mounted.as_deref(), publish);
                 let topic = publish.topic.map(|topic| topic.as_str()).or_else(of_alias);
                 let Some(topic) = topic else { return false }; // `handle_packet` refuses it.
-                let action = Action::Publish { qos: publish.qos as u8, retain: publish.retain };
+                let action = CalloutAction::Publish { qos: publish.qos as u8, retain: publish.retain };
                 self.authorizer.request(std::iter::once((action, topic)), now)
             }
             Packet::Subscribe(subscribe) => {
@@ -153,7 +153,8 @@ impl ClientConnection {
                 let filters: Vec<_> = filters
                     .map(|(filter, _)| broker.routing.filter_for_service(&self.client, filter))
                     .collect();
-                self.authorizer.request(filters.iter().map(|filter| (Action::Subscribe, &**filter)), now)
+                self.authorizer
+                    .request(filters.iter().map(|filter| (CalloutAction::Subscribe, &**filter)), now)
             }
             _ => false,
         }
@@ -272,8 +273,12 @@ impl ClientConnection {
                 let mut is_forbidden = |filter: &str| {
                     let written = &*broker.routing.filter_for_service(&self.client, filter);
                     let target = AuthzTarget { written, resolved: None };
-                    self.authorizer.authorize(&broker.permissions, &self.client, Action::Subscribe, target)
-                        != AuthzDecision::Allow
+                    self.authorizer.authorize(
+                        &broker.permissions,
+                        &self.client,
+                        CalloutAction::Subscribe,
+                        target,
+                    ) != AuthzDecision::Allow
                 };
                 let of_bridge = self.is_bridge.then(|| of_bridge(subscribe));
                 let subscribe = of_bridge.as_ref().unwrap_or(subscribe);
@@ -559,7 +564,7 @@ impl ClientConnection {
                 // A client of 3.1.1 is disconnected: the only answer to its publish is an acknowledgement, which would
                 // promise delivery [MQTT-3.3.5-2 of 3.1.1]. It may send the publish again with the same identifier.
                 if let Some(&Publisher { packet_id, .. }) = publisher.filter(|_| !self.announces_limits()) {
-                    self.client.lock().session.acknowledge_former(Owed { packet_id, qos, reason }, 0);
+                    self.client.lock().session.acknowledge_former(OwedAck { packet_id, qos, reason }, 0);
                     return Err(PacketCloseReason::Violation(reason));
                 }
                 (reason, false)

@@ -16,7 +16,7 @@ use super::naming::{EDGE_CONTROL, UPLINK_CLIENTS};
 use super::retained::{RetainedMessages, value};
 use super::tables::EdgeRights;
 use crate::access::acl::Refusal;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::log_throttle::LogThrottle;
 use crate::message::ApplicationMessage;
@@ -169,14 +169,14 @@ impl EdgeLinks {
 
 impl EdgeLink {
     /// Returns whether this connection carries the edge's ordinary or its urgent topics.
-    pub fn lane(&self) -> Lane {
-        Lane::of_session(self.client.id()).0
+    pub fn lane(&self) -> EdgeLane {
+        EdgeLane::of_session(self.client.id()).0
     }
 
     /// Returns the filters that the edge's ordinary session has to leave to its urgent session. Returns `None` unless
     /// this is the current connection of the ordinary session, at the hub.
     pub fn diverted(&self) -> Option<Vec<String>> {
-        let is_current = self.lane() == Lane::Ordinary && self.client.lock().epoch == self.epoch;
+        let is_current = self.lane() == EdgeLane::Ordinary && self.client.lock().epoch == self.epoch;
         let rights = self.rights.as_ref().filter(|_| is_current)?;
         Some(if self.has_urgent_lane { rights.topics.urgent_downward() } else { Vec::new() })
     }

@@ -27,7 +27,7 @@ use crate::codec::packet::{
 };
 use crate::custody::SessionPart;
 use crate::message::{ApplicationMessage, OtherNode, PortableMessage, PublishId};
-use crate::store::Changes;
+use crate::store::StoreChanges;
 use crate::topic::Topic;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V500;
@@ -607,7 +607,7 @@ fn output_waits_for_the_disk() {
     broker.storage.note_unsaved();
     broker.storage.gate.wait_for_disk();
     let save = |succeeds| {
-        let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut Changes::default());
+        let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut StoreChanges::default());
         broker.storage.note_disk(succeeds);
         match succeeds {
             true => broker.storage.release_waiting(saving.waiting),

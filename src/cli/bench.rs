@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::remote::ask::{print, tell as tell_line};
 use super::run::{StopSignals, runtime_with};
 use super::table::TextTable;
-use crate::bench::fleet::{Fleet, Step};
-use crate::bench::report::Times;
-use crate::bench::{self, Plan, Report, RunProgress, Shape};
+use crate::bench::fleet::{Fleet, FleetStep};
+use crate::bench::report::LatencyPercentiles;
+use crate::bench::{self, BenchReport, LoadShape, Plan, RunProgress};
 use crate::codec::packet::{ProtocolVersion, QoS};
 use crate::pki;
 use crate::text_file;
@@ -23,7 +23,7 @@ use crate::unit::duration;
 pub(super) struct Bench {
     /// The senders and receivers
     #[arg(value_enum, default_value = "pairs")]
-    shape: Shape,
+    shape: LoadShape,
     /// Brokers to connect to, in turn; for subscribers as well, unless --subscribe-at is given
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', default_value = "127.0.0.1:1883")]
     at: Vec<String>,
@@ -47,7 +47,7 @@ pub(super) struct Bench {
     broadcasts: u32,
     /// The steps of a fleet that this run does
     #[arg(long, value_enum, value_delimiter = ',', default_value = "enroll,command,broadcast,return")]
-    steps: Vec<Step>,
+    steps: Vec<FleetStep>,
     /// Quality of service of messages and subscriptions
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=2))]
     qos: u8,
@@ -77,7 +77,7 @@ pub(super) struct Bench {
     patience: String,
     /// Protocol version
     #[arg(long, value_enum, default_value = "5.0")]
-    protocol: Protocol,
+    protocol: MqttVersionArg,
     /// How long the broker keeps the clients' sessions after their connections have ended; only with MQTT 5.0 [default:
     /// not at all; a day in a fleet]
     #[arg(long, value_name = "TIME")]
@@ -116,7 +116,7 @@ The exit code is 1 if the broker broke a promise: an acknowledged message did no
 message arrived after a later one of its publisher, or a connection was lost. Lost QoS 0 messages are only reported.";
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Protocol {
+enum MqttVersionArg {
     #[value(name = "3.1.1")]
     V311,
     #[value(name = "5.0")]
@@ -124,10 +124,10 @@ enum Protocol {
 }
 
 impl Bench {
-    pub(super) fn execute(self) -> Result<(), Failure> {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
         let plan = self.plan()?;
         let runtime = runtime_with(Some(self.threads as usize))?;
-        if self.shape == Shape::Fleet {
+        if self.shape == LoadShape::Fleet {
             return runtime.block_on(self.run_fleet(plan));
         }
         let report = runtime.block_on(async {
@@ -139,7 +139,7 @@ impl Bench {
             };
             bench::run(plan.clone(), stop.wait(), tell)
                 .await
-                .map_err(|error| Failure::Bench(error.to_string()))
+                .map_err(|error| CommandFailure::Bench(error.to_string()))
         })?;
         print(&match self.json {
             true => serde_json::to_string_pretty(&report).unwrap_or_default(),
@@ -147,18 +147,18 @@ impl Bench {
         })?;
         match report.broken.is_empty() {
             true => Ok(()),
-            false => Err(Failure::Bench(report.broken.join("\n"))),
+            false => Err(CommandFailure::Bench(report.broken.join("\n"))),
         }
     }
 
-    async fn run_fleet(&self, mut plan: Plan) -> Result<(), Failure> {
+    async fn run_fleet(&self, mut plan: Plan) -> Result<(), CommandFailure> {
         plan.session_expiry.get_or_insert(Duration::from_secs(86_400));
         let fleet = Arc::new(Fleet { plan, commands: self.commands, broadcasts: self.broadcasts });
         let (mut reports, mut table) =
             (Vec::new(), TextTable::new(&["", "COUNT", "SECONDS", "P50", "P99", "LONGEST"]));
         for step in &self.steps {
-            let report = fleet.run(*step).await.map_err(|error| Failure::Bench(error.to_string()))?;
-            let (name, Times { p50, p99, max, .. }) =
+            let report = fleet.run(*step).await.map_err(|error| CommandFailure::Bench(error.to_string()))?;
+            let (name, LatencyPercentiles { p50, p99, max, .. }) =
                 (format!("{step:?}").to_lowercase(), report.times_us.clone());
             if !self.json {
                 tell_line(&format!("{name}: done"));
@@ -172,34 +172,36 @@ impl Bench {
             false => format!("\n{table}"),
         })?;
         let broken: Vec<String> = reports.iter().flat_map(|report| report.faults.describe()).collect();
-        if broken.is_empty() { Ok(()) } else { Err(Failure::Bench(broken.join("\n"))) }
+        if broken.is_empty() { Ok(()) } else { Err(CommandFailure::Bench(broken.join("\n"))) }
     }
 
-    fn plan(&self) -> Result<Plan, Failure> {
+    fn plan(&self) -> Result<Plan, CommandFailure> {
         let shape = self.shape;
         let run = getrandom::u32()
-            .map_err(|error| Failure::System("the system gives no random numbers", error.into()))?;
+            .map_err(|error| CommandFailure::System("the system gives no random numbers", error.into()))?;
         let topic = match (&self.topic, shape) {
-            (None, Shape::Subscribe) => {
-                return Err(Failure::Usage("give the filter to subscribe to with --topic".to_owned()));
+            (None, LoadShape::Subscribe) => {
+                return Err(CommandFailure::Usage("give the filter to subscribe to with --topic".to_owned()));
             }
-            (None, Shape::Fleet) => "fleet".to_owned(),
+            (None, LoadShape::Fleet) => "fleet".to_owned(),
             (None, _) => format!("bench/{run:08x}"),
             (Some(topic), _) => topic.clone(),
         };
         let time = |flag, text: &str| {
-            let unfit = || Failure::Usage(format!("{flag} {text}: give a time such as 500ms, 10s, 5m or 2h"));
+            let unfit =
+                || CommandFailure::Usage(format!("{flag} {text}: give a time such as 500ms, 10s, 5m or 2h"));
             duration(text).filter(|time| !time.is_zero()).ok_or_else(unfit)
         };
         let password = self.password_file.as_ref().map(|path| {
-            text_file::read_first_line(path).map_err(|error| Failure::File { path: path.clone(), error })
+            text_file::read_first_line(path)
+                .map_err(|error| CommandFailure::File { path: path.clone(), error })
         });
         let tls = self.tls_ca_file.as_ref().map(|path| {
             let authorities = pki::files::authorities(path, "--tls-ca-file");
-            let authorities = authorities.map_err(|error| Failure::Usage(error.to_string()))?;
-            bench::plan::tls(authorities).map_err(|error| Failure::Usage(error.to_string()))
+            let authorities = authorities.map_err(|error| CommandFailure::Usage(error.to_string()))?;
+            bench::plan::tls(authorities).map_err(|error| CommandFailure::Usage(error.to_string()))
         });
-        let has_both_numbers = matches!(shape, Shape::FanOut | Shape::Share);
+        let has_both_numbers = matches!(shape, LoadShape::FanOut | LoadShape::Share);
         let plan = Plan {
             shape,
             publish_at: self.at.clone(),
@@ -220,8 +222,8 @@ impl Bench {
             duration: time("--duration", &self.duration)?,
             patience: time("--patience", &self.patience)?,
             version: match self.protocol {
-                Protocol::V311 => ProtocolVersion::V311,
-                Protocol::V500 => ProtocolVersion::V500,
+                MqttVersionArg::V311 => ProtocolVersion::V311,
+                MqttVersionArg::V500 => ProtocolVersion::V500,
             },
             session_expiry: self
                 .session_expiry
@@ -236,7 +238,7 @@ impl Bench {
             tls: tls.transpose()?,
             connecting: self.connecting as usize,
         };
-        plan.check().map_err(Failure::Usage)?;
+        plan.check().map_err(CommandFailure::Usage)?;
         Ok(plan)
     }
 }
@@ -261,16 +263,16 @@ fn line(progress: &RunProgress) -> String {
     line
 }
 
-fn table(plan: &Plan, report: &Report) -> String {
+fn table(plan: &Plan, report: &BenchReport) -> String {
     let mut table = TextTable::new(&["", "COUNT", "A SECOND", "P50", "P99", "P99.9", "LONGEST"]);
-    let mut row = |what: &str, count: u64, rate: f64, times: Option<&Times>| {
+    let mut row = |what: &str, count: u64, rate: f64, times: Option<&LatencyPercentiles>| {
         let rate = if rate > 0.0 { short(rate) } else { String::new() };
         let times = times.cloned().unwrap_or_default();
         let times = [times.p50, times.p99, times.p999, times.max].map(time);
         table.push([vec![what.to_owned(), count.to_string(), rate], times.to_vec()].concat());
     };
     row("connected", report.connections, report.connections_per_second, Some(&report.connect_us));
-    let publishes = !matches!(plan.shape, Shape::Subscribe | Shape::Idle);
+    let publishes = !matches!(plan.shape, LoadShape::Subscribe | LoadShape::Idle);
     if publishes {
         row("published", report.published, report.published_per_second, None);
     }
@@ -279,7 +281,7 @@ fn table(plan: &Plan, report: &Report) -> String {
             report.acknowledged as f64 * report.published_per_second / (report.published as f64).max(1.0);
         row("acknowledged", report.acknowledged, rate, Some(&report.acknowledged_us));
     }
-    let receives = plan.receivers() > 0 || plan.shape == Shape::Subscribe;
+    let receives = plan.receivers() > 0 || plan.shape == LoadShape::Subscribe;
     if receives {
         row("received", report.received, report.received_per_second, Some(&report.latency_us));
     }

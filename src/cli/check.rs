@@ -8,7 +8,7 @@ use serde::Serialize;
 use tracing::level_filters::LevelFilter;
 
 use super::client::runtime;
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::given::Given;
 use super::logging;
 use super::permissions::{self, PermissionQuestion};
@@ -24,7 +24,7 @@ use futures_util::future::join_all;
 
 /// Arguments of `rumormq check`: the same settings as those of `rumormq run`.
 #[derive(Debug, Args)]
-pub(super) struct Check {
+pub(super) struct CheckArgs {
     /// Print the result in JSON
     #[arg(long)]
     json: bool,
@@ -42,24 +42,24 @@ pub(super) struct Check {
 
 /// The result in JSON.
 #[derive(Serialize)]
-struct Report {
+struct CheckReport {
     /// Whether a node would start with this configuration and each rule can give a row, as far as that can be known.
     valid: bool,
-    settings: Vec<Row>,
+    settings: Vec<SettingRow>,
     errors: Vec<String>,
 }
 
 /// A setting.
 #[derive(Serialize)]
-struct Row {
+struct SettingRow {
     setting: String,
     /// The value; `None` if there is none. For a secret, the path of its file.
     value: Option<String>,
     from: String,
 }
 
-impl Check {
-    pub(super) fn execute(self) -> Result<(), Failure> {
+impl CheckArgs {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
         if self.print_default {
             return print(&default_file());
         }
@@ -94,7 +94,7 @@ impl Check {
                 tracing::warn!("{advice}");
             }
         }
-        let report = Report { valid: errors.is_empty(), settings: rows(&resolution), errors };
+        let report = CheckReport { valid: errors.is_empty(), settings: rows(&resolution), errors };
         if self.json {
             // The report has only texts, so it can always be written.
             print(&serde_json::to_string(&report).unwrap_or_default())?;
@@ -105,12 +105,12 @@ impl Check {
             }
             print(&table.to_string())?;
         }
-        if report.valid { Ok(()) } else { Err(Failure::Usage(report.errors.join("\n"))) }
+        if report.valid { Ok(()) } else { Err(CommandFailure::Usage(report.errors.join("\n"))) }
     }
 }
 
 /// Connects to the targets that the node would write to. Returns their failures.
-fn try_targets(config: &Config) -> Result<Vec<String>, Failure> {
+fn try_targets(config: &Config) -> Result<Vec<String>, CommandFailure> {
     let own = config.sink.iter().filter(|sink| sink.is_reached_from(&config.site));
     let results = runtime()?.block_on(async { join_all(own.map(sink::try_target)).await });
     Ok(results.into_iter().filter_map(Result::err).map(|failure| printable(&failure)).collect())
@@ -133,15 +133,15 @@ fn damage_in(path: &Path) -> Vec<String> {
     }
 }
 
-fn rows(resolution: &Resolution) -> Vec<Row> {
-    let of_setting = |setting: &Setting| Row {
+fn rows(resolution: &Resolution) -> Vec<SettingRow> {
+    let of_setting = |setting: &Setting| SettingRow {
         setting: setting.key(),
         value: value(resolution, setting),
         from: name(&resolution.origin(setting)),
     };
-    let mut rows: Vec<Row> = SETTINGS.iter().map(of_setting).collect();
+    let mut rows: Vec<SettingRow> = SETTINGS.iter().map(of_setting).collect();
     if !resolution.config.cookies.is_empty() && !resolution.given.contains_key("cookie_file") {
-        rows.push(Row {
+        rows.push(SettingRow {
             setting: "cookie".to_owned(),
             value: Some(format!("{} of them, not shown", resolution.config.cookies.len())),
             from: format!("environment {}", Sources::COOKIE_VARIABLE),
@@ -149,13 +149,13 @@ fn rows(resolution: &Resolution) -> Vec<Row> {
     }
     if resolution.config.stores_membership() && resolution.config.cookies.is_empty() {
         let (setting, from) = ("cookie".to_owned(), "data directory".to_owned());
-        rows.push(Row { setting, value: Some("not shown".to_owned()), from });
+        rows.push(SettingRow { setting, value: Some("not shown".to_owned()), from });
     }
     if let Some(keys) = &resolution.config.jwt_key_file {
         let (setting, from) = ("keys for JWTs".to_owned(), "jwt_key_file".to_owned());
-        rows.push(Row { setting, value: Some(keys.to_string()), from });
+        rows.push(SettingRow { setting, value: Some(keys.to_string()), from });
     }
-    rows.extend(resolution.lists.iter().map(|(name, place)| Row {
+    rows.extend(resolution.lists.iter().map(|(name, place)| SettingRow {
         setting: format!("[[{name}]]"),
         value: Some("as the file says".to_owned()),
         from: place.to_string(),

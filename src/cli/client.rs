@@ -17,12 +17,12 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::runtime::{Builder, Runtime};
 
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use crate::admin::view::{ErrorView, Missing};
 use crate::admin::{ListPage, MAX_LIMIT};
 use crate::config::unquoted;
 use crate::http_client::{HttpClient, HttpError, ServiceUrl, read_body};
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 use crate::thin::ThinSort;
 
 /// The node that is asked, and the format of the output.
@@ -71,7 +71,7 @@ const MAX_PARAMETERS: usize = 64_000;
 
 impl ApiClient {
     /// Requests a path with parameters. Returns the answer unchanged.
-    pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
+    pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, CommandFailure> {
         self.target.ask(path, parameters)
     }
 
@@ -80,7 +80,7 @@ impl ApiClient {
         &self,
         path: &str,
         parameters: &[(&str, Option<&str>)],
-    ) -> Result<T, Failure> {
+    ) -> Result<T, CommandFailure> {
         let limit = MAX_LIMIT.to_string();
         let mut asked: Vec<(&str, &str)> = vec![("limit", &limit)];
         asked.extend(parameters.iter().filter_map(|(name, value)| Some((*name, (*value)?))));
@@ -100,7 +100,7 @@ impl ApiClient {
 
 impl AskedNode {
     /// Requests a path with parameters. Returns the answer unchanged.
-    pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
+    pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, CommandFailure> {
         self.ask_after(Duration::ZERO, path, parameters)
     }
 
@@ -110,33 +110,33 @@ impl AskedNode {
         time: Duration,
         path: &str,
         parameters: &[(&str, &str)],
-    ) -> Result<String, Failure> {
+    ) -> Result<String, CommandFailure> {
         self.request(Method::GET, &with_parameters(path, parameters)?, "", time)
     }
 
     /// Requests a change. Returns the answer unchanged.
-    pub(super) fn post(&self, path: &str, body: &str) -> Result<String, Failure> {
+    pub(super) fn post(&self, path: &str, body: &str) -> Result<String, CommandFailure> {
         self.post_for(path, body, Duration::ZERO)
     }
 
     /// Like `post`, for an answer that takes some time.
-    pub(super) fn post_for(&self, path: &str, body: &str, time: Duration) -> Result<String, Failure> {
+    pub(super) fn post_for(&self, path: &str, body: &str, time: Duration) -> Result<String, CommandFailure> {
         self.request(Method::POST, path, body, time)
     }
 
     /// Requests changes of some fields. Returns the answer unchanged.
-    pub(super) fn patch(&self, path: &str, body: &str) -> Result<String, Failure> {
+    pub(super) fn patch(&self, path: &str, body: &str) -> Result<String, CommandFailure> {
         self.request(Method::PATCH, path, body, Duration::ZERO)
     }
 
     /// Requests an answer that comes as a stream. This needs permission to make changes.
-    pub(super) fn stream(&self, path: &str, body: &str) -> Result<impl Read + use<>, Failure> {
+    pub(super) fn stream(&self, path: &str, body: &str) -> Result<impl Read + use<>, CommandFailure> {
         let body = self.wait(ANSWER_MAX, self.accepted(Method::POST, path, body))?;
         Ok(AnswerStream { runtime: runtime()?, body, unread: Bytes::new() })
     }
 
     /// Requests a removal. Returns the answer unchanged.
-    pub(super) fn delete(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
+    pub(super) fn delete(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, CommandFailure> {
         self.request(Method::DELETE, &with_parameters(path, parameters)?, "", Duration::ZERO)
     }
 
@@ -145,7 +145,13 @@ impl AskedNode {
         self.wait(ANSWER_MAX, self.send(Method::GET, "/healthz", "", None)).is_ok()
     }
 
-    fn request(&self, method: Method, path: &str, body: &str, time: Duration) -> Result<String, Failure> {
+    fn request(
+        &self,
+        method: Method,
+        path: &str,
+        body: &str,
+        time: Duration,
+    ) -> Result<String, CommandFailure> {
         let time = if method == Method::GET { time } else { time.max(CONFIRMATION_MAX) };
         self.wait(ANSWER_MAX + time, async { self.text(self.accepted(method, path, body).await?).await })
     }
@@ -153,25 +159,25 @@ impl AskedNode {
     fn wait<T>(
         &self,
         time: Duration,
-        answer: impl Future<Output = Result<T, Failure>>,
-    ) -> Result<T, Failure> {
+        answer: impl Future<Output = Result<T, CommandFailure>>,
+    ) -> Result<T, CommandFailure> {
         let answer = runtime()?.block_on(async { tokio::time::timeout(time, answer).await });
         answer.map_err(|_| self.no_answer(HttpError::Timeout))?
     }
 
     /// Sends a request with the token. Returns the body of a success, and the reason of a refusal as an error.
-    async fn accepted(&self, method: Method, path: &str, body: &str) -> Result<Incoming, Failure> {
+    async fn accepted(&self, method: Method, path: &str, body: &str) -> Result<Incoming, CommandFailure> {
         self.success(self.send(method, path, body, self.token()?).await?).await
     }
 
-    async fn success(&self, response: Response<Incoming>) -> Result<Incoming, Failure> {
+    async fn success(&self, response: Response<Incoming>) -> Result<Incoming, CommandFailure> {
         let (head, body) = response.into_parts();
         if head.status.is_success() {
             return Ok(body);
         }
         let body = self.text(body).await?;
         let reason = serde_json::from_str::<ErrorView>(&body).map_or(body, |view| view.error);
-        Err(Failure::Answer(format!("{} answers {}: {reason}", self.base(), head.status)))
+        Err(CommandFailure::Answer(format!("{} answers {}: {reason}", self.base(), head.status)))
     }
 
     async fn send(
@@ -180,13 +186,13 @@ impl AskedNode {
         path: &str,
         body: &str,
         token: Option<String>,
-    ) -> Result<Response<Incoming>, Failure> {
+    ) -> Result<Response<Incoming>, CommandFailure> {
         let unusable = |reason| {
             let (base, advice) = (
                 self.base(),
                 "check --http, where a slash in a password is %2F, and that the name you ask about is not too long",
             );
-            Failure::Usage(format!("{base} cannot be asked for this: {reason}; {advice}"))
+            CommandFailure::Usage(format!("{base} cannot be asked for this: {reason}; {advice}"))
         };
         let (base, basic) = without_user(self.url());
         let url: ServiceUrl = format!("{base}{path}").parse().map_err(|_| unusable("it is no valid URL"))?;
@@ -200,24 +206,25 @@ impl AskedNode {
         response.map_err(|error| self.no_answer(error))
     }
 
-    async fn text(&self, body: Incoming) -> Result<String, Failure> {
+    async fn text(&self, body: Incoming) -> Result<String, CommandFailure> {
         let body = read_body(body, MAX_BODY).await.map_err(|error| self.no_answer(error))?;
         Ok(String::from_utf8(body.into())
             .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into()))
     }
 
-    fn no_answer(&self, error: HttpError) -> Failure {
+    fn no_answer(&self, error: HttpError) -> CommandFailure {
         let advice = "is the node running, and is this its HTTP address (--http)?";
-        Failure::Answer(format!("no answer from {}: {error}; {advice}", self.base()))
+        CommandFailure::Answer(format!("no answer from {}: {error}; {advice}", self.base()))
     }
 
-    fn token(&self) -> Result<Option<String>, Failure> {
+    fn token(&self) -> Result<Option<String>, CommandFailure> {
         let from_environment = || {
             let file = std::env::var("RUMORMQ_HTTP_TOKEN_FILE").ok()?;
             Some(PathBuf::from(unquoted(&file))).filter(|file| !file.as_os_str().is_empty())
         };
         let Some(path) = self.http_token_file.clone().or_else(from_environment) else { return Ok(None) };
-        let token = text_file::read(&path, Kind::SECRET).map_err(|error| Failure::File { path, error })?;
+        let token = text_file::read(&path, TextFileKind::SECRET)
+            .map_err(|error| CommandFailure::File { path, error })?;
         Ok(Some(token.trim().to_owned()))
     }
 
@@ -256,10 +263,10 @@ impl Read for AnswerStream {
 }
 
 /// Returns the runtime for requests. It is never dropped, because that would wait for a name lookup that hangs.
-pub(super) fn runtime() -> Result<&'static Runtime, Failure> {
+pub(super) fn runtime() -> Result<&'static Runtime, CommandFailure> {
     static RUNTIME: LazyLock<io::Result<Runtime>> =
         LazyLock::new(|| Builder::new_current_thread().enable_all().build());
-    RUNTIME.as_ref().map_err(|error| Failure::System("cannot send requests", error.kind().into()))
+    RUNTIME.as_ref().map_err(|error| CommandFailure::System("cannot send requests", error.kind().into()))
 }
 
 /// Splits `user:password@` off a URL, as the value of an Authorization header for a proxy in front of the node.
@@ -275,26 +282,26 @@ fn without_user(url: String) -> (String, Option<String>) {
 }
 
 /// Adds parameters to the path. Returns an error if they are too long for a URL.
-fn with_parameters(path: &str, parameters: &[(&str, &str)]) -> Result<String, Failure> {
+fn with_parameters(path: &str, parameters: &[(&str, &str)]) -> Result<String, CommandFailure> {
     let pairs = parameters.iter().map(|(name, value)| format!("{name}={}", percent_encoded(value)));
     match pairs.collect::<Vec<_>>().join("&") {
         query if query.is_empty() => Ok(path.to_owned()),
         query if query.len() <= MAX_PARAMETERS => Ok(format!("{path}?{query}")),
-        _ => Err(Failure::Usage(format!(
+        _ => Err(CommandFailure::Usage(format!(
             "this is too long to ask for: with {MAX_PARAMETERS} bytes a URL is full, where most characters count three times"
         ))),
     }
 }
 
 /// Parses an answer.
-pub(super) fn parse<T: DeserializeOwned>(body: &str) -> Result<T, Failure> {
+pub(super) fn parse<T: DeserializeOwned>(body: &str) -> Result<T, CommandFailure> {
     serde_json::from_str(body)
-        .map_err(|error| Failure::Answer(format!("the answer is not that of a RumorMQ node: {error}")))
+        .map_err(|error| CommandFailure::Answer(format!("the answer is not that of a RumorMQ node: {error}")))
 }
 
 /// Writes an answer that was joined from several ones.
-pub(super) fn unparse(view: &impl Serialize) -> Result<String, Failure> {
-    serde_json::to_string(view).map_err(|error| Failure::Answer(error.to_string()))
+pub(super) fn unparse(view: &impl Serialize) -> Result<String, CommandFailure> {
+    serde_json::to_string(view).map_err(|error| CommandFailure::Answer(error.to_string()))
 }
 
 /// Returns a text in the form that a URL's path can contain without changing its meaning.

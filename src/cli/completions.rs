@@ -4,7 +4,7 @@ use clap::{Args, CommandFactory};
 use clap_complete::Shell;
 
 use super::Arguments;
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::remote::ask::print;
 
 /// Arguments of `rumormq completions`.
@@ -16,7 +16,7 @@ pub(super) struct Completions {
 }
 
 impl Completions {
-    pub(super) fn execute(self) -> Result<(), Failure> {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut Arguments::command(), "rumormq", &mut script);
         print(&String::from_utf8_lossy(&script))

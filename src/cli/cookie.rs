@@ -10,7 +10,7 @@ use base64::prelude::BASE64_STANDARD;
 use clap::Args;
 use zeroize::Zeroizing;
 
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::remote::ask::print;
 
 /// Random bytes in a cookie. The keys that are derived from it have the same length.
@@ -18,23 +18,25 @@ const LEN: usize = 32;
 
 /// Arguments of `rumormq cookie`.
 #[derive(Debug, Args)]
-pub(super) struct Cookie {
+pub(super) struct CookieArgs {
     /// Write the cookie into this new file, which only its owner can read; without it, the cookie goes to standard
     /// output
     file: Option<PathBuf>,
 }
 
-impl Cookie {
-    pub(super) fn execute(self) -> Result<(), Failure> {
-        let line = new_line().map_err(|error| Failure::System("cannot make a cookie", error))?;
+impl CookieArgs {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
+        let line = new_line().map_err(|error| CommandFailure::System("cannot make a cookie", error))?;
         match self.file {
             None => print(&line),
             Some(path) => match write(&path, &line) {
-                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Err(Failure::Usage(format!(
-                    "{} exists already, and a cluster may rely on it: to change a cookie, add a line to the file",
-                    path.display()
-                ))),
-                written => written.map_err(|error| Failure::File { path, error }),
+                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
+                    Err(CommandFailure::Usage(format!(
+                        "{} exists already, and a cluster may rely on it: to change a cookie, add a line to the file",
+                        path.display()
+                    )))
+                }
+                written => written.map_err(|error| CommandFailure::File { path, error }),
             },
         }
     }

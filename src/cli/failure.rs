@@ -8,7 +8,7 @@ use crate::node::StartError;
 
 /// An error after which the command exits with a code other than 0.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum Failure {
+pub(super) enum CommandFailure {
     /// The configuration cannot be used.
     #[error(transparent)]
     Config(#[from] ConfigErrors),
@@ -43,18 +43,18 @@ pub(super) enum Failure {
     },
 }
 
-impl Failure {
+impl CommandFailure {
     /// Returns 2 if the operator must change something, and 1 if trying again may help.
     pub(super) fn exit_code(&self) -> ExitCode {
         let usage = match self {
-            Failure::Config(_) | Failure::Usage(_) => true,
-            Failure::Start(error) => error.is_usage(),
-            Failure::System(..)
-            | Failure::Children(_)
-            | Failure::Answer(_)
-            | Failure::Bench(_)
-            | Failure::Denied
-            | Failure::File { .. } => false,
+            CommandFailure::Config(_) | CommandFailure::Usage(_) => true,
+            CommandFailure::Start(error) => error.is_usage(),
+            CommandFailure::System(..)
+            | CommandFailure::Children(_)
+            | CommandFailure::Answer(_)
+            | CommandFailure::Bench(_)
+            | CommandFailure::Denied
+            | CommandFailure::File { .. } => false,
         };
         ExitCode::from(if usage { 2 } else { 1 })
     }

@@ -11,7 +11,7 @@ use clap::{ArgMatches, Args, Command, FromArgMatches};
 
 use super::client::AskedNode;
 use crate::config::{Config, Sources, unquoted};
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 const ADDRESS_FILE: &str = "http-address";
 
@@ -45,7 +45,7 @@ impl AddressFile {
 
     fn read(dir: &Path) -> Result<String, String> {
         let path = dir.join(ADDRESS_FILE);
-        text_file::read(&path, Kind::LINE).map(|text| text.trim().to_owned()).map_err(|error| {
+        text_file::read(&path, TextFileKind::LINE).map(|text| text.trim().to_owned()).map_err(|error| {
             format!("cannot read {}: {error}; is a node running with this --data-dir?", path.display())
         })
     }
@@ -89,8 +89,8 @@ impl NodeFlags {
 /// Returns the HTTP address and the token file of a configuration. Its other settings and files are not read.
 fn read_config(path: &Path) -> Result<(Option<String>, Option<PathBuf>), String> {
     let name = path.display();
-    let text =
-        text_file::read(path, Kind::CONFIGURATION).map_err(|error| format!("cannot read {name}: {error}"))?;
+    let text = text_file::read(path, TextFileKind::CONFIGURATION)
+        .map_err(|error| format!("cannot read {name}: {error}"))?;
     let file: toml::Table =
         text.parse().map_err(|_| format!("{name} is not valid TOML: `rumormq check` says why"))?;
     let listen = |key: &str| file.get("listen")?.get(key)?.as_str().filter(|it| !it.is_empty());

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, CommandFactory};
 
 use super::Arguments;
-use super::failure::Failure;
+use super::failure::CommandFailure;
 
 /// Arguments of `rumormq man`.
 #[derive(Debug, Args)]
@@ -16,8 +16,8 @@ pub(super) struct Man {
 }
 
 impl Man {
-    pub(super) fn execute(self) -> Result<(), Failure> {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
         clap_mangen::generate_to(Arguments::command(), &self.folder)
-            .map_err(|error| Failure::System("cannot write the manual", error))
+            .map_err(|error| CommandFailure::System("cannot write the manual", error))
     }
 }

@@ -114,15 +114,15 @@ struct Arguments {
 enum Command {
     /// Run a node
     #[command(after_help = run::AFTER_HELP)]
-    Run(run::Run),
+    Run(run::RunArgs),
     /// Check a configuration, and print each setting with its value and its source
-    Check(check::Check),
+    Check(check::CheckArgs),
     /// Run a cluster of nodes on this machine, to try things out
     Dev(dev::Dev),
     /// Show the state of a node and its cluster
-    Status(remote::ask::Status),
+    Status(remote::ask::StatusArgs),
     /// List the members of the cluster
-    Nodes(remote::ask::Nodes),
+    Nodes(remote::ask::NodesArgs),
     /// Watch the cluster in the terminal
     Top(top::Top),
     /// List the topic filters of the cluster, each with the nodes that have subscribers
@@ -138,21 +138,21 @@ enum Command {
     /// Print the cluster's configuration, as set by `apply`
     Get(remote::configuration::Get),
     /// List the latest revisions of the cluster's configuration, or compare two
-    Revisions(remote::revisions::Revisions),
+    Revisions(remote::revisions::RevisionsArgs),
     /// Undo the last apply, or restore an earlier revision
     Rollback(remote::revisions::Rollback),
     /// Add, remove and list the people and programs that operate the cluster
-    Operators(remote::operators::Operators),
+    Operators(remote::operators::OperatorsArgs),
     /// Print the audit log: changes, publishes, traces, exports, logins and refused requests
     Audit(remote::audit::Audit),
     /// List the histories, or print the messages that a history has recorded
-    History(remote::history::History),
+    History(remote::history::HistoryArgs),
     /// List the other sites, and the WAN links to them
     Sites(remote::sites::Sites),
     /// List, add and revoke the edges of this cluster
     Edges(remote::edges::Edges),
     /// List the queues, show their jobs and dead letters, or purge a queue
-    Queues(remote::queues::Queues),
+    Queues(remote::queues::QueuesArgs),
     /// List a node's backlogs: the messages that wait for each client, group, node or sink
     Backlogs(remote::backlogs::Backlogs),
     /// List the sinks and the SQL rules; show, retry or drop dead letters
@@ -184,7 +184,7 @@ enum Command {
     /// Change the cookie on all nodes; nodes that are down then need a new invitation
     RotateCookie(remote::invite::RotateCookie),
     /// Create a cookie, the secret that the nodes of a cluster share
-    Cookie(cookie::Cookie),
+    Cookie(cookie::CookieArgs),
     /// Add a user and its password to a password file, or remove a user
     Passwd(passwd::Passwd),
     /// Add, remove and list users on all nodes, give them roles, or disable them

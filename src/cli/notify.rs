@@ -21,7 +21,7 @@ const EXTENDED_MAX: Duration = Duration::from_secs(3600);
 
 /// The connection to the service manager.
 pub(super) struct ServiceManager {
-    socket: Option<Arc<Socket>>,
+    socket: Option<Arc<NotifySocket>>,
     signs_of_life: Option<Interval>,
 }
 
@@ -30,7 +30,7 @@ pub(super) struct MoreTime {
     _until_dropped: mpsc::Sender<()>,
 }
 
-struct Socket(UnixDatagram, SocketAddr);
+struct NotifySocket(UnixDatagram, SocketAddr);
 
 impl ServiceManager {
     /// Returns the service manager that started this process, if one did and expects messages.
@@ -98,7 +98,7 @@ impl ServiceManager {
     }
 }
 
-impl Socket {
+impl NotifySocket {
     fn send(&self, states: &[NotifyState<'_>]) {
         let text = states.iter().map(NotifyState::to_string).collect::<Vec<_>>().join("\n");
         if let Err(error) = self.0.send_to_addr(text.as_bytes(), &self.1) {
@@ -108,7 +108,7 @@ impl Socket {
 }
 
 /// Opens the socket. A name that begins with `@` is in the abstract namespace.
-fn open(name: &str) -> io::Result<Socket> {
+fn open(name: &str) -> io::Result<NotifySocket> {
     let address = match name.strip_prefix('@') {
         #[cfg(target_os = "linux")]
         Some(name) => SocketAddr::from_abstract_name(name)?,
@@ -117,7 +117,7 @@ fn open(name: &str) -> io::Result<Socket> {
     let socket = UnixDatagram::unbound()?;
     // A manager that does not read must not delay the node.
     socket.set_nonblocking(true)?;
-    Ok(Socket(socket, address))
+    Ok(NotifySocket(socket, address))
 }
 
 fn complain(error: &io::Error) {

@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use zeroize::Zeroizing;
 
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use crate::access::password::PasswordVerifier;
 use crate::access::password::file::{PasswordFile, check_form, check_name, edit};
 use crate::access::password::scram::{ITERATIONS, SALT_LEN, ScramVerifier};
-use crate::text_file::{self, Kind, Lines};
+use crate::text_file::{self, TextFileKind, TextLines};
 
 /// Arguments of `rumormq passwd`. The password is not one of them, because other users of the machine can read
 /// arguments.
@@ -31,24 +31,29 @@ pub(super) struct Passwd {
 }
 
 impl Passwd {
-    pub(super) fn execute(self) -> Result<(), Failure> {
-        check_name(&self.user).map_err(|error| Failure::Usage(error.to_string()))?;
-        let content = match text_file::read(&self.file, Kind::PASSWORDS) {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
+        check_name(&self.user).map_err(|error| CommandFailure::Usage(error.to_string()))?;
+        let content = match text_file::read(&self.file, TextFileKind::PASSWORDS) {
             Ok(content) => content,
             Err(error) if error.kind() == io::ErrorKind::NotFound && !self.delete => String::new(),
             Err(error) => return Err(self.failed(error)),
         };
         // Nothing is written to a file that is not a password file. A password file with errors can be edited.
-        check_form(&content).map_err(|error| Failure::Usage(format!("{}: {error}", self.file.display())))?;
+        check_form(&content)
+            .map_err(|error| CommandFailure::Usage(format!("{}: {error}", self.file.display())))?;
         let verifiers = if self.delete { Vec::new() } else { verifiers(self.scram)? };
-        let edited =
-            edit(&content, &self.user, &verifiers).map_err(|error| Failure::Usage(error.to_string()))?;
+        let edited = edit(&content, &self.user, &verifiers)
+            .map_err(|error| CommandFailure::Usage(error.to_string()))?;
         let Some(edited) = edited else {
-            return Err(Failure::Usage(format!("{}: there is no user {:?}", self.file.display(), self.user)));
+            return Err(CommandFailure::Usage(format!(
+                "{}: there is no user {:?}",
+                self.file.display(),
+                self.user
+            )));
         };
         drop(content);
-        Kind::PASSWORDS.check(&edited).map_err(|error| {
-            Failure::Usage(format!("{} is not changed: with this user, {error}", self.file.display()))
+        TextFileKind::PASSWORDS.check(&edited).map_err(|error| {
+            CommandFailure::Usage(format!("{} is not changed: with this user, {error}", self.file.display()))
         })?;
         replace(&self.file, &edited).map_err(|error| self.failed(error))?;
         if let Err(error) = PasswordFile::parse(&edited) {
@@ -57,28 +62,28 @@ impl Passwd {
         Ok(())
     }
 
-    fn failed(&self, error: io::Error) -> Failure {
-        Failure::File { path: self.file.clone(), error }
+    fn failed(&self, error: io::Error) -> CommandFailure {
+        CommandFailure::File { path: self.file.clone(), error }
     }
 }
 
 /// Asks for a password. Returns what a password file has of it.
-pub(super) fn verifiers(scram: bool) -> Result<Vec<String>, Failure> {
+pub(super) fn verifiers(scram: bool) -> Result<Vec<String>, CommandFailure> {
     verifiers_of(&ask_password()?, scram)
 }
 
 /// Asks for a password that is not empty.
-pub(super) fn ask_password() -> Result<Zeroizing<String>, Failure> {
-    let password = ask().map_err(|error| Failure::System("cannot read the password", error))?;
+pub(super) fn ask_password() -> Result<Zeroizing<String>, CommandFailure> {
+    let password = ask().map_err(|error| CommandFailure::System("cannot read the password", error))?;
     match password.is_empty() {
-        true => Err(Failure::Usage("an empty password protects nothing".to_owned())),
+        true => Err(CommandFailure::Usage("an empty password protects nothing".to_owned())),
         false => Ok(password),
     }
 }
 
 /// Returns the hash of a password, and its SCRAM verifier if that is asked for.
-pub(super) fn verifiers_of(password: &str, scram: bool) -> Result<Vec<String>, Failure> {
-    let no_hash = |why: String| Failure::System("cannot hash the password", io::Error::other(why));
+pub(super) fn verifiers_of(password: &str, scram: bool) -> Result<Vec<String>, CommandFailure> {
+    let no_hash = |why: String| CommandFailure::System("cannot hash the password", io::Error::other(why));
     let hash = PasswordVerifier::hash(password.as_bytes()).map_err(|error| no_hash(error.to_string()))?;
     let mut verifiers = vec![hash];
     if scram {
@@ -92,7 +97,9 @@ pub(super) fn verifiers_of(password: &str, scram: bool) -> Result<Vec<String>, F
 /// Asks for the password twice on a terminal. Otherwise it is the first line of standard input.
 fn ask() -> io::Result<Zeroizing<String>> {
     if !io::stdin().is_terminal() {
-        return Ok(Zeroizing::new(Lines::new(io::stdin()).next_line(Kind::LINE)?.unwrap_or_default()));
+        return Ok(Zeroizing::new(
+            TextLines::new(io::stdin()).next_line(TextFileKind::LINE)?.unwrap_or_default(),
+        ));
     }
     let password = Zeroizing::new(rpassword::prompt_password("Password: ")?);
     let again = Zeroizing::new(rpassword::prompt_password("Again: ")?);

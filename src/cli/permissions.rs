@@ -7,13 +7,13 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use serde::Serialize;
 
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::table::TextTable;
 use crate::access::acl::Acl;
-use crate::access::explanation::{Attempt, Explanation, RuleSource, TopicAction};
+use crate::access::explanation::{AccessAttempt, Explanation, RuleSource, TopicAction};
 use crate::access::origin::ClientOrigin;
 use crate::config::Resolution;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 use crate::topic::TopicFilter;
 
 /// The client, the topic and the action to explain.
@@ -42,7 +42,7 @@ pub(super) struct PermissionQuestion {
     listener: Option<String>,
     /// The only action to explain. The exit code is 1 if it is denied
     #[arg(long, requires = "topic")]
-    action: Option<Action>,
+    action: Option<PermissionAction>,
     /// The QoS of the publish or subscription to check
     #[arg(long, requires = "topic", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=2))]
     qos: u8,
@@ -53,7 +53,7 @@ pub(super) struct PermissionQuestion {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ValueEnum)]
 #[serde(rename_all = "lowercase")]
-enum Action {
+enum PermissionAction {
     Publish,
     Receive,
     Subscribe,
@@ -65,7 +65,7 @@ enum Action {
 /// Whether the client may do something.
 #[derive(Debug, Serialize)]
 pub(super) struct ExplainedPermission {
-    action: Action,
+    action: PermissionAction,
     allowed: bool,
     reason: String,
     /// The rule that decides. `None` if no single rule does.
@@ -73,7 +73,7 @@ pub(super) struct ExplainedPermission {
 }
 
 /// The origin of the decisions about a client.
-struct Source {
+struct DecisionSource {
     acl: Option<Arc<Acl>>,
     /// The path of the ACL file.
     path: String,
@@ -93,20 +93,20 @@ impl PermissionQuestion {
     pub(super) fn answer(
         &self,
         resolution: &Resolution,
-    ) -> Result<Option<Vec<ExplainedPermission>>, Failure> {
+    ) -> Result<Option<Vec<ExplainedPermission>>, CommandFailure> {
         let Some(topic) = &self.topic else { return Ok(None) };
         let filter =
-            TopicFilter::parse(topic).map_err(|error| Failure::Usage(format!("--topic: {error}")))?;
-        let Source { acl, path, asks_service } = self.source(resolution)?;
+            TopicFilter::parse(topic).map_err(|error| CommandFailure::Usage(format!("--topic: {error}")))?;
+        let DecisionSource { acl, path, asks_service } = self.source(resolution)?;
         let Some(acl) = &acl else {
             let reason =
                 format!("there is no ACL file{}", if asks_service { RuleSource::BUT_SERVICE } else { "" });
-            let action = self.action.unwrap_or(Action::Everything);
+            let action = self.action.unwrap_or(PermissionAction::Everything);
             return Ok(Some(vec![ExplainedPermission { action, allowed: true, reason, rule: None }]));
         };
-        let content = text_file::read(Path::new(&path), Kind::ACL)
-            .map_err(|error| Failure::File { path: path.clone().into(), error })?;
-        let attempt = Attempt {
+        let content = text_file::read(Path::new(&path), TextFileKind::ACL)
+            .map_err(|error| CommandFailure::File { path: path.clone().into(), error })?;
+        let attempt = AccessAttempt {
             client_id: &self.client_id,
             username: self.username.as_deref(),
             roles: self.role.iter().map(Into::into).collect(),
@@ -123,9 +123,9 @@ impl PermissionQuestion {
         let explain = |&asked: &TopicAction| {
             let Explanation { allowed, reason, line } = source.explain(&attempt, asked);
             let action = match asked {
-                TopicAction::Publish => Action::Publish,
-                TopicAction::Receive => Action::Receive,
-                TopicAction::Subscribe => Action::Subscribe,
+                TopicAction::Publish => PermissionAction::Publish,
+                TopicAction::Receive => PermissionAction::Receive,
+                TopicAction::Subscribe => PermissionAction::Subscribe,
             };
             ExplainedPermission {
                 action,
@@ -137,7 +137,7 @@ impl PermissionQuestion {
         let mut permissions: Vec<_> = attempt.actions().iter().map(explain).collect();
         permissions.retain(|permission| self.action.is_none_or(|action| action == permission.action));
         match permissions.is_empty() {
-            true => Err(Failure::Usage(
+            true => Err(CommandFailure::Usage(
                 "--topic: only a subscription can have a filter with wildcards".to_owned(),
             )),
             false => Ok(Some(permissions)),
@@ -145,7 +145,7 @@ impl PermissionQuestion {
     }
 
     /// Returns the rules that apply on the client's listener.
-    fn source(&self, resolution: &Resolution) -> Result<Source, Failure> {
+    fn source(&self, resolution: &Resolution) -> Result<DecisionSource, CommandFailure> {
         let mut config = resolution.config.clone();
         let mut own_path = None;
         if let Some(name) = &self.listener {
@@ -155,10 +155,10 @@ impl PermissionQuestion {
             let listener = listeners.into_iter().find(|listener| listener.name == name);
             let table = config.listener.iter().find(|table| table.name == name);
             own_path = table.and_then(|table| table.own_text("acl_file")).map(str::to_owned);
-            config = listener.ok_or_else(|| Failure::Usage(unknown()))?.config;
+            config = listener.ok_or_else(|| CommandFailure::Usage(unknown()))?.config;
         }
         let node_path = || resolution.given.get("acl_file").map(|(_, path)| path.clone());
-        Ok(Source {
+        Ok(DecisionSource {
             acl: config.acl_file,
             path: own_path.or_else(node_path).unwrap_or_default(),
             asks_service: config.acl_url.is_some(),
@@ -166,9 +166,9 @@ impl PermissionQuestion {
     }
 
     /// Returns the error for scripts that ask about one action, if it is denied.
-    pub(super) fn verdict(&self, permissions: &[ExplainedPermission]) -> Result<(), Failure> {
+    pub(super) fn verdict(&self, permissions: &[ExplainedPermission]) -> Result<(), CommandFailure> {
         let is_denied = self.action.is_some() && permissions.iter().any(|permission| !permission.allowed);
-        if is_denied { Err(Failure::Denied) } else { Ok(()) }
+        if is_denied { Err(CommandFailure::Denied) } else { Ok(()) }
     }
 }
 

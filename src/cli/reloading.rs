@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::given::Given;
-use super::logging::Log;
+use super::logging::ProcessLog;
 use crate::admin::view::{ReloadAnswer, ReloadedView};
 use crate::config::{Change, Config, ConfigErrors, Counts, Setting};
 use crate::machine::spawn_blocking;
@@ -16,7 +16,7 @@ use crate::node::Node;
 pub(super) const LOOK_EVERY: Duration = Duration::from_secs(5);
 
 /// The settings that were read last.
-pub(super) struct Settings {
+pub(super) struct LoadedSettings {
     pub config: Config,
     secret_files: Vec<(&'static Setting, String)>,
     watch: FileWatch,
@@ -35,14 +35,14 @@ struct FileWatch {
     seen: FileStamps,
 }
 
-impl Settings {
+impl LoadedSettings {
     /// Reads all sources.
-    pub fn read(given: &Given) -> Result<Settings, ConfigErrors> {
+    pub fn read(given: &Given) -> Result<LoadedSettings, ConfigErrors> {
         let began = std::time::SystemTime::now();
         let resolution = given.explain();
         let secret_files = resolution.secret_files();
         let config = resolution.into_result()?;
-        let mut settings = Settings { config, secret_files, watch: FileWatch::default() };
+        let mut settings = LoadedSettings { config, secret_files, watch: FileWatch::default() };
         settings.watch.read = stamps(settings.paths());
         // A secret that has changed meanwhile may have been read before that.
         let began = began.duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
@@ -52,9 +52,9 @@ impl Settings {
     }
 
     /// Reads all sources again, and applies what can change on a running node.
-    pub async fn reload(&mut self, given: &Given, node: &Node, log: &Log) -> ReloadAnswer {
+    pub async fn reload(&mut self, given: &Given, node: &Node, log: &ProcessLog) -> ReloadAnswer {
         let reloaded = async {
-            let next = Settings::read(given)
+            let next = LoadedSettings::read(given)
                 .map_err(|errors| Vec::from_iter(errors.0.iter().map(ToString::to_string)))?;
             let changes = node.reload(&next.config).await.map_err(|error| vec![error.to_string()])?;
             Ok::<_, Vec<String>>((next, changes))

@@ -7,12 +7,12 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 
 use super::client::unparse;
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::remote::ask::{print, tell};
 use super::table::printable;
 use crate::machine::clock;
 use crate::rules::{TrialError, TrialMessage};
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 /// Arguments of `rumormq rules`.
 #[derive(Debug, Args)]
@@ -56,12 +56,11 @@ struct RuleTest {
 }
 
 impl RulesArgs {
-    pub(super) fn execute(self) -> Result<(), Failure> {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
         let RulesCommand::Test(test) = self.command;
         let payload = match test.payload_file {
-            Some(path) => {
-                text_file::read_bytes(&path, Kind::PAYLOAD).map_err(|error| Failure::File { path, error })?
-            }
+            Some(path) => text_file::read_bytes(&path, TextFileKind::PAYLOAD)
+                .map_err(|error| CommandFailure::File { path, error })?,
             None => test.payload.unwrap_or_default().as_bytes().to_vec(),
         };
         let (topic, client, username) = (test.topic.unwrap_or_default(), test.client, test.username);
@@ -73,10 +72,14 @@ impl RulesArgs {
         let rows = rows.map_err(|error| match &error {
             TrialError::Sql(mistake) => {
                 let line = test.sql.lines().nth(mistake.line - 1).unwrap_or_default().replace('\t', " ");
-                Failure::Usage(format!("{error}\n{}\n{}^", printable(&line), " ".repeat(mistake.column - 1)))
+                CommandFailure::Usage(format!(
+                    "{error}\n{}\n{}^",
+                    printable(&line),
+                    " ".repeat(mistake.column - 1)
+                ))
             }
-            TrialError::Message(_) => Failure::Usage(format!("{error}: check --topic and --qos")),
-            TrialError::Failed(_) => Failure::Answer(error.to_string()),
+            TrialError::Message(_) => CommandFailure::Usage(format!("{error}: check --topic and --qos")),
+            TrialError::Failed(_) => CommandFailure::Answer(error.to_string()),
         })?;
         match &rows {
             None => tell("no filter in FROM matches the topic"),

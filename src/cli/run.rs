@@ -8,13 +8,13 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::oneshot;
 use tokio::time::MissedTickBehavior;
 
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::given::Given;
 use super::local_node::AddressFile;
-use super::logging::{self, Log};
+use super::logging::{self, ProcessLog};
 use super::notify::ServiceManager;
 use super::open_files;
-use super::reloading::{LOOK_EVERY, Settings};
+use super::reloading::{LOOK_EVERY, LoadedSettings};
 use crate::node::Node;
 
 pub(super) const AFTER_HELP: &str = "\
@@ -27,7 +27,7 @@ of a node that was started with --new-cluster or --invite-file.";
 
 /// Arguments of `rumormq run`.
 #[derive(Debug, Args)]
-pub(super) struct Run {
+pub(super) struct RunArgs {
     /// Stop when standard input ends, so that a node ends with the process that started it
     #[arg(long, hide = true)]
     until_stdin_ends: bool,
@@ -35,9 +35,9 @@ pub(super) struct Run {
     given: Given,
 }
 
-impl Run {
-    pub(super) fn execute(self) -> Result<(), Failure> {
-        let settings = Settings::read(&self.given)?;
+impl RunArgs {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
+        let settings = LoadedSettings::read(&self.given)?;
         let config = &settings.config;
         let files = open_files::raise();
         let log = logging::init(&config.log_level, config.log_format);
@@ -51,7 +51,7 @@ impl Run {
         })
     }
 
-    async fn serve(&self, mut settings: Settings, log: &Log) -> Result<(), Failure> {
+    async fn serve(&self, mut settings: LoadedSettings, log: &ProcessLog) -> Result<(), CommandFailure> {
         let mut stop = StopSignals::new(self.until_stdin_ends)?;
         let mut hang_up = listen(SignalKind::hangup())?;
         let mut manager = ServiceManager::of_this_process();
@@ -121,20 +121,20 @@ impl Run {
     }
 }
 
-fn listen(kind: SignalKind) -> Result<Signal, Failure> {
-    signal(kind).map_err(|error| Failure::System("cannot wait for signals", error))
+fn listen(kind: SignalKind) -> Result<Signal, CommandFailure> {
+    signal(kind).map_err(|error| CommandFailure::System("cannot wait for signals", error))
 }
 
 /// Creates a runtime with this number of threads, by default one for each core. With one thread it has no workers, which
 /// costs less.
-pub(super) fn runtime_with(threads: Option<usize>) -> Result<Runtime, Failure> {
+pub(super) fn runtime_with(threads: Option<usize>) -> Result<Runtime, CommandFailure> {
     let is_single =
         threads.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from)) == 1;
     let mut builder = if is_single { Builder::new_current_thread() } else { Builder::new_multi_thread() };
     if let Some(threads) = threads {
         builder.worker_threads(threads);
     }
-    builder.enable_all().build().map_err(|error| Failure::System("cannot start the runtime", error))
+    builder.enable_all().build().map_err(|error| CommandFailure::System("cannot start the runtime", error))
 }
 
 /// The signals that stop a node.
@@ -146,7 +146,7 @@ pub(super) struct StopSignals {
 
 impl StopSignals {
     /// Starts to watch for signals, and for the end of standard input if requested.
-    pub(super) fn new(with_stdin: bool) -> Result<StopSignals, Failure> {
+    pub(super) fn new(with_stdin: bool) -> Result<StopSignals, CommandFailure> {
         Ok(StopSignals {
             terminate: listen(SignalKind::terminate())?,
             interrupt: listen(SignalKind::interrupt())?,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::probe::{Conditions, Way, WayKind};
+use rumormq_gossip::probe::{Conditions, MemberConnection, WayKind};
 use rumormq_gossip::{IncarnationId, MemberState, Node};
 
 use super::context::ClusterContext;
@@ -30,7 +30,7 @@ pub struct PeerPaths {
     /// The locks of the replicated sets and of peers are taken under this one.
     state: Mutex<PathsState>,
     /// The working paths, as last given to the membership protocol. Only a link's `pings` is locked under this lock.
-    ways: Mutex<Vec<(IncarnationId, Way)>>,
+    ways: Mutex<Vec<(IncarnationId, MemberConnection)>>,
 }
 
 #[derive(Default)]
@@ -100,7 +100,7 @@ impl PeerPaths {
     }
 
     /// Returns the working path to each member, for the membership protocol.
-    pub(super) fn ways(&self) -> Vec<(IncarnationId, Way)> {
+    pub(super) fn ways(&self) -> Vec<(IncarnationId, MemberConnection)> {
         self.ways.lock().clone()
     }
 
@@ -122,12 +122,15 @@ impl PeerPaths {
             let is_relay = relays.contains(&link.origin);
             (
                 link.incarnation_id.clone(),
-                Way { id: link.id, kind: WayKind::Link, is_relay, round_trip: Duration::ZERO },
+                MemberConnection { id: link.id, kind: WayKind::Link, is_relay, round_trip: Duration::ZERO },
             )
         });
         let further = routed().filter(|(_, path)| path.is_sound).map(|(to, path)| {
             let kind = if links.contains_key(&origin_of(to)) { WayKind::Detour } else { WayKind::Path };
-            ((*to).clone(), Way { id: path.id, kind, is_relay: false, round_trip: path.delay.total() })
+            (
+                (*to).clone(),
+                MemberConnection { id: path.id, kind, is_relay: false, round_trip: path.delay.total() },
+            )
         });
         let (ways, mut shared) = (Vec::from_iter(direct.chain(further)), self.ways.lock());
         if *shared != ways {

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::Message;
-use rumormq_gossip::probe::{Conditions, Meter};
+use rumormq_gossip::probe::{Conditions, ConditionsMeter};
 
 use crate::cluster::hop::WanControl;
 use crate::cluster::link_state::LinkGauge;
@@ -41,7 +41,7 @@ pub struct WanLink {
     /// Measures round trips and loss to the other site, and picks TCP or QUIC. No other lock is taken under this one.
     pub(super) gauge: Arc<Mutex<LinkGauge>>,
     /// The estimator of queueing in the network, and the bytes sent and received up to the last round-trip sample.
-    meter: Mutex<(Meter, u64)>,
+    meter: Mutex<(ConditionsMeter, u64)>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
     told_ms: AtomicU32,
 }

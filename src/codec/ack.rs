@@ -4,14 +4,14 @@ use super::error::{DecodeError, EncodeError};
 use super::fixed_header::PacketType;
 use super::packet::{Ack, Properties, ProtocolVersion, ReasonCode};
 use super::property::{self, Omit};
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::reason_code;
 use super::writer::{frame, put_u16};
 
 #[inline]
 pub(super) fn decode(
     packet_type: PacketType,
-    mut body: Reader<'_>,
+    mut body: PacketReader<'_>,
     version: ProtocolVersion,
 ) -> Result<Ack<'_>, DecodeError> {
     let packet_id = body.packet_id()?;
@@ -24,7 +24,7 @@ pub(super) fn decode(
 #[inline]
 pub(super) fn decode_reason<'a>(
     packet_type: PacketType,
-    body: &mut Reader<'a>,
+    body: &mut PacketReader<'a>,
     version: ProtocolVersion,
 ) -> Result<(ReasonCode, Properties<'a>), DecodeError> {
     if version != ProtocolVersion::V500 || body.is_empty() {

@@ -4,13 +4,16 @@ use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{CONNACK, PacketType};
 use super::packet::{ConnAck, ProtocolVersion, ReasonCode};
 use super::property::{self, Omit};
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::reason_code;
 use super::writer::frame;
 
 const SESSION_PRESENT: u8 = 1;
 
-pub(super) fn decode(mut body: Reader<'_>, version: ProtocolVersion) -> Result<ConnAck<'_>, DecodeError> {
+pub(super) fn decode(
+    mut body: PacketReader<'_>,
+    version: ProtocolVersion,
+) -> Result<ConnAck<'_>, DecodeError> {
     let flags = body.u8()?;
     // In 3.1 all bits of this byte are reserved.
     let known = if version == ProtocolVersion::V310 { 0 } else { SESSION_PRESENT };

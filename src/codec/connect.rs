@@ -4,7 +4,7 @@ use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{CONNECT, FixedHeader, PacketType, WILL};
 use super::packet::{Connect, ProtocolVersion, QoS, Will};
 use super::property::{self, Omit};
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::variable_byte_integer::variable_byte_integer;
 use super::writer::{frame, put_binary, put_string, put_u16};
 
@@ -21,7 +21,7 @@ const USER_NAME: u8 = 0b1000_0000;
 const BRIDGE_BIT: u8 = 0b1000_0000;
 
 /// The protocol that the name and the level at the start of a CONNECT state.
-enum Protocol {
+enum StatedProtocol {
     Spoken(ProtocolVersion),
     UnknownLevel { level: u8, answer: ProtocolVersion },
 }
@@ -54,33 +54,38 @@ pub fn connect_version(beginning: &[u8]) -> Option<ProtocolVersion> {
     if first != PacketType::Connect.first_byte() {
         return None;
     }
-    match read_protocol(&mut Reader::new(rest.get(width..)?)).ok()? {
-        Protocol::Spoken(version) | Protocol::UnknownLevel { answer: version, .. } => Some(version),
+    match read_protocol(&mut PacketReader::new(rest.get(width..)?)).ok()? {
+        StatedProtocol::Spoken(version) | StatedProtocol::UnknownLevel { answer: version, .. } => {
+            Some(version)
+        }
     }
 }
 
-fn read_protocol(body: &mut Reader<'_>) -> Result<Protocol, DecodeError> {
+fn read_protocol(body: &mut PacketReader<'_>) -> Result<StatedProtocol, DecodeError> {
     let name = body.binary()?;
     if name != b"MQTT" && name != b"MQIsdp" {
         return Err(DecodeError::ProtocolName);
     }
     let level = body.u8()?;
     Ok(match (name, level) {
-        (b"MQTT", 5) => Protocol::Spoken(ProtocolVersion::V500),
-        (b"MQTT", 4 | 0x84) => Protocol::Spoken(ProtocolVersion::V311),
-        (b"MQIsdp", 3 | 0x83) => Protocol::Spoken(ProtocolVersion::V310),
+        (b"MQTT", 5) => StatedProtocol::Spoken(ProtocolVersion::V500),
+        (b"MQTT", 4 | 0x84) => StatedProtocol::Spoken(ProtocolVersion::V311),
+        (b"MQIsdp", 3 | 0x83) => StatedProtocol::Spoken(ProtocolVersion::V310),
         _ => {
             let newer = level & !BRIDGE_BIT >= ProtocolVersion::V500 as u8;
             let answer = if newer { ProtocolVersion::V500 } else { ProtocolVersion::V311 };
-            Protocol::UnknownLevel { level, answer }
+            StatedProtocol::UnknownLevel { level, answer }
         }
     })
 }
 
-pub(super) fn decode<'a>(header: &FixedHeader, mut body: Reader<'a>) -> Result<Connect<'a>, DecodeError> {
+pub(super) fn decode<'a>(
+    header: &FixedHeader,
+    mut body: PacketReader<'a>,
+) -> Result<Connect<'a>, DecodeError> {
     let version = match read_protocol(&mut body)? {
-        Protocol::Spoken(version) => version,
-        Protocol::UnknownLevel { level, .. } => return Err(DecodeError::ProtocolLevel(level)),
+        StatedProtocol::Spoken(version) => version,
+        StatedProtocol::UnknownLevel { level, .. } => return Err(DecodeError::ProtocolLevel(level)),
     };
     header.check_minimal(version)?;
     let flags = body.u8()?;
@@ -105,8 +110,9 @@ pub(super) fn decode<'a>(header: &FixedHeader, mut body: Reader<'a>) -> Result<C
         None => None,
     };
     // In 3.1 the flags may announce fields that a packet of the first MQTT version does not have.
-    let has =
-        |flag, body: &Reader<'_>| flags & flag != 0 && !(version == ProtocolVersion::V310 && body.is_empty());
+    let has = |flag, body: &PacketReader<'_>| {
+        flags & flag != 0 && !(version == ProtocolVersion::V310 && body.is_empty())
+    };
     let username = if has(USER_NAME, &body) { Some(body.string()?) } else { None };
     let password = if has(PASSWORD, &body) { Some(body.binary()?) } else { None };
     body.finish(Connect {
@@ -142,7 +148,7 @@ fn check_flags(flags: u8, version: ProtocolVersion) -> Result<Option<(QoS, bool)
 }
 
 fn decode_will<'a>(
-    body: &mut Reader<'a>,
+    body: &mut PacketReader<'a>,
     qos: QoS,
     retain: bool,
     version: ProtocolVersion,

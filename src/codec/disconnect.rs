@@ -5,12 +5,12 @@ use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{AUTH, PacketType};
 use super::packet::{Auth, Disconnect, ProtocolVersion, ReasonCode};
 use super::property::{self, Omit};
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::reason_code;
 use super::writer::frame;
 
 pub(super) fn decode_disconnect(
-    mut body: Reader<'_>,
+    mut body: PacketReader<'_>,
     version: ProtocolVersion,
 ) -> Result<Disconnect<'_>, DecodeError> {
     let (reason, properties) = decode_reason(PacketType::Disconnect, &mut body, version)?;
@@ -33,7 +33,7 @@ pub(super) fn encode_disconnect(
     })
 }
 
-pub(super) fn decode_auth(mut body: Reader<'_>) -> Result<Auth<'_>, DecodeError> {
+pub(super) fn decode_auth(mut body: PacketReader<'_>) -> Result<Auth<'_>, DecodeError> {
     let auth = if body.is_empty() {
         Auth { reason: ReasonCode::Success, properties: Default::default() }
     } else {

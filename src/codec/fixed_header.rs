@@ -2,7 +2,7 @@
 
 use super::error::DecodeError;
 use super::packet::ProtocolVersion;
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::variable_byte_integer::{variable_byte_integer, width_of};
 
 /// The packet types (2.1.2).
@@ -98,7 +98,7 @@ impl FixedHeader {
     pub(super) fn split(
         frame: &[u8],
         version: ProtocolVersion,
-    ) -> Result<(FixedHeader, Reader<'_>), DecodeError> {
+    ) -> Result<(FixedHeader, PacketReader<'_>), DecodeError> {
         let (&first, rest) = frame.split_first().ok_or(DecodeError::Truncated)?;
         let (len, width) = variable_byte_integer(rest)?.ok_or(DecodeError::Truncated)?;
         let body = rest.get(width..).ok_or(DecodeError::Truncated)?;
@@ -115,7 +115,7 @@ impl FixedHeader {
         if packet_type != PacketType::Connect {
             header.check_minimal(version)?;
         }
-        Ok((header, Reader::new(body)))
+        Ok((header, PacketReader::new(body)))
     }
 
     /// Returns an error if 5.0 forbids how the remaining length is written. It requires the shortest form

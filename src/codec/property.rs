@@ -8,7 +8,7 @@ use super::fixed_header::{
     SUBSCRIBE, UNSUBACK, UNSUBSCRIBE, WILL,
 };
 use super::packet::{Properties, PropertySet, ProtocolVersion, QoS};
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::variable_byte_integer::{MAX_VARIABLE_BYTE_INTEGER, width_of};
 use super::writer::{length_prefixed, put_binary, put_string, set_length};
 use crate::topic::Topic;
@@ -34,7 +34,7 @@ macro_rules! properties {
         }
 
         /// Reads the value of one property into its field.
-        fn read<'a>(id: u8, set: &mut PropertySet<'a>, reader: &mut Reader<'a>) -> Result<(), DecodeError> {
+        fn read<'a>(id: u8, set: &mut PropertySet<'a>, reader: &mut PacketReader<'a>) -> Result<(), DecodeError> {
             match id {
                 $($id => set.$field.read(id, reader),)*
                 _ => Err(DecodeError::PropertyUnknown(id.into())),
@@ -111,7 +111,7 @@ impl Omit {
 /// Reads the property length and the properties of `carrier`. Before 5.0 there are none.
 #[inline]
 pub(super) fn decode<'a>(
-    reader: &mut Reader<'a>,
+    reader: &mut PacketReader<'a>,
     carrier: Carriers,
     version: ProtocolVersion,
 ) -> Result<Properties<'a>, DecodeError> {
@@ -124,7 +124,7 @@ pub(super) fn decode<'a>(
 }
 
 fn decode_section(section: &[u8], carrier: Carriers) -> Result<Properties<'_>, DecodeError> {
-    let mut reader = Reader::new(section);
+    let mut reader = PacketReader::new(section);
     let mut set = PropertySet::default();
     while !reader.is_empty() {
         let id = reader.variable_byte_integer()?;
@@ -172,20 +172,20 @@ fn write_with_length(
 }
 
 /// A field of the property set.
-trait Field<'a> {
-    fn read(&mut self, id: u8, reader: &mut Reader<'a>) -> Result<(), DecodeError>;
+trait PropertyField<'a> {
+    fn read(&mut self, id: u8, reader: &mut PacketReader<'a>) -> Result<(), DecodeError>;
     fn write(&self, id: u8, out: &mut Vec<u8>) -> Result<(), EncodeError>;
 }
 
 /// The type of a property that may occur only once.
-trait Value<'a>: Sized {
-    fn read(id: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError>;
+trait SingleProperty<'a>: Sized {
+    fn read(id: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError>;
     /// Appends the identifier and the value.
     fn write(&self, id: u8, out: &mut Vec<u8>) -> Result<(), EncodeError>;
 }
 
-impl<'a, V: Value<'a>> Field<'a> for Option<V> {
-    fn read(&mut self, id: u8, reader: &mut Reader<'a>) -> Result<(), DecodeError> {
+impl<'a, V: SingleProperty<'a>> PropertyField<'a> for Option<V> {
+    fn read(&mut self, id: u8, reader: &mut PacketReader<'a>) -> Result<(), DecodeError> {
         if self.is_some() {
             return Err(DecodeError::PropertyRepeated(id));
         }
@@ -199,8 +199,8 @@ impl<'a, V: Value<'a>> Field<'a> for Option<V> {
 }
 
 /// Subscription identifiers.
-impl<'a> Field<'a> for Vec<NonZeroU32> {
-    fn read(&mut self, id: u8, reader: &mut Reader<'a>) -> Result<(), DecodeError> {
+impl<'a> PropertyField<'a> for Vec<NonZeroU32> {
+    fn read(&mut self, id: u8, reader: &mut PacketReader<'a>) -> Result<(), DecodeError> {
         let value = reader.variable_byte_integer()?;
         self.push(NonZeroU32::new(value).ok_or(DecodeError::PropertyValue(id))?);
         Ok(())
@@ -222,8 +222,8 @@ impl<'a> Field<'a> for Vec<NonZeroU32> {
 }
 
 /// User properties.
-impl<'a> Field<'a> for Vec<(&'a str, &'a str)> {
-    fn read(&mut self, _: u8, reader: &mut Reader<'a>) -> Result<(), DecodeError> {
+impl<'a> PropertyField<'a> for Vec<(&'a str, &'a str)> {
+    fn read(&mut self, _: u8, reader: &mut PacketReader<'a>) -> Result<(), DecodeError> {
         self.push((reader.string()?, reader.string()?));
         Ok(())
     }
@@ -238,8 +238,8 @@ impl<'a> Field<'a> for Vec<(&'a str, &'a str)> {
     }
 }
 
-impl<'a> Value<'a> for bool {
-    fn read(id: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for bool {
+    fn read(id: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         match reader.u8()? {
             0 => Ok(false),
             1 => Ok(true),
@@ -254,8 +254,8 @@ impl<'a> Value<'a> for bool {
 }
 
 /// Maximum QoS. It is never 2 on the wire: a server without a maximum does not send the property (3.2.2.3.4).
-impl<'a> Value<'a> for QoS {
-    fn read(id: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for QoS {
+    fn read(id: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         match reader.u8()? {
             0 => Ok(QoS::AtMostOnce),
             1 => Ok(QoS::AtLeastOnce),
@@ -271,8 +271,8 @@ impl<'a> Value<'a> for QoS {
     }
 }
 
-impl<'a> Value<'a> for u16 {
-    fn read(_: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for u16 {
+    fn read(_: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         reader.u16()
     }
 
@@ -283,8 +283,8 @@ impl<'a> Value<'a> for u16 {
     }
 }
 
-impl<'a> Value<'a> for NonZeroU16 {
-    fn read(id: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for NonZeroU16 {
+    fn read(id: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         let zero =
             if id == TOPIC_ALIAS { DecodeError::TopicAliasZero } else { DecodeError::PropertyValue(id) };
         NonZeroU16::new(reader.u16()?).ok_or(zero)
@@ -295,8 +295,8 @@ impl<'a> Value<'a> for NonZeroU16 {
     }
 }
 
-impl<'a> Value<'a> for u32 {
-    fn read(_: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for u32 {
+    fn read(_: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         reader.u32()
     }
 
@@ -307,8 +307,8 @@ impl<'a> Value<'a> for u32 {
     }
 }
 
-impl<'a> Value<'a> for NonZeroU32 {
-    fn read(id: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for NonZeroU32 {
+    fn read(id: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         NonZeroU32::new(reader.u32()?).ok_or(DecodeError::PropertyValue(id))
     }
 
@@ -317,8 +317,8 @@ impl<'a> Value<'a> for NonZeroU32 {
     }
 }
 
-impl<'a> Value<'a> for &'a [u8] {
-    fn read(_: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for &'a [u8] {
+    fn read(_: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         reader.binary()
     }
 
@@ -328,8 +328,8 @@ impl<'a> Value<'a> for &'a [u8] {
     }
 }
 
-impl<'a> Value<'a> for &'a str {
-    fn read(_: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for &'a str {
+    fn read(_: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         reader.string()
     }
 
@@ -339,8 +339,8 @@ impl<'a> Value<'a> for &'a str {
 }
 
 /// The response topic.
-impl<'a> Value<'a> for Topic<'a> {
-    fn read(_: u8, reader: &mut Reader<'a>) -> Result<Self, DecodeError> {
+impl<'a> SingleProperty<'a> for Topic<'a> {
+    fn read(_: u8, reader: &mut PacketReader<'a>) -> Result<Self, DecodeError> {
         reader.topic(DecodeError::ResponseTopic)
     }
 

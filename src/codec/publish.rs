@@ -4,7 +4,7 @@ use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{PUBLISH, PacketType};
 use super::packet::{PacketId, ProtocolVersion, Publish, QoS};
 use super::property::{self, Omit};
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::writer::{put_length, put_string, put_u16, set_length};
 
 const DUP: u8 = 0b1000;
@@ -24,7 +24,7 @@ pub struct PublishHead {
 #[inline]
 pub(super) fn decode(
     flags: u8,
-    mut body: Reader<'_>,
+    mut body: PacketReader<'_>,
     version: ProtocolVersion,
 ) -> Result<Publish<'_>, DecodeError> {
     let qos = QoS::from_bits(flags >> 1 & 0b11).ok_or(DecodeError::QoS)?;

@@ -7,13 +7,13 @@ use crate::topic::{Topic, TopicError};
 
 /// A cursor over the bytes of a packet. It reads the data types of section 1.5.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Reader<'a> {
+pub(super) struct PacketReader<'a> {
     rest: &'a [u8],
 }
 
-impl<'a> Reader<'a> {
+impl<'a> PacketReader<'a> {
     pub(super) fn new(bytes: &'a [u8]) -> Self {
-        Reader { rest: bytes }
+        PacketReader { rest: bytes }
     }
 
     #[inline]

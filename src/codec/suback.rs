@@ -4,13 +4,13 @@ use super::error::{DecodeError, EncodeError};
 use super::fixed_header::PacketType;
 use super::packet::{ProtocolVersion, ReasonCode, ReasonCodes};
 use super::property::{self, Omit};
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::reason_code;
 use super::writer::{frame, put_u16};
 
 pub(super) fn decode(
     packet_type: PacketType,
-    mut body: Reader<'_>,
+    mut body: PacketReader<'_>,
     version: ProtocolVersion,
 ) -> Result<ReasonCodes<'_>, DecodeError> {
     let packet_id = body.packet_id()?;

@@ -4,7 +4,7 @@ use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{PacketType, SUBSCRIBE, UNSUBSCRIBE};
 use super::packet::{ProtocolVersion, QoS, RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe};
 use super::property::{self, Omit};
-use super::reader::Reader;
+use super::reader::PacketReader;
 use super::writer::{frame, put_string, put_u16};
 
 const QOS: u8 = 0b0000_0011;
@@ -14,7 +14,7 @@ const RESERVED: u8 = 0b1100_0000;
 const RETAIN_HANDLING_SHIFT: u32 = 4;
 
 pub(super) fn decode_subscribe(
-    mut body: Reader<'_>,
+    mut body: PacketReader<'_>,
     version: ProtocolVersion,
 ) -> Result<Subscribe<'_>, DecodeError> {
     let packet_id = body.packet_id()?;
@@ -86,7 +86,7 @@ fn encode_options(options: SubscriptionOptions, version: ProtocolVersion) -> u8 
 }
 
 pub(super) fn decode_unsubscribe(
-    mut body: Reader<'_>,
+    mut body: PacketReader<'_>,
     version: ProtocolVersion,
 ) -> Result<Unsubscribe<'_>, DecodeError> {
     let packet_id = body.packet_id()?;

@@ -15,7 +15,7 @@ use super::file::ConfigFile;
 use super::table_edit::multiline_string;
 use super::{Acl, BridgeConfig, Config, Counts, SETTINGS, Section, Setting};
 use crate::sink::SecretGate;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 /// The most bytes of the text, with its access rules.
 pub const TEXT_MAX: usize = 1 << 20;
@@ -78,7 +78,7 @@ impl CommonConfig {
         let table = DeTable::parse(text).map(|table| table.into_inner()).unwrap_or_default();
         let Some((span, Some(name))) = access_entry(&table, "acl_file") else { return Ok(text.to_owned()) };
         let path = directory.join(name);
-        let acl = text_file::read(&path, Kind::ACL)
+        let acl = text_file::read(&path, TextFileKind::ACL)
             .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
         Ok(format!("{}acl = {}{}", &text[..span.start], multiline_string(&acl), &text[span.end..]))
     }

@@ -8,7 +8,7 @@ use toml::{Spanned, Value};
 
 use crate::text_file::without_rust_type;
 
-pub(super) type Element<'a> = Spanned<DeValue<'a>>;
+pub(super) type TomlElement<'a> = Spanned<DeValue<'a>>;
 
 /// A mistake in a table.
 pub(super) struct Mistake {
@@ -36,7 +36,7 @@ impl From<Error> for Mistake {
 }
 
 /// Returns the text that a flag would have for this value. A list has commas between its texts.
-pub(super) fn text_of(value: &Element<'_>) -> Option<String> {
+pub(super) fn text_of(value: &TomlElement<'_>) -> Option<String> {
     fn text(value: &Value) -> Option<String> {
         match value {
             Value::String(text) => Some(text.clone()),

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue};
 
-use super::element::{Element, text_of};
-use super::list::{LISTS, List};
+use super::element::{TomlElement, text_of};
+use super::list::{LISTS, TableArraySpec};
 use super::not_toml::{advice, other_broker};
 use super::{Config, ConfigError, Origin, Place, SETTINGS, Section, Setting};
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 use crate::thin::ThinSort;
 
 /// Most errors that are reported for a file that is not valid TOML.
@@ -34,7 +34,7 @@ pub(super) struct ConfigFile {
 impl ConfigFile {
     /// Reads and parses the file. Adds the entries of its lists to those of `config`.
     pub(super) fn read(path: &Path, config: &mut Config) -> ConfigFile {
-        match text_file::read(path, Kind::CONFIGURATION) {
+        match text_file::read(path, TextFileKind::CONFIGURATION) {
             Ok(content) => ConfigFile::parse(path, &content, config),
             Err(error) => {
                 let unreadable = ConfigError::Unreadable { path: path.to_owned(), error };
@@ -46,7 +46,7 @@ impl ConfigFile {
     /// Parses the content of the file at `path`.
     pub(super) fn parse(path: &Path, content: &str, config: &mut Config) -> ConfigFile {
         let line_ends = content.match_indices('\n').map(|(end, _)| end).collect();
-        let parser = Parser { path, content, line_ends, file: ConfigFile::default(), config };
+        let parser = ConfigParser { path, content, line_ends, file: ConfigFile::default(), config };
         parser.parse().unless_of_other_broker(path, content)
     }
 
@@ -69,7 +69,7 @@ impl ConfigFile {
 }
 
 /// The parser of the file at `path`.
-struct Parser<'a> {
+struct ConfigParser<'a> {
     path: &'a Path,
     content: &'a str,
     /// The ends of the lines, so that a position is found without reading everything before it.
@@ -78,9 +78,9 @@ struct Parser<'a> {
     config: &'a mut Config,
 }
 
-type Key<'a> = Spanned<DeString<'a>>;
+type TomlKey<'a> = Spanned<DeString<'a>>;
 
-impl Parser<'_> {
+impl ConfigParser<'_> {
     fn parse(mut self) -> ConfigFile {
         let (table, errors) = DeTable::parse_recoverable(self.content);
         // The parser guesses after an error, and that would only cause more errors.
@@ -97,7 +97,7 @@ impl Parser<'_> {
             }
             return self.file;
         }
-        let mut entries: Vec<(Key<'_>, Element<'_>)> = table.into_inner().into_iter().collect();
+        let mut entries: Vec<(TomlKey<'_>, TomlElement<'_>)> = table.into_inner().into_iter().collect();
         entries.thin_sort_by_key(|(key, _)| key.span().start);
         for (key, value) in entries {
             if self.gives_up() {
@@ -112,7 +112,7 @@ impl Parser<'_> {
         self.file.errors.len() >= MAX_MISTAKES
     }
 
-    fn read_entry(&mut self, key: &Key<'_>, value: Element<'_>) {
+    fn read_entry(&mut self, key: &TomlKey<'_>, value: TomlElement<'_>) {
         let name = key.get_ref().as_ref();
         let is_list =
             value.get_ref().as_array().is_some_and(|all| all.iter().any(|it| it.get_ref().is_table()));
@@ -131,7 +131,7 @@ impl Parser<'_> {
         }
     }
 
-    fn read_list(&mut self, key: &Key<'_>, value: Element<'_>) {
+    fn read_list(&mut self, key: &TomlKey<'_>, value: TomlElement<'_>) {
         let Some(list) = LISTS.iter().find(|list| *list.name == **key.get_ref()) else {
             return self.unknown_section(key);
         };
@@ -160,11 +160,11 @@ impl Parser<'_> {
         }
     }
 
-    fn unknown_keys(&self, list: &List, table: &Element<'_>) -> Vec<ConfigError> {
+    fn unknown_keys(&self, list: &TableArraySpec, table: &TomlElement<'_>) -> Vec<ConfigError> {
         let known = (list.keys)();
         let Some(table) = table.get_ref().as_table() else { return Vec::new() };
         let unknown = in_order(table).into_iter().filter(|(key, _)| !known.contains(&key.get_ref().as_ref()));
-        let blame = |(key, _): (&Key<'_>, _)| {
+        let blame = |(key, _): (&TomlKey<'_>, _)| {
             let nearest = known.iter().max_by_key(|known| similarity(key.get_ref(), known)).unwrap_or(&"");
             ConfigError::UnknownKey {
                 place: self.place(key.span()),
@@ -175,7 +175,7 @@ impl Parser<'_> {
         unknown.take(MAX_MISTAKES.saturating_sub(self.file.errors.len())).map(blame).collect()
     }
 
-    fn read_setting(&mut self, section: Section, key: &Key<'_>, value: &Element<'_>) {
+    fn read_setting(&mut self, section: Section, key: &TomlKey<'_>, value: &TomlElement<'_>) {
         let (name, place) = (key.get_ref().as_ref(), self.place(key.span()));
         let given = section.key(name);
         let Some(setting) = SETTINGS.iter().find(|setting| setting.name == name) else {
@@ -202,7 +202,7 @@ impl Parser<'_> {
         }
     }
 
-    fn unknown_section(&mut self, key: &Key<'_>) {
+    fn unknown_section(&mut self, key: &TomlKey<'_>) {
         let name = key.get_ref().as_ref();
         let sections =
             Section::TABLES.iter().map(|section| (section.name(), format!("[{}]", section.name())));
@@ -224,7 +224,7 @@ impl Parser<'_> {
 }
 
 /// Returns the entries in the order of the file. A table is sorted by its keys.
-fn in_order<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(&'a Key<'i>, &'a Element<'i>)> {
+fn in_order<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(&'a TomlKey<'i>, &'a TomlElement<'i>)> {
     let mut entries: Vec<_> = table.iter().collect();
     entries.thin_sort_by_key(|(key, _)| key.span().start);
     entries

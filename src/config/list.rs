@@ -10,7 +10,7 @@ use super::element::Mistake;
 use super::{Config, ListenerConfig, listener};
 
 /// An array of tables in the file, and the field it fills.
-pub(super) struct List {
+pub(super) struct TableArraySpec {
     /// Its name, which the file has in double brackets.
     pub(super) name: &'static str,
     /// Returns the keys that a table may have.
@@ -24,8 +24,8 @@ pub(super) struct List {
 }
 
 /// All lists.
-pub(super) const LISTS: &[List] = &[
-    List {
+pub(super) const LISTS: &[TableArraySpec] = &[
+    TableArraySpec {
         name: "listener",
         keys: || listener::KEYS,
         // The other settings can change without a restart: see `Config::changes`.
@@ -51,21 +51,21 @@ pub(super) const LISTS: &[List] = &[
             "max_connections = 10000",
         ],
     },
-    List {
+    TableArraySpec {
         name: "rewrite",
         keys: keys_of::<crate::broker::RewriteRule>,
         show: |config| format!("{:?}", config.extras.rewrite),
         read: |config, table| push(&mut config.extras.rewrite, table),
         example: &[],
     },
-    List {
+    TableArraySpec {
         name: "auto_subscribe",
         keys: keys_of::<crate::broker::AutoSubscription>,
         show: |config| format!("{:?}", config.extras.auto_subscribe),
         read: |config, table| push(&mut config.extras.auto_subscribe, table),
         example: &[],
     },
-    List {
+    TableArraySpec {
         name: "bridge",
         keys: keys_of::<crate::bridge::BridgeConfig>,
         show: |config| {
@@ -84,35 +84,35 @@ pub(super) const LISTS: &[List] = &[
         },
         example: &[],
     },
-    List {
+    TableArraySpec {
         name: "rule",
         keys: keys_of::<crate::rules::RuleConfig>,
         show: |config| format!("{:?}", config.rule),
         read: |config, table| push(&mut config.rule, table),
         example: &[],
     },
-    List {
+    TableArraySpec {
         name: "sink",
         keys: keys_of::<crate::sink::SinkConfig>,
         show: |config| format!("{:?}", config.sink),
         read: |config, table| push(&mut config.sink, table),
         example: &[],
     },
-    List {
+    TableArraySpec {
         name: "queue",
         keys: keys_of::<super::QueueConfig>,
         show: |config| format!("{:?}", config.queue),
         read: |config, table| push(&mut config.queue, table),
         example: &[],
     },
-    List {
+    TableArraySpec {
         name: "history",
         keys: keys_of::<super::HistoryConfig>,
         show: |config| format!("{:?}", config.history),
         read: |config, table| push(&mut config.history, table),
         example: &[],
     },
-    List {
+    TableArraySpec {
         name: "grant",
         keys: keys_of::<super::GrantConfig>,
         show: |config| format!("{:?}", config.grant),
@@ -128,23 +128,23 @@ fn push<T: DeserializeOwned>(list: &mut Vec<T>, table: Spanned<DeValue<'_>>) -> 
 
 /// Returns the keys of a type. The type's own deserializer names them.
 fn keys_of<'de, T: Deserialize<'de>>() -> &'static [&'static str] {
-    match T::deserialize(Asking) {
-        Err(Keys(keys)) => keys,
+    match T::deserialize(KeyCollector) {
+        Err(ExpectedKeys(keys)) => keys,
         Ok(_) => &[],
     }
 }
 
 /// A deserializer without a value. It returns the keys that a type asks for as an error.
-struct Asking;
+struct KeyCollector;
 
 #[derive(Debug)]
-struct Keys(&'static [&'static str]);
+struct ExpectedKeys(&'static [&'static str]);
 
-impl<'de> Deserializer<'de> for Asking {
-    type Error = Keys;
+impl<'de> Deserializer<'de> for KeyCollector {
+    type Error = ExpectedKeys;
 
-    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Keys> {
-        Err(Keys(&[]))
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, ExpectedKeys> {
+        Err(ExpectedKeys(&[]))
     }
 
     fn deserialize_struct<V: Visitor<'de>>(
@@ -152,8 +152,8 @@ impl<'de> Deserializer<'de> for Asking {
         _: &'static str,
         keys: &'static [&'static str],
         _: V,
-    ) -> Result<V::Value, Keys> {
-        Err(Keys(keys))
+    ) -> Result<V::Value, ExpectedKeys> {
+        Err(ExpectedKeys(keys))
     }
 
     serde::forward_to_deserialize_any! {
@@ -162,16 +162,16 @@ impl<'de> Deserializer<'de> for Asking {
     }
 }
 
-impl std::fmt::Display for Keys {
+impl std::fmt::Display for ExpectedKeys {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{:?}", self.0)
     }
 }
 
-impl std::error::Error for Keys {}
+impl std::error::Error for ExpectedKeys {}
 
-impl serde::de::Error for Keys {
-    fn custom<T: std::fmt::Display>(_: T) -> Keys {
-        Keys(&[])
+impl serde::de::Error for ExpectedKeys {
+    fn custom<T: std::fmt::Display>(_: T) -> ExpectedKeys {
+        ExpectedKeys(&[])
     }
 }

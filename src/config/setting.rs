@@ -17,7 +17,7 @@ pub struct Setting {
     pub value_name: &'static str,
     /// A short description.
     pub help: &'static str,
-    pub(super) field: Field,
+    pub(super) field: SettingField,
 }
 
 /// A table in the TOML file.
@@ -40,7 +40,7 @@ pub enum Section {
 }
 
 /// The field of [`Config`], and how its value is written.
-pub(super) enum Field {
+pub(super) enum SettingField {
     Text(fn(&mut Config) -> &mut dyn Text),
     Number(fn(&mut Config) -> &mut dyn Number, Unit, RangeInclusive<u64>),
 }
@@ -92,8 +92,8 @@ impl Setting {
             return Err("this is the secret itself, which other users could see here: save it in a file, and give that file's name".to_owned());
         }
         match &self.field {
-            Field::Text(field) => field(config).read(text),
-            Field::Number(field, unit, range) => {
+            SettingField::Text(field) => field(config).read(text),
+            SettingField::Number(field, unit, range) => {
                 let value = unit.parse(text).ok_or_else(|| format!("{text:?} is not {}", unit.hint()))?;
                 in_range(value, *unit, range)?;
                 field(config).set(value);
@@ -106,8 +106,8 @@ impl Setting {
     pub fn show(&self, config: &Config) -> String {
         let mut config = config.clone();
         match &self.field {
-            Field::Text(field) => field(&mut config).show(),
-            Field::Number(field, unit, _) => unit.show(field(&mut config).value()),
+            SettingField::Text(field) => field(&mut config).show(),
+            SettingField::Number(field, unit, _) => unit.show(field(&mut config).value()),
         }
     }
 
@@ -115,8 +115,8 @@ impl Setting {
     pub(super) fn is_same(&self, one: &Config, other: &Config) -> bool {
         let (mut one, mut other) = (one.clone(), other.clone());
         match &self.field {
-            Field::Text(field) => field(&mut one).is_same(field(&mut other)),
-            Field::Number(field, ..) => field(&mut one).is_same(field(&mut other)),
+            SettingField::Text(field) => field(&mut one).is_same(field(&mut other)),
+            SettingField::Number(field, ..) => field(&mut one).is_same(field(&mut other)),
         }
     }
 
@@ -124,24 +124,26 @@ impl Setting {
     pub(super) fn copy(&self, from: &Config, to: &mut Config) {
         let mut from = from.clone();
         match &self.field {
-            Field::Text(field) => field(to).copy(field(&mut from)),
-            Field::Number(field, ..) => field(to).copy(field(&mut from)),
+            SettingField::Text(field) => field(to).copy(field(&mut from)),
+            SettingField::Number(field, ..) => field(to).copy(field(&mut from)),
         }
     }
 
     /// Returns the least and the greatest value of a number.
     pub(super) fn range(&self) -> Option<(String, String)> {
         match &self.field {
-            Field::Text(_) => None,
-            Field::Number(_, unit, range) => Some((unit.show(*range.start()), unit.show(*range.end()))),
+            SettingField::Text(_) => None,
+            SettingField::Number(_, unit, range) => {
+                Some((unit.show(*range.start()), unit.show(*range.end())))
+            }
         }
     }
 
     /// Checks whether the field's number is in its range.
     pub(super) fn check(&self, config: &mut Config) -> Result<(), String> {
         match &self.field {
-            Field::Text(_) => Ok(()),
-            Field::Number(field, unit, range) => in_range(field(config).value(), *unit, range),
+            SettingField::Text(_) => Ok(()),
+            SettingField::Number(field, unit, range) => in_range(field(config).value(), *unit, range),
         }
     }
 }

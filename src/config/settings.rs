@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::Config;
 use super::setting::Section::{self, Access, Broker, Cluster, Limits, Listen, Tls, Top};
-use super::setting::{Field, Setting};
+use super::setting::{Setting, SettingField};
 use super::value::{Number, Text};
 use crate::session::SessionLimits;
 use crate::unit::Unit::{self, Bytes, Count, Millis};
@@ -17,7 +17,7 @@ const fn text(
     help: &'static str,
     field: fn(&mut Config) -> &mut dyn Text,
 ) -> Setting {
-    Setting { name, section, value_name, help, field: Field::Text(field) }
+    Setting { name, section, value_name, help, field: SettingField::Text(field) }
 }
 
 const fn number(
@@ -33,7 +33,7 @@ const fn number(
         Bytes => "SIZE",
         Millis => "TIME",
     };
-    Setting { name, section, value_name, help, field: Field::Number(field, unit, range) }
+    Setting { name, section, value_name, help, field: SettingField::Number(field, unit, range) }
 }
 
 fn session(config: &mut Config) -> &mut SessionLimits {

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use toml::de::DeTable;
 
-use super::element::Element;
+use super::element::TomlElement;
 use crate::thin::ThinSort;
 
 /// A table of TOML, as JSON.
@@ -174,12 +174,12 @@ impl TableEdit {
 }
 
 /// Returns whether a value stands after an equals sign, unlike a table that has a header or dotted keys.
-fn is_plain(text: &str, value: &Element<'_>) -> bool {
+fn is_plain(text: &str, value: &TomlElement<'_>) -> bool {
     value.get_ref().as_table().is_none() || text[value.span()].starts_with('{')
 }
 
 /// Adds the removals of the lines of a value, whose key begins at `key_start`. A comment at the end of a line stays.
-fn push_removals(text: &str, key_start: usize, value: &Element<'_>, removals: &mut Vec<Replacement>) {
+fn push_removals(text: &str, key_start: usize, value: &TomlElement<'_>, removals: &mut Vec<Replacement>) {
     let is_plain = is_plain(text, value);
     let has_header = !is_plain && text[value.span()].starts_with('[');
     if is_plain || has_header {

@@ -22,7 +22,7 @@ use crate::codec::packet::QoS;
 use crate::http_client::{ServiceHeaders, ServiceUrl};
 use crate::net::PageOrigin;
 use crate::router::Strategy;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 use ipnet::IpNet;
 
 /// A value that can be compared with another value of its type and be replaced by it.
@@ -112,13 +112,13 @@ texts! {
     Vec<Authenticator>: authenticators, |it| show_all(it);
 
     // The text is the path of a file. The content may be secret, and is never shown.
-    Vec<Cookie>: |path| read_binary_file(path, Kind::SECRET, Cookie::parse_file), hide;
-    Option<AdminToken>: |path| read_file(path, Kind::SECRET, |it| AdminToken::parse_file(it.as_bytes())).map(Some), hide;
-    Option<super::EdgeToken>: |path| read_file(path, Kind::SECRET, super::EdgeToken::parse).map(Some), hide;
-    Option<ServiceHeaders>: |path| read_file(path, Kind::SECRET, ServiceHeaders::parse).map(Some), hide;
-    Option<Arc<PasswordFile>>: |path| read_file(path, Kind::PASSWORDS, PasswordFile::parse).map(shared), hide;
-    Option<Arc<Acl>>: |path| read_file(path, Kind::ACL, Acl::parse).map(shared), hide;
-    Option<Arc<JwtKeys>>: |path| read_binary_file(path, Kind::TOKEN_KEYS, JwtKeys::parse).map(shared), hide;
+    Vec<Cookie>: |path| read_binary_file(path, TextFileKind::SECRET, Cookie::parse_file), hide;
+    Option<AdminToken>: |path| read_file(path, TextFileKind::SECRET, |it| AdminToken::parse_file(it.as_bytes())).map(Some), hide;
+    Option<super::EdgeToken>: |path| read_file(path, TextFileKind::SECRET, super::EdgeToken::parse).map(Some), hide;
+    Option<ServiceHeaders>: |path| read_file(path, TextFileKind::SECRET, ServiceHeaders::parse).map(Some), hide;
+    Option<Arc<PasswordFile>>: |path| read_file(path, TextFileKind::PASSWORDS, PasswordFile::parse).map(shared), hide;
+    Option<Arc<Acl>>: |path| read_file(path, TextFileKind::ACL, Acl::parse).map(shared), hide;
+    Option<Arc<JwtKeys>>: |path| read_binary_file(path, TextFileKind::TOKEN_KEYS, JwtKeys::parse).map(shared), hide;
 }
 
 fn parse<T: FromStr>(text: &str, expected: &str) -> Result<T, String> {
@@ -218,7 +218,11 @@ fn service_url(text: &str) -> Result<ServiceUrl, String> {
     })
 }
 
-fn read_file<T, E: Display>(path: &str, kind: Kind, parse: fn(&str) -> Result<T, E>) -> Result<T, String> {
+fn read_file<T, E: Display>(
+    path: &str,
+    kind: TextFileKind,
+    parse: fn(&str) -> Result<T, E>,
+) -> Result<T, String> {
     let content =
         text_file::read(path.as_ref(), kind).map_err(|error| format!("cannot read {path}: {error}"))?;
     parse(&content).map_err(|error| format!("{path}: {error}"))
@@ -226,7 +230,7 @@ fn read_file<T, E: Display>(path: &str, kind: Kind, parse: fn(&str) -> Result<T,
 
 fn read_binary_file<T, E: Display>(
     path: &str,
-    kind: Kind,
+    kind: TextFileKind,
     parse: fn(&[u8]) -> Result<T, E>,
 ) -> Result<T, String> {
     let content =

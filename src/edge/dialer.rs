@@ -9,7 +9,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::token::{EdgeToken, HubAddress};
-use crate::http_client::Connector;
+use crate::http_client::ServerConnector;
 use crate::machine::socket;
 use crate::net::packet_stream::Stream;
 use crate::net::web_socket::WebSocketClient;
@@ -21,29 +21,29 @@ const UNSENT_MAX: usize = 8 << 10;
 const AUTHORITIES: &str = "`rumormq edges add --replace --ca-file FILE` at the hub";
 
 /// The ways to a hub.
-pub(super) struct Dialer {
+pub(super) struct HubDialer {
     addresses: Vec<HubAddress>,
     /// Boxes begin at different addresses, and each keeps its own while that works: a queue has an order on each node.
     turn: usize,
     has_worked: bool,
     tls: Option<TlsConnector>,
-    proxies: Connector,
+    proxies: ServerConnector,
 }
 
-impl Dialer {
+impl HubDialer {
     /// Creates the dialer of a token. Without authorities in the token, it reads those of the system.
-    pub fn new(token: &EdgeToken) -> Result<Dialer, String> {
+    pub fn new(token: &EdgeToken) -> Result<HubDialer, String> {
         let config = match token.authorities()? {
             _ if token.addresses.iter().all(|address| !address.has_tls) => None,
             Some(roots) => Some(client_config_with(roots, None)),
             None => Some(client_config(None, None)),
         };
-        Ok(Dialer {
+        Ok(HubDialer {
             addresses: token.addresses.clone(),
             turn: crc32fast::hash(token.name.as_bytes()) as usize / 2,
             has_worked: false,
             tls: config.transpose().map_err(|error| error.to_string())?.map(|it| Arc::new(it).into()),
-            proxies: Connector::default().with_proxies_of_environment(),
+            proxies: ServerConnector::default().with_proxies_of_environment(),
         })
     }
 

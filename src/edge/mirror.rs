@@ -10,9 +10,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
-use super::Control;
+use super::EdgeControlMessage;
 use crate::access::edge::EdgeTopics;
-use crate::access::lane::{Lane, LaneTopics};
+use crate::access::lane::{EdgeLane, LaneTopics};
 use crate::sparkplug::{CERTIFICATES, certified_birth};
 use crate::thin::ThinCollect;
 use crate::topic::{Topic, TopicFilter};
@@ -27,7 +27,7 @@ const ENTRY_BYTES: usize = 64;
 /// The bytes after which a part of an inventory ends.
 const PART_BYTES: usize = 64 << 10;
 
-type Digest = [u8; 8];
+type MirrorDigest = [u8; 8];
 
 /// The retained messages of this end.
 pub(super) trait Store {
@@ -40,7 +40,7 @@ pub(super) trait Store {
 /// Something to give to the link's session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum MirrorOutput {
-    Control(Control),
+    Control(EdgeControlMessage),
     /// The present message of this topic, or one that clears it.
     Value(String),
 }
@@ -50,14 +50,14 @@ pub(super) struct Mirror {
     /// The filters of which this end is the source and the target.
     sent: Vec<MirroredFilter>,
     received: Vec<MirroredFilter>,
-    round: Option<Round>,
+    round: Option<MirrorRound>,
     next_round: Instant,
     last_round: u32,
     /// The other end's last round that has no answer yet.
-    question: Option<(u32, Vec<(String, Digest)>)>,
+    question: Option<(u32, Vec<(String, MirrorDigest)>)>,
     next_answer: Instant,
     /// The digests of both ends at the last answer. If they are the same again, another answer would not help.
-    answered: Vec<(Digest, Digest)>,
+    answered: Vec<(MirrorDigest, MirrorDigest)>,
     pub output: VecDeque<MirrorOutput>,
 }
 
@@ -73,17 +73,17 @@ struct MirroredFilter {
 }
 
 /// A round of this end that waits for an answer. There is none if no digest differs.
-struct Round {
+struct MirrorRound {
     /// Later changes have reached the other end as live messages, or will.
     last_change: u64,
-    inventory: BTreeMap<String, Digest>,
+    inventory: BTreeMap<String, MirrorDigest>,
     bytes: usize,
     is_ended: Option<(Vec<String>, bool)>,
 }
 
 impl Mirror {
     /// Creates the mirror of the hub's end or of the edge's. `seed` tells its rounds from those of other connections.
-    pub fn new(topics: &EdgeTopics, lane: Lane, is_hub: bool, seed: u32, now: Instant) -> Mirror {
+    pub fn new(topics: &EdgeTopics, lane: EdgeLane, is_hub: bool, seed: u32, now: Instant) -> Mirror {
         let own = |(prefix, filter): (&str, &TopicFilter)| {
             let urgent = topics.urgent.iter().filter(|urgent| urgent.overlaps(filter)).cloned().collect();
             let prefix = if is_hub { prefix } else { "" }.to_owned();
@@ -110,17 +110,17 @@ impl Mirror {
         up.extend(up.clone().into_iter().map(|way| MirroredFilter { root: CERTIFICATES, ..way }));
     }
 
-    pub fn handle_control(&mut self, control: Control, now: Instant) {
+    pub fn handle_control(&mut self, control: EdgeControlMessage, now: Instant) {
         match (control, &mut self.round) {
-            (Control::Digests { round, digests }, _) => self.question = Some((round, digests)),
-            (Control::Inventory { round, digests }, Some(own)) if round == self.last_round => {
+            (EdgeControlMessage::Digests { round, digests }, _) => self.question = Some((round, digests)),
+            (EdgeControlMessage::Inventory { round, digests }, Some(own)) if round == self.last_round => {
                 own.bytes += digests.iter().map(|(topic, _)| topic.len() + ENTRY_BYTES).sum::<usize>();
                 own.inventory.extend(digests);
                 // On a thin WAN link, an inventory may take longer than the time between two rounds.
                 self.next_round = now + ROUND_AFTER.1;
                 self.round.take_if(|own| own.bytes > 2 * INVENTORY_MAX);
             }
-            (Control::End { round, filters, count, is_full }, Some(own))
+            (EdgeControlMessage::End { round, filters, count, is_full }, Some(own))
                 if round == self.last_round && count == own.inventory.len() =>
             {
                 own.is_ended = Some((filters, is_full));
@@ -140,10 +140,12 @@ impl Mirror {
         } else if now >= self.next_round && !self.sent.is_empty() {
             (self.last_round, self.next_round) = (self.last_round.wrapping_add(1), now + ROUND_AFTER.1);
             let (last_change, inventory) = (store.last_change(), BTreeMap::new());
-            self.round = Some(Round { last_change, inventory, bytes: 0, is_ended: None });
+            self.round = Some(MirrorRound { last_change, inventory, bytes: 0, is_ended: None });
             let digests = self.sent.iter().map(|way| (way.name(), digest_of_all(way, store))).collect();
-            self.output
-                .push_back(MirrorOutput::Control(Control::Digests { round: self.last_round, digests }));
+            self.output.push_back(MirrorOutput::Control(EdgeControlMessage::Digests {
+                round: self.last_round,
+                digests,
+            }));
         }
         if let Some((round, digests)) = self.question.take_if(|_| now >= self.next_answer) {
             self.next_answer = now + ANSWER_EVERY;
@@ -161,7 +163,7 @@ impl Mirror {
             .min()
     }
 
-    fn answer(&mut self, round: u32, digests: &[(String, Digest)], store: &dyn Store, is_full: bool) {
+    fn answer(&mut self, round: u32, digests: &[(String, MirrorDigest)], store: &dyn Store, is_full: bool) {
         let (mut filters, mut inventory, mut pairs) = (Vec::new(), BTreeMap::new(), Vec::new());
         for way in &self.received {
             let Some((filter, theirs)) = digests.iter().find(|(filter, _)| *filter == way.name()) else {
@@ -190,12 +192,21 @@ impl Mirror {
                 bytes += entry.0.len() + ENTRY_BYTES;
                 digests.push(entry);
             }
-            self.output.push_back(MirrorOutput::Control(Control::Inventory { round, digests }));
+            self.output.push_back(MirrorOutput::Control(EdgeControlMessage::Inventory { round, digests }));
         }
-        self.output.push_back(MirrorOutput::Control(Control::End { round, filters, count, is_full }));
+        self.output.push_back(MirrorOutput::Control(EdgeControlMessage::End {
+            round,
+            filters,
+            count,
+            is_full,
+        }));
     }
 
-    fn send_differences(&mut self, Round { last_change, inventory, is_ended, .. }: Round, store: &dyn Store) {
+    fn send_differences(
+        &mut self,
+        MirrorRound { last_change, inventory, is_ended, .. }: MirrorRound,
+        store: &dyn Store,
+    ) {
         let Some((filters, is_full)) = is_ended else { return };
         let mut topics = BTreeSet::new();
         // The other end is not trusted: only topics of the filters of this end are sent.
@@ -236,7 +247,7 @@ impl MirroredFilter {
 }
 
 /// Calls `visit` with the name on the edge, the digest and the number of the change of each message of a filter.
-fn for_each(way: &MirroredFilter, store: &dyn Store, visit: &mut dyn FnMut(&str, Digest, u64)) {
+fn for_each(way: &MirroredFilter, store: &dyn Store, visit: &mut dyn FnMut(&str, MirrorDigest, u64)) {
     let Ok(whole) = TopicFilter::parse(&way.here(&way.name())) else { return };
     let before = way.here(way.root);
     store.for_each(&whole, &mut |topic, payload, change| {
@@ -249,7 +260,7 @@ fn for_each(way: &MirroredFilter, store: &dyn Store, visit: &mut dyn FnMut(&str,
 }
 
 /// Returns a digest of all messages of a filter, whatever their order is.
-fn digest_of_all(way: &MirroredFilter, store: &dyn Store) -> Digest {
+fn digest_of_all(way: &MirroredFilter, store: &dyn Store) -> MirrorDigest {
     let mut sum = 0u64;
     for_each(way, store, &mut |_, digest, _| sum = sum.wrapping_add(u64::from_le_bytes(digest)));
     sum.to_le_bytes()
@@ -280,7 +291,7 @@ pub(super) fn fuzz(mut data: &[u8]) {
     let store = BTreeMap::from(
         ["e/1/u", "e/1/d/a", "e/2/d/a", "c/a"].map(|topic| (topic.to_owned(), "x".to_owned())),
     );
-    let mut mirror = Mirror::new(&topics, Lane::Ordinary, true, 0, now);
+    let mut mirror = Mirror::new(&topics, EdgeLane::Ordinary, true, 0, now);
     loop {
         mirror.poll(&store, || false, now + ROUND_AFTER.0);
         for output in mirror.output.drain(..) {

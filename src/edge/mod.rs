@@ -9,11 +9,11 @@
 //! | `mirror` | both | finds the retained messages that differ |
 //! | `service` | both | feeds the mirrors; at the hub, applies grants and revocations, and keeps reports |
 //!
-//! The two ends talk in `Control` messages:
+//! The two ends talk in `EdgeControlMessage` messages:
 //!
 //! | message | from | meaning |
 //! |---|---|---|
-//! | `Report` | edge | its version, its start, and what waits there |
+//! | `EdgeSelfReport` | edge | its version, its start, and what waits there |
 //! | `Digests` | the source of some filters | one digest of the retained messages of each |
 //! | `Inventory` | their target, for digests that differ | a digest of each message that it has |
 //! | `End` | their target | the inventory is whole. The source then sends the messages that differ, and clears the others |
@@ -34,8 +34,8 @@ pub use uplink::{KEEP_ALIVE, Uplink};
 
 /// A message between the two ends. A later version appends kinds and fields, which this one ignores.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-enum Control {
-    Report(Report),
+enum EdgeControlMessage {
+    Report(EdgeSelfReport),
     Digests {
         round: u32,
         digests: Vec<(String, [u8; 8])>,
@@ -55,7 +55,7 @@ enum Control {
 
 /// The claims of a box about itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Report {
+pub struct EdgeSelfReport {
     /// Its release.
     pub version: String,
     /// The number of its starts with its secret, and a random number of this one. Copies of one disk count alike.
@@ -64,7 +64,7 @@ pub struct Report {
     pub waiting: u64,
 }
 
-impl Control {
+impl EdgeControlMessage {
     fn encode(&self) -> Vec<u8> {
         postcard::to_stdvec(self).expect("memory takes any bytes")
     }

@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
 use super::mirror::{Mirror, MirrorOutput, Store};
-use super::{Control, Report};
+use super::{EdgeControlMessage, EdgeSelfReport};
 use crate::access::edge::{EdgeTopics, edge_session};
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::broker::{Broker, EDGE_CONTROL, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_topic};
 use crate::codec::packet::QoS;
 use crate::machine::{clock, spawn_blocking};
@@ -24,11 +24,11 @@ const REPORT_EVERY: Duration = Duration::from_secs(5);
 /// The most bytes of the version in a report.
 const VERSION_MAX: usize = 32;
 
-struct Service {
+struct EdgeService {
     broker: Arc<Broker>,
     /// The topics of this node, if it is an edge.
     own: Option<watch::Receiver<EdgeTopics>>,
-    links: Vec<Served>,
+    links: Vec<ServedLink>,
     /// The version of the edges at which the rights of all links were checked.
     version: u64,
     /// The topics to which each session of an edge on this node is held.
@@ -36,7 +36,7 @@ struct Service {
     next_review: Option<Instant>,
 }
 
-struct Served {
+struct ServedLink {
     link: Weak<EdgeLink>,
     mirror: Mirror,
     next_report: Instant,
@@ -48,7 +48,7 @@ struct Served {
 #[derive(PartialEq, Serialize, Deserialize)]
 struct KeptReport {
     #[serde(flatten)]
-    report: Report,
+    report: EdgeSelfReport,
     /// A checksum of the box's secret, which differs for another box of the same edge.
     enrolment: u32,
 }
@@ -57,7 +57,7 @@ struct KeptReport {
 pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>) {
     let (links, subscribed) = (Vec::new(), BTreeMap::new());
     let mut service =
-        Service { broker: broker.clone(), own, links, version: 0, subscribed, next_review: None };
+        EdgeService { broker: broker.clone(), own, links, version: 0, subscribed, next_review: None };
     let mut due: Option<Instant> = None;
     loop {
         match due {
@@ -73,8 +73,8 @@ pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>
 /// Ends the connections and the sessions that revoked edges have on this node.
 pub fn end_revoked(broker: &Broker) {
     for name in broker.tables.revoked_edges() {
-        broker.endings.kick(&edge_session(&name, Lane::Urgent), Kick::Session);
-        if broker.endings.kick(&edge_session(&name, Lane::Ordinary), Kick::Session) {
+        broker.endings.kick(&edge_session(&name, EdgeLane::Urgent), Kick::Session);
+        if broker.endings.kick(&edge_session(&name, EdgeLane::Ordinary), Kick::Session) {
             for topic in ["state", "report"].map(|subject| edge_topic(&name, subject)) {
                 Topic::new(&topic)
                     .into_iter()
@@ -89,7 +89,7 @@ pub fn apply_grants(broker: &Broker) {
     let edges =
         broker.tables.edges().into_iter().filter(|edge| broker.tables.edge_rights(&edge.name).is_some());
     let sessions = edges
-        .flat_map(|edge| Lane::BOTH.map(|lane| broker.sessions.find(&edge_session(&edge.name, lane))))
+        .flat_map(|edge| EdgeLane::BOTH.map(|lane| broker.sessions.find(&edge_session(&edge.name, lane))))
         .flatten();
     sessions
         .filter(|client| client.summary().is_some())
@@ -97,7 +97,7 @@ pub fn apply_grants(broker: &Broker) {
 }
 
 /// Returns the last report of an edge, at any node of its hub.
-pub fn last_report(broker: &Broker, name: &str) -> Option<Report> {
+pub fn last_report(broker: &Broker, name: &str) -> Option<EdgeSelfReport> {
     kept_report(broker, name).map(|kept| kept.report)
 }
 
@@ -108,7 +108,7 @@ fn kept_report(broker: &Broker, name: &str) -> Option<KeptReport> {
         .with_payload(Topic::new(&topic).ok()?, clock::now(), |it| serde_json::from_slice(it).ok())?
 }
 
-impl Service {
+impl EdgeService {
     /// Does the work that is due. Returns when to call it again.
     fn poll(&mut self) -> Option<Instant> {
         let (broker, now) = (self.broker.clone(), clock::now());
@@ -119,7 +119,7 @@ impl Service {
             else {
                 continue;
             };
-            if link.rights.is_some() && link.lane() == Lane::Ordinary && !link.has_urgent_lane {
+            if link.rights.is_some() && link.lane() == EdgeLane::Ordinary && !link.has_urgent_lane {
                 topics.urgent.clear();
             }
             let mut mirror = Mirror::new(
@@ -132,7 +132,7 @@ impl Service {
             if link.rights.is_none() || broker.topics.certifies {
                 mirror.add_certificates(link.rights.is_some());
             }
-            self.links.push(Served {
+            self.links.push(ServedLink {
                 link: Arc::downgrade(&link),
                 mirror,
                 next_report: now,
@@ -161,7 +161,7 @@ impl Service {
         let (broker, mut former) = (&self.broker, std::mem::take(&mut self.subscribed));
         end_revoked(broker);
         let edges = broker.tables.edges();
-        for (edge, lane) in edges.iter().flat_map(|edge| Lane::BOTH.map(|lane| (edge, lane))) {
+        for (edge, lane) in edges.iter().flat_map(|edge| EdgeLane::BOTH.map(|lane| (edge, lane))) {
             let id = edge_session(&edge.name, lane);
             let Some(client) = broker.sessions.find(&id) else {
                 continue;
@@ -174,7 +174,7 @@ impl Service {
                     .summary()
                     .is_some_and(|it| !it.connected && it.subscriptions + it.inflight + it.queued == 0)
             };
-            if lane == Lane::Urgent && topics.urgent.is_empty() && is_unused() {
+            if lane == EdgeLane::Urgent && topics.urgent.is_empty() && is_unused() {
                 broker.endings.kick(&id, Kick::Session);
                 continue;
             }
@@ -193,14 +193,14 @@ impl Service {
     }
 }
 
-impl Served {
+impl ServedLink {
     fn poll(&mut self, broker: &Broker, link: &EdgeLink) {
         let now = clock::now();
         self.has_diverted = self.has_diverted
             || link.diverted().is_none_or(|filters| broker.subscriptions.divert(&link.client, &filters));
         for control in link.take_inbox().iter().filter_map(|payload| postcard::from_bytes(payload).ok()) {
             match (control, &link.rights) {
-                (Control::Report(report), Some(rights)) if now >= self.next_report => {
+                (EdgeControlMessage::Report(report), Some(rights)) if now >= self.next_report => {
                     self.next_report = now + REPORT_EVERY;
                     keep_report(broker, rights, report);
                 }
@@ -227,7 +227,7 @@ impl Served {
     }
 }
 
-fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: Report) {
+fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: EdgeSelfReport) {
     report.version.retain(|character| character.is_ascii_alphanumeric() || ".-+".contains(character));
     report.version.truncate(VERSION_MAX);
     let new = KeptReport { report, enrolment: crc32fast::hash(rights.secret.as_bytes()) };

@@ -2,9 +2,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use super::mirror::{Mirror, MirrorOutput};
-use super::{Control, EdgeToken, HubAddress};
+use super::{EdgeControlMessage, EdgeToken, HubAddress};
 use crate::access::edge::EdgeTopics;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::topic::TopicFilter;
 
 type Values = BTreeMap<String, String>;
@@ -20,9 +20,9 @@ fn values(pairs: &[(&str, &str)]) -> Values {
 
 /// Runs a round of both ends, and loses the messages that `is_lost` accepts. Returns the number of messages, and the
 /// topics that the hub and the edge send.
-fn compare(stores: [&Values; 2], is_lost: impl Fn(&Control) -> bool) -> (usize, [Vec<String>; 2]) {
+fn compare(stores: [&Values; 2], is_lost: impl Fn(&EdgeControlMessage) -> bool) -> (usize, [Vec<String>; 2]) {
     let (now, mut count, mut sent) = (Instant::now(), 0, [Vec::new(), Vec::new()]);
-    let mut ends = [true, false].map(|is_hub| Mirror::new(&topics(), Lane::Ordinary, is_hub, 7, now));
+    let mut ends = [true, false].map(|is_hub| Mirror::new(&topics(), EdgeLane::Ordinary, is_hub, 7, now));
     for end in [0, 1].repeat(4) {
         ends[end].poll(stores[end], || false, now + Duration::from_secs(1));
         for output in std::mem::take(&mut ends[end].output) {
@@ -54,16 +54,18 @@ fn only_differences_are_sent_and_only_after_a_whole_inventory() {
     assert_eq!(of_hub, ["c/changed", "e/1/d/gone", "e/1/d/new"]);
     assert_eq!(of_edge, ["u/gone", "u/new"]);
     let nothing: [Vec<String>; 2] = Default::default();
-    assert_eq!(compare([&hub, &edge], |it| matches!(it, Control::End { .. })).1, nothing);
-    assert_eq!(compare([&hub, &edge], |it| matches!(it, Control::Inventory { .. })).1, nothing);
+    assert_eq!(compare([&hub, &edge], |it| matches!(it, EdgeControlMessage::End { .. })).1, nothing);
+    assert_eq!(compare([&hub, &edge], |it| matches!(it, EdgeControlMessage::Inventory { .. })).1, nothing);
 }
 
 #[test]
 fn an_inventory_with_foreign_topics_brings_none_of_them() {
     let digests = ["../2/d/a", "e/2/d/a", "$SYS/x", "u/a"].map(|topic| (topic.to_owned(), [0; 8])).into();
     let filters = ["#", "d/#", "c/#", "u/#"].map(String::from).into();
-    let end = Control::End { round: 1, filters, count: 4, is_full: false };
-    super::mirror::fuzz(&[Control::Inventory { round: 1, digests }.encode(), end.encode()].concat());
+    let end = EdgeControlMessage::End { round: 1, filters, count: 4, is_full: false };
+    super::mirror::fuzz(
+        &[EdgeControlMessage::Inventory { round: 1, digests }.encode(), end.encode()].concat(),
+    );
 }
 
 #[test]

@@ -9,11 +9,11 @@ use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::watch;
 
-use super::dialer::Dialer;
+use super::dialer::HubDialer;
 use super::token::EdgeToken;
-use super::{Control, Report};
+use super::{EdgeControlMessage, EdgeSelfReport};
 use crate::access::edge::{EdgeTopics, edge_session};
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::access::token_text::new_secret;
 use crate::broker::{COMPRESSION, EDGE_CONTROL, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, Limits};
 use crate::codec::encoded;
@@ -33,16 +33,16 @@ const FILE: &str = "edge.json";
 /// The edge's end of the link.
 pub struct Uplink {
     token: EdgeToken,
-    dialer: Dialer,
+    dialer: HubDialer,
     dir: Arc<DataDir>,
-    saved: Saved,
+    saved: EdgeStateFile,
     topics: watch::Sender<EdgeTopics>,
-    report: Report,
+    report: EdgeSelfReport,
 }
 
 /// The content of the file `edge.json`. A later version adds fields, which this one ignores.
 #[derive(Clone, Serialize, Deserialize)]
-struct Saved {
+struct EdgeStateFile {
     /// The secret of the token with which the box enrols. Another token makes it a new box.
     token: String,
     secret: String,
@@ -56,7 +56,7 @@ impl Uplink {
     pub fn open(token: Option<EdgeToken>, dir: Arc<DataDir>) -> Result<Option<Uplink>, String> {
         let path = dir.path().join(FILE);
         let former = match dir.files().read(FILE) {
-            Ok(content) => Some(serde_json::from_slice::<Saved>(&content).map_err(|_| {
+            Ok(content) => Some(serde_json::from_slice::<EdgeStateFile>(&content).map_err(|_| {
                 format!("{} is damaged: remove it, and give the edge node a new enrolment token with `rumormq edges add --replace`", path.display())
             })?),
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
@@ -73,8 +73,8 @@ impl Uplink {
             return former.map_or(Ok(None), |_| Err(advice()));
         };
         let saved = match former.filter(|former| former.token == token.secret) {
-            Some(former) => Saved { starts: former.starts + 1, ..former },
-            None => Saved {
+            Some(former) => EdgeStateFile { starts: former.starts + 1, ..former },
+            None => EdgeStateFile {
                 token: token.secret.clone(),
                 secret: new_secret()?,
                 starts: 0,
@@ -83,8 +83,8 @@ impl Uplink {
         };
         saved.write(&dir)?;
         let start = (saved.starts, getrandom::u32().unwrap_or_default());
-        let report = Report { version: env!("CARGO_PKG_VERSION").to_owned(), start, waiting: 0 };
-        let (dialer, topics) = (Dialer::new(&token)?, watch::Sender::new(saved.topics.clone()));
+        let report = EdgeSelfReport { version: env!("CARGO_PKG_VERSION").to_owned(), start, waiting: 0 };
+        let (dialer, topics) = (HubDialer::new(&token)?, watch::Sender::new(saved.topics.clone()));
         Ok(Some(Uplink { token, dialer, dir, saved, topics, report }))
     }
 
@@ -117,7 +117,7 @@ impl Uplink {
     /// session there has the subscriptions of the last grant.
     pub async fn connect(
         &mut self,
-        lane: Lane,
+        lane: EdgeLane,
         diverts: bool,
         limits: &Limits,
     ) -> io::Result<(PacketStream, Bytes)> {
@@ -164,7 +164,7 @@ impl Uplink {
             return Ok(false);
         }
         // A restart with the former grant would drop the messages of new topics.
-        let (saved, dir) = (Saved { topics, ..self.saved.clone() }, self.dir.clone());
+        let (saved, dir) = (EdgeStateFile { topics, ..self.saved.clone() }, self.dir.clone());
         self.saved =
             spawn_blocking(move || saved.write(&dir).map(|()| saved)).await?.map_err(io::Error::other)?;
         self.topics.send_replace(self.saved.topics.clone());
@@ -183,13 +183,13 @@ impl Uplink {
             topic: Topic::new(EDGE_CONTROL).ok(),
             packet_id: None,
             properties: Properties::NONE,
-            payload: &Control::Report(self.report.clone()).encode(),
+            payload: &EdgeControlMessage::Report(self.report.clone()).encode(),
         };
         encoded(&Packet::Publish(publish), ProtocolVersion::V500)
     }
 }
 
-impl Saved {
+impl EdgeStateFile {
     fn write(&self, dir: &DataDir) -> Result<(), String> {
         dir.replace(FILE, &serde_json::to_vec(self).expect("texts are JSON"))
             .map_err(|error| error.to_string())

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use super::channel::Channel;
-use super::tcp::{self, StreamEvent, Tcp, TcpSegment};
+use super::tcp::{self, EmulatedTcp, StreamEvent, TcpSegment};
 use super::{NetworkProfile, NodePair};
 
 /// Most bytes of one direction of a stream that are written and not read. The driver sees the reads, so it stops the writer.
@@ -26,12 +26,12 @@ pub struct Emulator<D> {
     events: VecDeque<(EndId, StreamEvent)>,
     /// When each node behind NAT has last sent a datagram to each other node.
     mappings: BTreeMap<NodePair, Duration>,
-    sent: BTreeMap<usize, SentBytes>,
+    sent: BTreeMap<usize, EthernetBytes>,
 }
 
 /// The output of an [`Emulator`].
 #[derive(Debug, PartialEq, Eq)]
-pub enum Delivery<D> {
+pub enum EmulatorOutput<D> {
     /// A datagram has arrived.
     Datagram(D),
     /// Something has happened at this end of a stream.
@@ -40,7 +40,7 @@ pub enum Delivery<D> {
 
 /// The bytes that a node has sent, in whole Ethernet frames. Frames that were dropped or lost count, too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct SentBytes {
+pub struct EthernetBytes {
     /// UDP, which includes QUIC.
     pub datagrams: u64,
     /// TCP, with handshakes, acknowledgements and retransmissions.
@@ -50,7 +50,7 @@ pub struct SentBytes {
 struct StreamEnd {
     /// The node of this end, and that of the other end.
     nodes: NodePair,
-    tcp: Tcp,
+    tcp: EmulatedTcp,
     timer: Option<Duration>,
 }
 
@@ -74,7 +74,7 @@ impl<D> Emulator<D> {
     }
 
     /// Returns the bytes that each node has sent since the last call.
-    pub fn take_sent(&mut self) -> BTreeMap<usize, SentBytes> {
+    pub fn take_sent(&mut self) -> BTreeMap<usize, EthernetBytes> {
         std::mem::take(&mut self.sent)
     }
 
@@ -89,7 +89,7 @@ impl<D> Emulator<D> {
     /// Begins the handshake of a stream. `id` is an even number that was not used before.
     pub fn connect(&mut self, now: Duration, (from, to): NodePair, id: EndId) {
         for (end, nodes) in [(id, (from, to)), (id + 1, (to, from))] {
-            self.ends.insert(end, StreamEnd { nodes, tcp: Tcp::new(end == id), timer: None });
+            self.ends.insert(end, StreamEnd { nodes, tcp: EmulatedTcp::new(end == id), timer: None });
         }
         self.flush(now, id);
     }
@@ -130,15 +130,15 @@ impl<D> Emulator<D> {
         &mut self,
         now: Duration,
         mut passes: impl FnMut(NodePair, Option<EndId>) -> bool,
-    ) -> Option<Delivery<D>> {
+    ) -> Option<EmulatorOutput<D>> {
         loop {
             if let Some((id, event)) = self.events.pop_front() {
-                return Some(Delivery::Stream(id, event));
+                return Some(EmulatorOutput::Stream(id, event));
             }
             match self.channel.poll(now) {
                 Some((nodes, payload)) if !self.passes_nat(now, nodes, &payload) => {}
                 Some((nodes, IpPayload::Datagram(datagram))) if passes(nodes, None) => {
-                    return Some(Delivery::Datagram(datagram));
+                    return Some(EmulatorOutput::Datagram(datagram));
                 }
                 Some((nodes, IpPayload::Segment(id, segment))) if passes(nodes, Some(id)) => {
                     self.receive(now, nodes, id, segment);
@@ -207,7 +207,7 @@ impl<D> Emulator<D> {
     }
 
     fn send(&mut self, now: Duration, nodes: NodePair, len: usize, payload: IpPayload<D>) {
-        let SentBytes { datagrams, streams } = self.sent.entry(nodes.0).or_default();
+        let EthernetBytes { datagrams, streams } = self.sent.entry(nodes.0).or_default();
         let count = if matches!(payload, IpPayload::Datagram(_)) { datagrams } else { streams };
         *count += self.channel.send(now, nodes.0, len, (nodes, payload));
     }

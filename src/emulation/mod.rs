@@ -17,7 +17,7 @@ mod tcp;
 #[cfg(test)]
 mod tests;
 
-pub use emulator::{Delivery, Emulator, EndId, SentBytes, WINDOW};
+pub use emulator::{Emulator, EmulatorOutput, EndId, EthernetBytes, WINDOW};
 pub use profile::NetworkProfile;
 pub use tcp::StreamEvent;
 

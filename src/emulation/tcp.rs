@@ -35,16 +35,16 @@ pub enum StreamEvent {
 }
 
 /// The time and the serial number of a transmission.
-type Stamp = (Duration, u64);
+type TransmissionStamp = (Duration, u64);
 
 pub(super) struct TcpSegment {
     /// The segment's number, stamp and bytes, unless it only acknowledges. Number 0 is the SYN; another empty one is the FIN.
-    data: Option<(u64, Stamp, Vec<u8>)>,
+    data: Option<(u64, TransmissionStamp, Vec<u8>)>,
     /// The first number that the sender of this segment lacks, and the higher numbers that it has.
     ack: u64,
     selective: Vec<u64>,
     /// The latest transmission that it has received.
-    echo: Stamp,
+    echo: TransmissionStamp,
 }
 
 impl TcpSegment {
@@ -59,7 +59,7 @@ impl TcpSegment {
 }
 
 /// One end of a connection. `handle_*` takes input, `poll_*` gives output.
-pub(super) struct Tcp {
+pub(super) struct EmulatedTcp {
     dials: bool,
     sender: SendHalf,
     receiver: ReceiveHalf,
@@ -70,7 +70,7 @@ struct SendHalf {
     /// The contents of the segments that were never sent.
     unsent: VecDeque<Vec<u8>>,
     next: u64,
-    in_flight: BTreeMap<u64, (Stamp, Vec<u8>)>,
+    in_flight: BTreeMap<u64, (TransmissionStamp, Vec<u8>)>,
     lost: BTreeMap<u64, Vec<u8>>,
     is_open: bool,
     has_finished: bool,
@@ -90,19 +90,19 @@ struct ReceiveHalf {
     next: u64,
     out_of_order: BTreeMap<u64, Vec<u8>>,
     has_finished: bool,
-    echo: Stamp,
+    echo: TransmissionStamp,
     acknowledge_at: Option<Duration>,
 }
 
-impl Tcp {
-    pub fn new(dials: bool) -> Tcp {
+impl EmulatedTcp {
+    pub fn new(dials: bool) -> EmulatedTcp {
         let sender = SendHalf {
             unsent: [Vec::new()].into(),
             window: FIRST_WINDOW,
             slow_start_threshold: WINDOW_MAX,
             ..SendHalf::default()
         };
-        Tcp { dials, sender, receiver: ReceiveHalf::default() }
+        EmulatedTcp { dials, sender, receiver: ReceiveHalf::default() }
     }
 
     /// Queues bytes, or the end of the stream if there are none. Bytes that have to wait share segments.
@@ -222,7 +222,7 @@ impl SendHalf {
         self.retransmit_at = (!self.in_flight.is_empty()).then(|| now + self.timeout());
     }
 
-    fn poll_data(&mut self, now: Duration) -> Option<(u64, Stamp, Vec<u8>)> {
+    fn poll_data(&mut self, now: Duration) -> Option<(u64, TransmissionStamp, Vec<u8>)> {
         if self.retransmit_at.take_if(|at| *at <= now).is_some() {
             self.declare_lost(|_| true);
             (self.window, self.timeouts) = (1.0, self.timeouts + 1);
@@ -242,7 +242,7 @@ impl SendHalf {
         Some((number, stamp, bytes))
     }
 
-    fn declare_lost(&mut self, is_lost: impl Fn(Stamp) -> bool) {
+    fn declare_lost(&mut self, is_lost: impl Fn(TransmissionStamp) -> bool) {
         for (number, ((_, serial), bytes)) in self.in_flight.extract_if(.., |_, (stamp, _)| is_lost(*stamp)) {
             self.lost.insert(number, bytes);
             if serial > self.recovery && self.timeouts == 0 {

@@ -25,7 +25,7 @@ impl Bench {
     fn connected(profile: NetworkProfile) -> Bench {
         let mut bench = Bench::new(profile);
         bench.network.connect(bench.now, (2, 1), 0);
-        assert_eq!(bench.run(), [0, 1].map(|id| Delivery::Stream(id, StreamEvent::Opened)));
+        assert_eq!(bench.run(), [0, 1].map(|id| EmulatorOutput::Stream(id, StreamEvent::Opened)));
         bench
     }
 
@@ -36,7 +36,7 @@ impl Bench {
     }
 
     /// Returns all deliveries until the network is idle.
-    fn run(&mut self) -> Vec<Delivery<usize>> {
+    fn run(&mut self) -> Vec<EmulatorOutput<usize>> {
         let mut all = Vec::new();
         while let Some(at) = self.network.poll_timeout() {
             self.now = self.now.max(at);
@@ -58,13 +58,13 @@ fn a_datagram_takes_the_time_of_its_whole_frame_and_half_a_round_trip() {
     let mut bench = Bench::new(lossless("narrow"));
     bench.send((1, 2), 1, 358).run();
     assert_eq!(bench.now, Duration::from_millis(100 + 100));
-    assert_eq!(bench.network.take_sent()[&1], SentBytes { datagrams: 400, streams: 0 });
+    assert_eq!(bench.network.take_sent()[&1], EthernetBytes { datagrams: 400, streams: 0 });
 }
 
 #[test]
 fn nodes_take_turns_and_a_frame_waits_for_less_than_a_second() {
     let flood = |profile| Bench::new(profile).send((1, 2), 50, 358).send((2, 3), 50, 358).run();
-    assert_eq!(flood(lossless("narrow")), [0, 1, 0, 2, 1, 3, 2, 4, 3, 5].map(Delivery::Datagram));
+    assert_eq!(flood(lossless("narrow")), [0, 1, 0, 2, 1, 3, 2, 4, 3, 5].map(EmulatorOutput::Datagram));
     assert_eq!(flood(NetworkProfile { shared: false, ..lossless("narrow") }).len(), 20);
 }
 
@@ -79,7 +79,7 @@ fn a_datagram_is_lost_with_any_of_its_fragments() {
 fn jitter_reorders_and_large_packets_vanish() {
     let mut bench = Bench::new(lossless("mobile"));
     let arrived = bench.send((2, 1), 10, 1372).run();
-    assert!(arrived.len() == 10 && !arrived.into_iter().eq((0..10).map(Delivery::Datagram)));
+    assert!(arrived.len() == 10 && !arrived.into_iter().eq((0..10).map(EmulatorOutput::Datagram)));
     assert!((30..62).contains(&bench.now.as_millis()));
     assert_eq!(bench.send((2, 1), 10, 1373).run(), []);
 }
@@ -89,7 +89,7 @@ fn nat_lets_in_only_timely_answers() {
     let mut bench = Bench::new(lossless("mobile"));
     assert_eq!([(1, 2), (2, 1), (1, 2)].map(|nodes| bench.send(nodes, 1, 9).run().len()), [0, 1, 1]);
     bench.network.connect(bench.now, (1, 2), 0);
-    assert_eq!(bench.run(), [Delivery::Stream(0, StreamEvent::Reset)]);
+    assert_eq!(bench.run(), [EmulatorOutput::Stream(0, StreamEvent::Reset)]);
     assert_eq!(bench.send((1, 2), 1, 9).run(), []);
 }
 
@@ -109,7 +109,7 @@ fn a_stream_arrives_whole_and_near_the_rate_despite_loss() {
         let (began, bytes) = (bench.now, Vec::from_iter((0..WINDOW).map(|it| (it % 251) as u8)));
         bytes.chunks(1000).for_each(|chunk| bench.network.write(began, 0, chunk));
         let received = bench.run().into_iter().flat_map(|delivery| match delivery {
-            Delivery::Stream(1, StreamEvent::Received(bytes)) => bytes,
+            EmulatorOutput::Stream(1, StreamEvent::Received(bytes)) => bytes,
             other => panic!("{other:?}"),
         });
         assert!(received.eq(bytes), "{name}");
@@ -124,7 +124,7 @@ fn retransmissions_back_off_and_end_after_a_quarter_of_an_hour() {
     bench.network.take_sent();
     bench.network.set_loss(100.0);
     bench.network.write(bench.now, 0, &[0; 34]);
-    assert_eq!(bench.run(), [Delivery::Stream(0, StreamEvent::Reset)]);
+    assert_eq!(bench.run(), [EmulatorOutput::Stream(0, StreamEvent::Reset)]);
     assert_eq!((bench.now.as_secs() / 60, bench.network.take_sent()[&2].streams), (15, 22 * 100));
 }
 
@@ -133,7 +133,7 @@ fn a_stream_that_both_ends_finish_is_removed() {
     let mut bench = Bench::connected(lossless("radio"));
     for id in [0, 1] {
         bench.network.write(bench.now, id, &[]);
-        assert_eq!(bench.run(), [Delivery::Stream(id ^ 1, StreamEvent::Received(Vec::new()))]);
+        assert_eq!(bench.run(), [EmulatorOutput::Stream(id ^ 1, StreamEvent::Received(Vec::new()))]);
     }
     assert_eq!([0, 1].map(|id| bench.network.packets(id)), [None, None]);
 }
@@ -144,5 +144,5 @@ fn a_forgotten_end_answers_with_a_reset() {
     bench.network.forget(1);
     assert_eq!(bench.run(), []);
     bench.network.write(bench.now, 0, b"x");
-    assert_eq!(bench.run(), [Delivery::Stream(0, StreamEvent::Reset)]);
+    assert_eq!(bench.run(), [EmulatorOutput::Stream(0, StreamEvent::Reset)]);
 }

@@ -15,7 +15,7 @@ const BYTES_MIN: usize = 64 << 10;
 /// A table `[[history]]`: records the publishes to some topics for later readers. A program makes one by deserializing
 /// such a table.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(try_from = "Fields")]
+#[serde(try_from = "HistoryFields")]
 pub struct HistoryConfig {
     pub(crate) name: String,
     pub(crate) filter: TopicFilter,
@@ -25,7 +25,7 @@ pub struct HistoryConfig {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Fields {
+struct HistoryFields {
     name: String,
     filter: String,
     max_age: Option<TimeSpan>,
@@ -64,10 +64,12 @@ impl HistoryConfig {
     pub(crate) const AGE_MAX: Duration = Duration::from_secs(36_500 * 24 * 3600);
 }
 
-impl TryFrom<Fields> for HistoryConfig {
+impl TryFrom<HistoryFields> for HistoryConfig {
     type Error = String;
 
-    fn try_from(Fields { name, filter, max_age, max_bytes }: Fields) -> Result<HistoryConfig, String> {
+    fn try_from(
+        HistoryFields { name, filter, max_age, max_bytes }: HistoryFields,
+    ) -> Result<HistoryConfig, String> {
         check_name(&name)?;
         let (max_age, max_bytes) = (max_age.map_or(DEFAULT_AGE, |age| age.0), max_bytes.map(|size| size.0));
         let mistake = match TopicFilter::parse(&filter) {

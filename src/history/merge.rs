@@ -8,28 +8,28 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 
-use super::Answer;
-use super::scan::{Item, ItemKind};
+use super::ScanAnswer;
+use super::scan::{ItemKind, ScanItem};
 
 /// The answers that a reader has not used up.
 #[derive(Debug, Default)]
 pub struct Merge {
-    sources: BTreeMap<String, Source>,
+    sources: BTreeMap<String, MergeSource>,
     /// The highest stamp in any answer, and that at the beginning of the present round of questions.
     newest: u64,
     newest_before: u64,
 }
 
 #[derive(Debug, Default)]
-struct Source {
-    found: VecDeque<Found>,
+struct MergeSource {
+    found: VecDeque<FoundSpan>,
     until: u64,
     is_exhausted: bool,
 }
 
 /// A span of a track. Only its last record may be wanted.
 #[derive(Debug)]
-pub struct Found {
+pub struct FoundSpan {
     /// The track.
     pub track: u64,
     /// The stamp before the span.
@@ -37,15 +37,15 @@ pub struct Found {
     /// The stamp of its last record.
     pub stamp: u64,
     /// That record.
-    pub content: Content,
+    pub content: SpanContent,
 }
 
 /// The end of a span.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Content {
+pub enum SpanContent {
     /// A record that is not wanted.
     Nothing,
-    /// The body of a [`Record`](super::Record).
+    /// The body of a [`Record`](super::HistoryRecord).
     Record(Bytes),
     /// Records that have ended at this time.
     Gap(u64),
@@ -68,22 +68,22 @@ impl Merge {
     }
 
     /// Takes the answer of a node.
-    pub fn handle_answer(&mut self, node: &str, answer: Answer) {
+    pub fn handle_answer(&mut self, node: &str, answer: ScanAnswer) {
         let mut bodies = Bytes::from(answer.bodies);
-        let found = |Item { track, after, stamp, kind }| {
+        let found = |ScanItem { track, after, stamp, kind }| {
             let content = match kind {
-                ItemKind::Nothing => Content::Nothing,
-                ItemKind::Record(length) => Content::Record(bodies.split_to(length.min(bodies.len()))),
-                ItemKind::Gap(ended) => Content::Gap(ended),
+                ItemKind::Nothing => SpanContent::Nothing,
+                ItemKind::Record(length) => SpanContent::Record(bodies.split_to(length.min(bodies.len()))),
+                ItemKind::Gap(ended) => SpanContent::Gap(ended),
             };
-            Found { track, after, stamp, content }
+            FoundSpan { track, after, stamp, content }
         };
-        let found: VecDeque<Found> = answer.items.into_iter().map(found).collect();
+        let found: VecDeque<FoundSpan> = answer.items.into_iter().map(found).collect();
         let last = found.iter().map(|it| it.stamp).max().unwrap_or_default();
         let until =
             if answer.is_exhausted { answer.until.max(self.newest_before).max(last) } else { answer.until };
         self.newest = self.newest.max(last);
-        self.sources.insert(node.to_owned(), Source { found, until, is_exhausted: answer.is_exhausted });
+        self.sources.insert(node.to_owned(), MergeSource { found, until, is_exhausted: answer.is_exhausted });
     }
 
     /// Notes that a node has not answered, and is waited for.
@@ -98,7 +98,8 @@ impl Merge {
 
     /// Returns the stamp up to which all wanted records are given out.
     pub fn horizon(&self) -> u64 {
-        let of_source = |it: &Source| it.found.front().map_or(it.until, |next| next.stamp.saturating_sub(1));
+        let of_source =
+            |it: &MergeSource| it.found.front().map_or(it.until, |next| next.stamp.saturating_sub(1));
         self.sources.values().map(of_source).min().unwrap_or(u64::MAX)
     }
 
@@ -108,8 +109,8 @@ impl Merge {
     }
 
     /// Takes the next span, unless a node has to be asked first.
-    pub fn take(&mut self) -> Option<Found> {
-        let rank = |it: &Source| it.found.front().map_or((it.until, true), |next| (next.stamp, false));
+    pub fn take(&mut self) -> Option<FoundSpan> {
+        let rank = |it: &MergeSource| it.found.front().map_or((it.until, true), |next| (next.stamp, false));
         self.sources.values_mut().min_by_key(|source| rank(source))?.found.pop_front()
     }
 }

@@ -17,7 +17,7 @@ const RECORD_HEAD: usize = 12;
 
 /// Records that follow each other in a track, or a tombstone.
 #[derive(Clone, Debug)]
-pub struct Page(pub Bytes);
+pub struct HistoryPage(pub Bytes);
 
 /// Collects the next page of a track.
 #[derive(Debug)]
@@ -28,7 +28,7 @@ pub struct PageWriter {
 
 /// A recorded publish.
 #[derive(Debug)]
-pub struct Record<'a> {
+pub struct HistoryRecord<'a> {
     /// The topic.
     pub topic: Topic<'a>,
     /// The identifier of the client that has published it; empty if there was none.
@@ -74,8 +74,8 @@ impl PageWriter {
     }
 
     /// Takes the page with the stamp of its last record, unless it has none.
-    pub fn take(&mut self) -> Option<(Page, u64)> {
-        let page = (!self.bytes.is_empty()).then(|| Page(Bytes::copy_from_slice(&self.bytes)))?;
+    pub fn take(&mut self) -> Option<(HistoryPage, u64)> {
+        let page = (!self.bytes.is_empty()).then(|| HistoryPage(Bytes::copy_from_slice(&self.bytes)))?;
         self.bytes.clear();
         // The next page is probably about as long.
         self.bytes.shrink_to((2 * page.0.len()).min(1 << 20));
@@ -83,23 +83,23 @@ impl PageWriter {
     }
 }
 
-impl Page {
+impl HistoryPage {
     /// Returns the page that stands for all records of its track up to some stamp, which have ended at this time.
-    pub fn tombstone(ended: u64) -> Page {
-        Page(Bytes::copy_from_slice([[0; 8], ended.max(1).to_le_bytes()].as_flattened()))
+    pub fn tombstone(ended: u64) -> HistoryPage {
+        HistoryPage(Bytes::copy_from_slice([[0; 8], ended.max(1).to_le_bytes()].as_flattened()))
     }
 
     /// Returns one page with the records of these, each of which follows the one before it.
-    pub fn joined<'a>(first: &Page, others: impl Iterator<Item = &'a [u8]>) -> Page {
+    pub fn joined<'a>(first: &HistoryPage, others: impl Iterator<Item = &'a [u8]>) -> HistoryPage {
         let others = others.map(|page| page.get(HEAD..).unwrap_or_default());
         match &[&first.0[..]].into_iter().chain(others).collect::<Vec<_>>()[..] {
             [_] => first.clone(),
-            pieces => Page(pieces.concat().into()),
+            pieces => HistoryPage(pieces.concat().into()),
         }
     }
 
     /// Returns the page with all its stamps earlier by so many microseconds.
-    pub fn earlier_by(&self, shift: u64) -> Page {
+    pub fn earlier_by(&self, shift: u64) -> HistoryPage {
         let mut bytes = self.0.to_vec();
         let records = std::iter::successors(self.record_at(0), |(_, body)| self.record_at(body.end));
         for (at, stamp) in records
@@ -108,7 +108,7 @@ impl Page {
         {
             bytes[at..at + 8].copy_from_slice(&stamp.saturating_sub(shift).to_le_bytes());
         }
-        Page(bytes.into())
+        HistoryPage(bytes.into())
     }
 
     /// Returns the stamp of the record before its first one.
@@ -139,14 +139,14 @@ impl Page {
     }
 }
 
-impl<'a> Record<'a> {
+impl<'a> HistoryRecord<'a> {
     /// Reads the body of a record. Returns `None` if it is malformed.
-    pub fn read(body: &'a [u8]) -> Option<Record<'a>> {
-        let (topic, rest) = Record::split(body)?;
+    pub fn read(body: &'a [u8]) -> Option<HistoryRecord<'a>> {
+        let (topic, rest) = HistoryRecord::split(body)?;
         let ((client, qos, retain, properties), payload) = postcard::take_from_bytes(rest).ok()?;
         let (topic, properties) =
             (Topic::new(str::from_utf8(topic).ok()?), CarriedProperties::read(properties));
-        Some(Record { topic: topic.ok()?, client, qos, retain, properties: properties.ok()?, payload })
+        Some(HistoryRecord { topic: topic.ok()?, client, qos, retain, properties: properties.ok()?, payload })
     }
 
     /// Returns the topic of a body, and the bytes after it.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 /// The pages of one track in one backlog.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Part {
+pub struct HistoryPart {
     /// The name of the history.
     pub history: Arc<str>,
     /// The checksum of the name of the node that has made the records.
@@ -17,9 +17,15 @@ pub struct Part {
     pub copy: u64,
 }
 
-impl Part {
+impl HistoryPart {
     /// Returns the first part of a new track.
-    pub fn begin(history: &str, recorder: u64, born: u64) -> Part {
-        Part { history: history.into(), recorder, track: getrandom::u64().unwrap_or(born), born, copy: 0 }
+    pub fn begin(history: &str, recorder: u64, born: u64) -> HistoryPart {
+        HistoryPart {
+            history: history.into(),
+            recorder,
+            track: getrandom::u64().unwrap_or(born),
+            born,
+            copy: 0,
+        }
     }
 }

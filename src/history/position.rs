@@ -7,25 +7,25 @@ const SPANS_MAX: usize = 4096;
 
 /// The records that a reader has had, or does not want.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Position {
+pub struct HistoryPosition {
     /// No record up to this stamp is wanted.
     floor: u64,
     /// In order. Those of a track do not touch each other.
-    spans: Vec<Span>,
+    spans: Vec<TrackSpan>,
 }
 
 /// The records of a track with stamps above `after`, up to `last`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-struct Span {
+struct TrackSpan {
     track: u64,
     after: u64,
     last: u64,
 }
 
-impl Position {
+impl HistoryPosition {
     /// Returns the position of a reader that wants all records above this stamp.
-    pub fn above(floor: u64) -> Position {
-        Position { floor, spans: Vec::new() }
+    pub fn above(floor: u64) -> HistoryPosition {
+        HistoryPosition { floor, spans: Vec::new() }
     }
 
     /// Returns the highest stamp from `stamp` on up to which no record of a track is wanted.
@@ -47,7 +47,7 @@ impl Position {
         }
         let from = self.first_reaching(track, after);
         let touched = self.spans[from..].iter().take_while(|span| span.track == track && span.after <= last);
-        let (mut new, mut count) = (Span { track, after, last }, 0);
+        let (mut new, mut count) = (TrackSpan { track, after, last }, 0);
         for span in touched {
             (new.after, new.last, count) = (new.after.min(span.after), new.last.max(span.last), count + 1);
         }
@@ -62,7 +62,7 @@ impl Position {
     }
 
     /// Adds what the same reader has had in another holding of its session. It wants what either of them wants.
-    pub fn merge(&mut self, other: &Position) {
+    pub fn merge(&mut self, other: &HistoryPosition) {
         self.floor = self.floor.min(other.floor);
         other.spans.iter().for_each(|span| self.add(span.track, span.after, span.last));
     }

@@ -8,7 +8,7 @@ use crate::topic::TopicFilter;
 
 /// A subscription `$replay/NAME/FROM/FILTER`, `$history/NAME/FROM/FILTER`, `$stream/NAME` or `$stream/NAME/FILTER`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Request<'a> {
+pub struct ReplayRequest<'a> {
     /// The name of the history.
     pub history: &'a str,
     /// The FROM; `None` for `$stream`, which has its start in a user property.
@@ -21,7 +21,7 @@ pub struct Request<'a> {
 
 /// The first record that a reader wants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Start {
+pub enum ReplayStart {
     /// The first with at least this stamp.
     At(u64),
     /// The first that is at most this many microseconds older than the subscription.
@@ -42,37 +42,37 @@ pub fn gap_topic(history: &str) -> String {
     format!("$history/{history}/gap")
 }
 
-impl<'a> Request<'a> {
+impl<'a> ReplayRequest<'a> {
     /// The user property of a SUBSCRIBE with the start of a stream.
     pub const OFFSET: &'static str = "stream-offset";
 
     /// Reads a subscription. Returns `None` if it has none of the forms.
-    pub fn parse(text: &'a str) -> Option<Request<'a>> {
+    pub fn parse(text: &'a str) -> Option<ReplayRequest<'a>> {
         let (history, rest) = (history_named_in(text)?, text.splitn(3, '/').nth(2));
         if text.starts_with("$stream/") {
-            return Some(Request { history, from: None, filter: rest, prefix: "" });
+            return Some(ReplayRequest { history, from: None, filter: rest, prefix: "" });
         }
         let (from, filter) = rest?.split_once('/')?;
         let prefix = text.strip_suffix(filter).filter(|_| text.starts_with("$replay/")).unwrap_or_default();
-        Some(Request { history, from: Some(from), filter: Some(filter), prefix })
+        Some(ReplayRequest { history, from: Some(from), filter: Some(filter), prefix })
     }
 
-    /// Returns the first record that is wanted, by the FROM or by the value of [`Request::OFFSET`].
+    /// Returns the first record that is wanted, by the FROM or by the value of [`ReplayRequest::OFFSET`].
     ///
     /// # Errors
     /// The reason for the client why that is not valid.
-    pub fn start(&self, offset: Option<&str>, now: u64, zone: &TimeZone) -> Result<Start, String> {
+    pub fn start(&self, offset: Option<&str>, now: u64, zone: &TimeZone) -> Result<ReplayStart, String> {
         let text = self.from.or(offset).unwrap_or("earliest");
         match &*text.to_ascii_lowercase() {
-            "earliest" => Ok(Start::At(0)),
-            "latest" | "now" => Ok(Start::Ago(0)),
-            "last" => Ok(Start::Last),
-            _ if let (None, Ok(stamp)) = (self.from, text.parse()) => Ok(Start::At(stamp)),
-            _ if let Some(age) = moment::age(text) => Ok(Start::Ago(age)),
-            _ => moment::parse(text, now, zone).map(Start::At).map_err(|why| {
+            "earliest" => Ok(ReplayStart::At(0)),
+            "latest" | "now" => Ok(ReplayStart::Ago(0)),
+            "last" => Ok(ReplayStart::Last),
+            _ if let (None, Ok(stamp)) = (self.from, text.parse()) => Ok(ReplayStart::At(stamp)),
+            _ if let Some(age) = moment::age(text) => Ok(ReplayStart::Ago(age)),
+            _ => moment::parse(text, now, zone).map(ReplayStart::At).map_err(|why| {
                 format!(
                     "{} is not earliest, latest, last or a time: {why}",
-                    self.from.map_or(Request::OFFSET, |_| "FROM")
+                    self.from.map_or(ReplayRequest::OFFSET, |_| "FROM")
                 )
             }),
         }
@@ -85,13 +85,13 @@ impl<'a> Request<'a> {
     }
 }
 
-impl Start {
+impl ReplayStart {
     /// Returns the stamp above which records are wanted, for a subscription at `now`.
     pub fn floor(self, now: u64) -> u64 {
         match self {
-            Start::At(stamp) => stamp.saturating_sub(1),
-            Start::Ago(age) => now.saturating_sub(age),
-            Start::Last => now,
+            ReplayStart::At(stamp) => stamp.saturating_sub(1),
+            ReplayStart::Ago(age) => now.saturating_sub(age),
+            ReplayStart::Last => now,
         }
     }
 }

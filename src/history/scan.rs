@@ -8,7 +8,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::LOST;
-use super::{Page, Part, Position, Record};
+use super::{HistoryPage, HistoryPart, HistoryPosition, HistoryRecord};
 use crate::topic::{Topic, TopicFilter};
 
 /// The bytes of pages after which a scan ends, so that other readers get their turn.
@@ -24,13 +24,13 @@ pub struct Query {
     /// The topics that are wanted.
     pub filter: TopicFilter,
     /// The records that are not wanted.
-    pub position: Position,
+    pub position: HistoryPosition,
     /// The highest stamp that is wanted.
     pub through: u64,
     /// The `max_age` of the history in microseconds. Older records have ended, also if their page is still there.
     pub max_age: u64,
     /// The choice among the wanted records of one answer.
-    pub keep: Keep,
+    pub keep: RecordSelection,
     /// About the most bytes of the answer.
     pub bytes: usize,
     /// For the rest of a long record: its track, and the bytes of it that the reader has.
@@ -39,7 +39,7 @@ pub struct Query {
 
 /// The wanted records that an answer has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Keep {
+pub enum RecordSelection {
     /// All.
     All,
     /// The newest of each topic.
@@ -50,9 +50,9 @@ pub enum Keep {
 
 /// The answer to a [`Query`].
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct Answer {
+pub struct ScanAnswer {
     /// The records in the order of their stamps, and after them the spans without a wanted record.
-    pub(super) items: Vec<Item>,
+    pub(super) items: Vec<ScanItem>,
     /// The bodies of the records, one after the other.
     #[serde(with = "serde_bytes")]
     pub(super) bodies: Vec<u8>,
@@ -66,7 +66,7 @@ pub struct Answer {
 
 /// A span of a track, of which only the last record may be wanted.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(super) struct Item {
+pub(super) struct ScanItem {
     pub track: u64,
     pub after: u64,
     pub stamp: u64,
@@ -85,7 +85,7 @@ pub(super) enum ItemKind {
 /// The first page of a part that has records above some stamp.
 pub enum NextPage {
     /// The page, and the stamp of its last record.
-    Page(Page, u64),
+    Page(HistoryPage, u64),
     /// It has still to come from another node.
     Missing,
     /// There is none.
@@ -93,19 +93,19 @@ pub enum NextPage {
 }
 
 /// The progress of a scan in one part.
-struct Cursor {
+struct ScanCursor {
     part: usize,
     track: u64,
     /// All records up to this stamp are passed.
     reached: u64,
-    /// The index of its span in [`Scan::spans`], which ends at `reached`.
+    /// The index of its span in [`HistoryScan::spans`], which ends at `reached`.
     span: Option<usize>,
-    next: Option<Next>,
+    next: Option<NextRecord>,
 }
 
 /// The next record of a part, or its tombstone.
-struct Next {
-    page: Page,
+struct NextRecord {
+    page: HistoryPage,
     stamp: u64,
     body: Range<usize>,
     /// The stamp of the page's last record.
@@ -113,21 +113,21 @@ struct Next {
 }
 
 /// A wanted record, or a gap with its time.
-struct Wanted {
+struct WantedRecord {
     span: usize,
     stamp: u64,
     body: Result<Bytes, u64>,
 }
 
-struct Scan<'a> {
+struct HistoryScan<'a> {
     query: &'a Query,
     now: u64,
     /// The spans that were passed.
-    spans: Vec<Item>,
+    spans: Vec<ScanItem>,
     /// `None` stands for a record that a newer one has displaced.
-    wanted: Vec<Option<Wanted>>,
+    wanted: Vec<Option<WantedRecord>>,
     last_of_topic: HashMap<Bytes, usize>,
-    /// The indices of the records in `wanted`, for [`Keep::Last`].
+    /// The indices of the records in `wanted`, for [`RecordSelection::Last`].
     newest: VecDeque<usize>,
     /// The bytes that `wanted` takes in the answer.
     bytes: usize,
@@ -137,20 +137,20 @@ struct Scan<'a> {
 /// topics that this reader may not get from this node.
 pub fn scan(
     query: &Query,
-    parts: &[impl Borrow<Part>],
+    parts: &[impl Borrow<HistoryPart>],
     now: u64,
     mut page_after: impl FnMut(usize, u64) -> NextPage,
     stays: Option<&dyn Fn(&str) -> bool>,
-) -> Answer {
+) -> ScanAnswer {
     let asked = parts
         .iter()
-        .map(Borrow::<Part>::borrow)
+        .map(Borrow::<HistoryPart>::borrow)
         .enumerate()
         .filter(|(_, it)| query.rest.is_none_or(|rest| rest.0 == it.track));
-    let mut cursors: Vec<Cursor> = asked
-        .map(|(part, it)| Cursor { part, track: it.track, reached: it.born, span: None, next: None })
+    let mut cursors: Vec<ScanCursor> = asked
+        .map(|(part, it)| ScanCursor { part, track: it.track, reached: it.born, span: None, next: None })
         .collect();
-    let mut scan = Scan {
+    let mut scan = HistoryScan {
         query,
         now,
         spans: Vec::new(),
@@ -162,8 +162,8 @@ pub fn scan(
     let is_wanted = wanted_topics(&query.filter, stays);
     let (mut scanned, mut is_partial) = (0, false);
     let stopped_before = loop {
-        cursors.sort_by_key(Cursor::bound);
-        let limit = cursors.get(1).map_or(u64::MAX, Cursor::bound).min(query.through);
+        cursors.sort_by_key(ScanCursor::bound);
+        let limit = cursors.get(1).map_or(u64::MAX, ScanCursor::bound).min(query.through);
         let Some(cursor) = cursors.first_mut().filter(|it| it.bound() <= query.through) else { break None };
         let unwanted = query.position.skip(cursor.track, cursor.reached);
         if cursor.next.is_some() {
@@ -191,7 +191,7 @@ pub fn scan(
         }
     };
     let until = stopped_before.map_or(now, |bound| bound.saturating_sub(1));
-    Answer { until, is_exhausted: stopped_before.is_none(), is_partial, ..scan.finish() }
+    ScanAnswer { until, is_exhausted: stopped_before.is_none(), is_partial, ..scan.finish() }
 }
 
 /// Returns the test for the topics of records. Most filters need only a comparison of bytes.
@@ -217,13 +217,13 @@ fn wanted_topics<'a>(
     }
 }
 
-impl Cursor {
+impl ScanCursor {
     /// Returns the lowest stamp that its next record can have.
     fn bound(&self) -> u64 {
         self.next.as_ref().map_or(self.reached.saturating_add(1), |next| next.stamp)
     }
 
-    fn begin(&mut self, page: Page, last: u64, through: u64) {
+    fn begin(&mut self, page: HistoryPage, last: u64, through: u64) {
         if (self.reached + 1..last).contains(&page.after()) {
             // The records in between are on another node.
             (self.reached, self.span) = (page.after(), None);
@@ -232,34 +232,36 @@ impl Cursor {
     }
 
     /// Finds the next record from a place in a page on. The rest of a malformed page counts as lost.
-    fn go_on(&mut self, page: Page, mut at: usize, last: u64, through: u64) {
+    fn go_on(&mut self, page: HistoryPage, mut at: usize, last: u64, through: u64) {
         self.next = loop {
             match page.record_at(at) {
                 Some((stamp, body)) if stamp <= self.reached => at = body.end,
-                Some((stamp, body)) => break Some(Next { page, stamp, body, last }),
+                Some((stamp, body)) => break Some(NextRecord { page, stamp, body, last }),
                 None if self.reached >= last => break None,
                 None => {
-                    let page = Page::tombstone(page.ended().unwrap_or(LOST));
+                    let page = HistoryPage::tombstone(page.ended().unwrap_or(LOST));
                     // A gap that reaches beyond the query is told up to its end.
                     let stamp = if self.reached < through { last.min(through) } else { last };
-                    break Some(Next { page, stamp, body: 0..0, last });
+                    break Some(NextRecord { page, stamp, body: 0..0, last });
                 }
             }
         };
     }
 }
 
-impl Scan<'_> {
+impl HistoryScan<'_> {
     /// Passes the records of a cursor's page up to the stamp `limit`. Returns `false` if the answer is full.
-    fn pass(&mut self, cursor: &mut Cursor, limit: u64, is_wanted: &impl Fn(&[u8]) -> bool) -> bool {
+    fn pass(&mut self, cursor: &mut ScanCursor, limit: u64, is_wanted: &impl Fn(&[u8]) -> bool) -> bool {
         let span = *cursor.span.get_or_insert(self.spans.len());
         if span == self.spans.len() {
             let (track, after) = (cursor.track, cursor.reached);
-            self.spans.push(Item { track, after, stamp: after, kind: ItemKind::Nothing });
+            self.spans.push(ScanItem { track, after, stamp: after, kind: ItemKind::Nothing });
         }
-        while let Some(Next { page, stamp, body, last }) = cursor.next.take_if(|next| next.stamp <= limit) {
+        while let Some(NextRecord { page, stamp, body, last }) =
+            cursor.next.take_if(|next| next.stamp <= limit)
+        {
             let (topic, ends) =
-                (Record::split(&page.0[body.clone()]), stamp.saturating_add(self.query.max_age));
+                (HistoryRecord::split(&page.0[body.clone()]), stamp.saturating_add(self.query.max_age));
             if topic.is_none_or(|(topic, _)| is_wanted(topic))
                 && self.query.position.wants(cursor.track, stamp)
             {
@@ -268,8 +270,8 @@ impl Scan<'_> {
                     Some(_) if ends < self.now => Err(ends),
                     Some(_) => Ok(page.0.slice(body.clone())),
                 };
-                if !self.add(Wanted { span, stamp, body: wanted }) {
-                    cursor.next = Some(Next { page, stamp, body, last });
+                if !self.add(WantedRecord { span, stamp, body: wanted }) {
+                    cursor.next = Some(NextRecord { page, stamp, body, last });
                     return false;
                 }
             }
@@ -280,21 +282,21 @@ impl Scan<'_> {
     }
 
     /// Adds a wanted record if there is room. The first one has room in any case.
-    fn add(&mut self, wanted: Wanted) -> bool {
+    fn add(&mut self, wanted: WantedRecord) -> bool {
         if self.bytes > 0 && self.bytes + wanted.bytes() > self.query.bytes {
             return false;
         }
         let displaced = match (self.query.keep, &wanted.body) {
-            (Keep::All, _) => None,
+            (RecordSelection::All, _) => None,
             // These readers miss no records that have reached their age.
             (_, Err(_)) if wanted.stamp.saturating_add(self.query.max_age) < self.now => return true,
             (_, Err(_)) => None,
-            (Keep::Last(count), _) => {
+            (RecordSelection::Last(count), _) => {
                 self.newest.push_back(self.wanted.len());
                 (self.newest.len() > count).then(|| self.newest.pop_front()).flatten()
             }
-            (Keep::LastOfEachTopic, Ok(body)) => {
-                let topic = body.slice_ref(Record::split(body).map_or(&[], |(topic, _)| topic));
+            (RecordSelection::LastOfEachTopic, Ok(body)) => {
+                let topic = body.slice_ref(HistoryRecord::split(body).map_or(&[], |(topic, _)| topic));
                 self.last_of_topic.insert(topic, self.wanted.len())
             }
         };
@@ -304,13 +306,13 @@ impl Scan<'_> {
         true
     }
 
-    fn finish(mut self) -> Answer {
-        let (mut answer, has) = (Answer::default(), self.query.rest.map_or(0, |rest| rest.1));
+    fn finish(mut self) -> ScanAnswer {
+        let (mut answer, has) = (ScanAnswer::default(), self.query.rest.map_or(0, |rest| rest.1));
         answer.bodies.reserve(self.bytes.min(self.query.bytes));
-        for Wanted { span, stamp, body } in self.wanted.into_iter().flatten() {
+        for WantedRecord { span, stamp, body } in self.wanted.into_iter().flatten() {
             let kind =
                 body.as_ref().map_or_else(|ended| ItemKind::Gap(*ended), |it| ItemKind::Record(it.len()));
-            answer.items.push(Item { stamp, kind, ..self.spans[span] });
+            answer.items.push(ScanItem { stamp, kind, ..self.spans[span] });
             self.spans[span].after = stamp;
             let rest = body.as_ref().ok().and_then(|body| body.get(has..)).unwrap_or_default();
             answer.bodies.extend_from_slice(&rest[..rest.len().min(self.query.bytes)]);
@@ -320,13 +322,13 @@ impl Scan<'_> {
     }
 }
 
-impl Wanted {
+impl WantedRecord {
     fn bytes(&self) -> usize {
         ITEM_BYTES + self.body.as_ref().map_or(0, Bytes::len)
     }
 }
 
-impl Answer {
+impl ScanAnswer {
     /// Returns whether it has neither a record nor a span.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
@@ -339,11 +341,11 @@ impl Answer {
 
     /// Returns the question for the rest of its record, if that is too long for one answer to `query`.
     pub fn question_for_rest(&self, query: &Query) -> Option<Query> {
-        let Item { track, stamp, kind: ItemKind::Record(length), .. } = *self.items.first()? else {
+        let ScanItem { track, stamp, kind: ItemKind::Record(length), .. } = *self.items.first()? else {
             return None;
         };
         (self.bodies.len() < length).then(|| Query {
-            position: Position::above(stamp.saturating_sub(1)),
+            position: HistoryPosition::above(stamp.saturating_sub(1)),
             through: stamp,
             rest: Some((track, self.bodies.len())),
             ..query.clone()
@@ -351,7 +353,7 @@ impl Answer {
     }
 
     /// Adds the answer to that question. Returns `false` if the record has gone meanwhile.
-    pub fn add_rest(&mut self, rest: &Answer) -> bool {
+    pub fn add_rest(&mut self, rest: &ScanAnswer) -> bool {
         self.bodies.extend_from_slice(&rest.bodies);
         !rest.bodies.is_empty()
     }

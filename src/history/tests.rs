@@ -10,10 +10,10 @@ use crate::topic::{Topic, TopicFilter};
 const NOW: u64 = 1_000_000;
 
 /// The parts of a node: each has its track, and its pages with their last stamps.
-type Node = Vec<(u64, Vec<(Page, u64)>)>;
+type Node = Vec<(u64, Vec<(HistoryPage, u64)>)>;
 
 /// Returns the pages of a track. Each record has a stamp, a topic, the length of its payload, and whether it ends a page.
-fn pages(records: &[(u64, &str, usize, bool)]) -> Vec<(Page, u64)> {
+fn pages(records: &[(u64, &str, usize, bool)]) -> Vec<(HistoryPage, u64)> {
     let (mut writer, mut pages) = (PageWriter::new(0), Vec::new());
     for (stamp, topic, length, ends_page) in records {
         let (topic, payload) = (Topic::new(topic).unwrap(), vec![*stamp as u8; *length]);
@@ -23,16 +23,16 @@ fn pages(records: &[(u64, &str, usize, bool)]) -> Vec<(Page, u64)> {
     pages.into_iter().chain(writer.take()).collect()
 }
 
-fn query(filter: &str, keep: Keep, bytes: usize) -> Query {
+fn query(filter: &str, keep: RecordSelection, bytes: usize) -> Query {
     let (history, filter, position) =
-        ("h".to_owned(), TopicFilter::parse(filter).unwrap(), Position::default());
+        ("h".to_owned(), TopicFilter::parse(filter).unwrap(), HistoryPosition::default());
     Query { history, filter, position, through: u64::MAX, max_age: NOW, keep, bytes, rest: None }
 }
 
-fn ask(node: &Node, query: &Query) -> Answer {
+fn ask(node: &Node, query: &Query) -> ScanAnswer {
     let parts: Vec<_> = node
         .iter()
-        .map(|(track, _)| Part { history: "h".into(), recorder: 0, track: *track, born: 0, copy: 0 })
+        .map(|(track, _)| HistoryPart { history: "h".into(), recorder: 0, track: *track, born: 0, copy: 0 })
         .collect();
     let page_after = |part: usize, stamp| {
         let page = node[part].1.iter().find(|(_, last)| *last > stamp);
@@ -58,15 +58,17 @@ fn read(nodes: &[&Node], query: &mut Query) -> Vec<i64> {
                 );
             }
         }
-        while let Some(Found { track, after, stamp, content }) = merge.take() {
+        while let Some(FoundSpan { track, after, stamp, content }) = merge.take() {
             match content {
                 _ if !query.position.wants(track, stamp) => {}
-                Content::Record(body) => {
-                    assert!(Record::read(&body).unwrap().payload.iter().all(|byte| *byte == stamp as u8));
+                SpanContent::Record(body) => {
+                    assert!(
+                        HistoryRecord::read(&body).unwrap().payload.iter().all(|byte| *byte == stamp as u8)
+                    );
                     got.push(stamp as i64);
                 }
-                Content::Gap(_) => got.push(-(stamp as i64)),
-                Content::Nothing => {}
+                SpanContent::Gap(_) => got.push(-(stamp as i64)),
+                SpanContent::Nothing => {}
             }
             query.position.add(track, after, stamp);
         }
@@ -96,7 +98,7 @@ proptest! {
             nodes[second].push((track, pages[cut.saturating_sub(overlap)..].to_vec()));
             nodes[first].push((track, pages[..cut].to_vec()));
         }
-        let fresh = || Query { position: Position::above(floor), ..query("a/#", Keep::All, bytes) };
+        let fresh = || Query { position: HistoryPosition::above(floor), ..query("a/#", RecordSelection::All, bytes) };
         let all: Vec<_> = nodes.iter().collect();
         prop_assert_eq!(read(&all, &mut fresh()), Vec::from_iter(wanted.clone()));
         let mut query = fresh();
@@ -109,7 +111,7 @@ proptest! {
 
     #[test]
     fn a_position_wants_what_it_has_not_had(spans in prop::collection::vec((0..2u64, 0..40u64, 0..6u64), 0..20)) {
-        let (mut position, mut had) = (Position::above(3), BTreeMap::new());
+        let (mut position, mut had) = (HistoryPosition::above(3), BTreeMap::new());
         for (track, after, length) in spans {
             position.add(track, after, after + length);
             had.extend((after + 1..=after + length).map(|stamp| ((track, stamp), ())));
@@ -121,7 +123,7 @@ proptest! {
 
     #[test]
     fn a_malformed_page_is_passed(bytes in prop::collection::vec(prop_oneof![Just(0), 0..20u8, any::<u8>()], 0..80)) {
-        let answer = ask(&vec![(0, vec![(Page(bytes.into()), 9)])], &query("#", Keep::All, 1000));
+        let answer = ask(&vec![(0, vec![(HistoryPage(bytes.into()), 9)])], &query("#", RecordSelection::All, 1000));
         prop_assert!(!answer.has_more());
     }
 }
@@ -129,12 +131,18 @@ proptest! {
 #[test]
 fn records_that_have_ended_are_a_gap() {
     let mut pages = pages(&[(5, "a", 1, true), (6, "a", 1, false), (8, "a", 1, false)]);
-    pages[0].0 = Page::tombstone(NOW);
+    pages[0].0 = HistoryPage::tombstone(NOW);
     let node = vec![(0, pages)];
-    assert_eq!(read(&[&node], &mut query("a", Keep::All, 1000)), [-5, 6, 8]);
-    assert_eq!(read(&[&node], &mut Query { max_age: NOW - 7, ..query("a", Keep::All, 1000) }), [-5, -6, 8]);
+    assert_eq!(read(&[&node], &mut query("a", RecordSelection::All, 1000)), [-5, 6, 8]);
     assert_eq!(
-        read(&[&node], &mut Query { position: Position::above(5), ..query("a", Keep::All, 1000) }),
+        read(&[&node], &mut Query { max_age: NOW - 7, ..query("a", RecordSelection::All, 1000) }),
+        [-5, -6, 8]
+    );
+    assert_eq!(
+        read(
+            &[&node],
+            &mut Query { position: HistoryPosition::above(5), ..query("a", RecordSelection::All, 1000) }
+        ),
         [6, 8]
     );
 }
@@ -143,26 +151,29 @@ fn records_that_have_ended_are_a_gap() {
 fn an_answer_keeps_only_the_newest_if_it_is_asked_to() {
     let node =
         vec![(0, pages(&[(1, "a", 1, true), (2, "b", 1, false), (3, "a", 1, false), (4, "a", 1, false)]))];
-    assert_eq!(read(&[&node], &mut query("#", Keep::LastOfEachTopic, 1000)), [2, 4]);
-    assert_eq!(read(&[&node], &mut Query { through: 3, ..query("#", Keep::Last(2), 1000) }), [2, 3]);
+    assert_eq!(read(&[&node], &mut query("#", RecordSelection::LastOfEachTopic, 1000)), [2, 4]);
+    assert_eq!(
+        read(&[&node], &mut Query { through: 3, ..query("#", RecordSelection::Last(2), 1000) }),
+        [2, 3]
+    );
 }
 
 #[test]
 fn a_clock_that_is_behind_holds_nobody_up() {
     let ahead = vec![(0, pages(&[(2 * NOW, "a", 1, true)]))];
-    assert_eq!(read(&[&ahead, &Node::new()], &mut query("a", Keep::All, 1000)), [2 * NOW as i64]);
+    assert_eq!(read(&[&ahead, &Node::new()], &mut query("a", RecordSelection::All, 1000)), [2 * NOW as i64]);
 }
 
 #[test]
 fn subscriptions_name_their_start() {
-    let start = |text, offset| Request::parse(text)?.start(offset, 0, &jiff::tz::TimeZone::UTC).ok();
-    assert_eq!(start("$replay/h/1h/#", None), Some(Start::Ago(3600 * SECOND)));
-    assert_eq!(start("$replay/h/1798758000000017/#", None), Some(Start::At(1_798_758_000_000_017)));
-    assert_eq!(start("$history/h/-90s/a/#", None), Some(Start::Ago(90 * SECOND)));
-    assert_eq!(start("$history/h/1970-01-01T00:00:01.5Z/#", None), Some(Start::At(1_500_000)));
-    assert_eq!(start("$history/h/Last/#", None), Some(Start::Last));
-    assert_eq!(start("$stream/h", Some("17")), Some(Start::At(17)));
-    assert_eq!(start("$stream/h", Some("latest")), Some(Start::Ago(0)));
+    let start = |text, offset| ReplayRequest::parse(text)?.start(offset, 0, &jiff::tz::TimeZone::UTC).ok();
+    assert_eq!(start("$replay/h/1h/#", None), Some(ReplayStart::Ago(3600 * SECOND)));
+    assert_eq!(start("$replay/h/1798758000000017/#", None), Some(ReplayStart::At(1_798_758_000_000_017)));
+    assert_eq!(start("$history/h/-90s/a/#", None), Some(ReplayStart::Ago(90 * SECOND)));
+    assert_eq!(start("$history/h/1970-01-01T00:00:01.5Z/#", None), Some(ReplayStart::At(1_500_000)));
+    assert_eq!(start("$history/h/Last/#", None), Some(ReplayStart::Last));
+    assert_eq!(start("$stream/h", Some("17")), Some(ReplayStart::At(17)));
+    assert_eq!(start("$stream/h", Some("latest")), Some(ReplayStart::Ago(0)));
     for text in ["$history/h", "$history/h/earliest", "$history/h/-3600/#", "$history/h/farm/#"] {
         assert_eq!(start(text, None), None, "{text}");
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{HistoryConfig, LEAD_MAX, Page, PageWriter, Part};
+use super::{HistoryConfig, HistoryPage, HistoryPart, LEAD_MAX, PageWriter};
 use crate::message::ApplicationMessage;
 
 /// The most interrupted tracks that are remembered.
@@ -19,12 +19,12 @@ pub struct Tracks {
     /// The microseconds by which the time had moved when the present tracks began.
     moved: i64,
     /// The tracks that have ended with a step of the time, each with that number.
-    interrupted: Vec<(Arc<Part>, i64)>,
+    interrupted: Vec<(Arc<HistoryPart>, i64)>,
 }
 
 #[derive(Debug)]
 struct Track {
-    part: Arc<Part>,
+    part: Arc<HistoryPart>,
     open: PageWriter,
     page_bytes: usize,
 }
@@ -33,9 +33,9 @@ struct Track {
 #[derive(Debug)]
 pub struct ClosedPage {
     /// The backlog to which it belongs.
-    pub part: Arc<Part>,
+    pub part: Arc<HistoryPart>,
     /// The page.
-    pub page: Page,
+    pub page: HistoryPage,
     /// The stamp of its last record.
     pub last: u64,
     /// The bytes of a full page of its track.
@@ -57,7 +57,7 @@ impl Tracks {
         let track = match self.by_history.get_mut(&history.name) {
             Some(track) => track,
             None => {
-                let part = Arc::new(Part::begin(&history.name, recorder(), stamp - 1));
+                let part = Arc::new(HistoryPart::begin(&history.name, recorder(), stamp - 1));
                 let track = Track { open: PageWriter::new(part.born), part, page_bytes: 0 };
                 self.by_history.entry(history.name.clone()).or_insert(track)
             }
@@ -80,9 +80,9 @@ impl Tracks {
 
     /// Takes a track that lies in the future since the time was set back, with the microseconds by which it is ahead. This process
     /// has recorded nothing before `earliest`. If a track would begin before that, the step is the mistake.
-    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<Part>, u64)> {
+    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryPart>, u64)> {
         let ahead = |moved: i64| (moved - self.moved).max(0) as u64;
-        let is_misdated = |(part, moved): &(Arc<Part>, i64)| {
+        let is_misdated = |(part, moved): &(Arc<HistoryPart>, i64)| {
             part.born > now && (earliest..=now).contains(&part.born.saturating_sub(ahead(*moved)))
         };
         let (part, moved) = self.interrupted.remove(self.interrupted.iter().position(is_misdated)?);
@@ -108,7 +108,7 @@ impl Tracks {
     }
 
     /// Returns whether a part may get further pages.
-    pub fn writes(&self, part: &Part) -> bool {
+    pub fn writes(&self, part: &HistoryPart) -> bool {
         self.by_history.get(&*part.history).is_some_and(|track| *track.part == *part)
     }
 }

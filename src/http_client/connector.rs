@@ -16,20 +16,20 @@ use crate::machine::socket::{self, SocketStream};
 
 /// The way to servers.
 #[derive(Clone, Default)]
-pub struct Connector {
+pub struct ServerConnector {
     timeout: Option<Duration>,
     proxies: Option<Arc<Proxies>>,
 }
 
-impl Connector {
+impl ServerConnector {
     /// Returns a connector whose requests give up on a connection after this time.
-    pub fn with_timeout(self, timeout: Duration) -> Connector {
-        Connector { timeout: Some(timeout), ..self }
+    pub fn with_timeout(self, timeout: Duration) -> ServerConnector {
+        ServerConnector { timeout: Some(timeout), ..self }
     }
 
     /// Returns a connector that obeys `HTTPS_PROXY`, `HTTP_PROXY`, `ALL_PROXY` and `NO_PROXY`, in either letter case.
-    pub fn with_proxies_of_environment(self) -> Connector {
-        Connector { proxies: Some(Arc::new(Proxies::read(|name| std::env::var_os(name)))), ..self }
+    pub fn with_proxies_of_environment(self) -> ServerConnector {
+        ServerConnector { proxies: Some(Arc::new(Proxies::read(|name| std::env::var_os(name)))), ..self }
     }
 
     /// Opens a connection to the server of an address. `turn` is that of [`socket::connect_in_turn`].
@@ -44,7 +44,7 @@ impl Connector {
     }
 }
 
-impl Service<Uri> for Connector {
+impl Service<Uri> for ServerConnector {
     type Response = TokioIo<SocketStream>;
     type Error = io::Error;
     type Future = BoxFuture<'static, io::Result<Self::Response>>;

@@ -20,7 +20,7 @@ const EXCHANGE_EVERY: Duration = Duration::from_millis(500);
 
 /// An instance of a service. Anybody on the network can make one up.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Service {
+pub struct MdnsService {
     /// The type, such as `_mqtt._tcp.local.`.
     pub kind: String,
     /// The name of the instance, which is also that of its host in `local.`.
@@ -37,12 +37,12 @@ pub struct Service {
 
 /// A responder and browser. It withdraws its services when it is dropped.
 pub struct Mdns {
-    own: Vec<Service>,
+    own: Vec<MdnsService>,
     /// `None` on a simulated machine.
     daemon: Option<ServiceDaemon>,
     events: Option<Receiver<ServiceEvent>>,
     /// The newest comes first.
-    found: VecDeque<Service>,
+    found: VecDeque<MdnsService>,
     /// The interfaces on which the services are announced.
     interfaces: Vec<Option<u32>>,
     /// When the daemon stops reading the interfaces.
@@ -52,7 +52,7 @@ pub struct Mdns {
 
 impl Mdns {
     /// Begins to announce services.
-    pub fn start(own: Vec<Service>) -> io::Result<Mdns> {
+    pub fn start(own: Vec<MdnsService>) -> io::Result<Mdns> {
         let interfaces = interfaces_of(&own);
         let daemon = simulated().is_none().then(ServiceDaemon::new).transpose().map_err(io::Error::other)?;
         let mdns = Mdns {
@@ -97,7 +97,7 @@ impl Mdns {
     }
 
     /// Returns the services that have answered and were not withdrawn, the newest first.
-    pub fn found(&self) -> impl Iterator<Item = &Service> {
+    pub fn found(&self) -> impl Iterator<Item = &MdnsService> {
         self.found.iter()
     }
 
@@ -168,13 +168,15 @@ impl Drop for Mdns {
 }
 
 /// Returns the indexes of the interfaces that are up and have an address of these services.
-fn interfaces_of(services: &[Service]) -> Vec<Option<u32>> {
+fn interfaces_of(services: &[MdnsService]) -> Vec<Option<u32>> {
     let all = simulated().is_none().then(if_addrs::get_if_addrs).and_then(Result::ok).unwrap_or_default();
     let is_used = |ip| services.iter().any(|service| service.addresses.contains(&ip));
     all.iter().filter(|it| it.is_oper_up() && is_used(it.ip())).map(|it| it.index).collect()
 }
 
-fn info_of(Service { kind, instance, addresses, port, text, ttl }: &Service) -> mdns_sd::Result<ServiceInfo> {
+fn info_of(
+    MdnsService { kind, instance, addresses, port, text, ttl }: &MdnsService,
+) -> mdns_sd::Result<ServiceInfo> {
     let mut info =
         ServiceInfo::new(kind, instance, &format!("{instance}.local."), &addresses[..], *port, &text[..])?;
     if let Some(ttl) = *ttl {
@@ -184,10 +186,10 @@ fn info_of(Service { kind, instance, addresses, port, text, ttl }: &Service) -> 
     Ok(info)
 }
 
-fn service_of(resolved: &ResolvedService) -> Service {
+fn service_of(resolved: &ResolvedService) -> MdnsService {
     let mut addresses: Vec<_> = resolved.addresses.iter().map(|it| it.to_ip_addr()).collect();
     addresses.sort_unstable();
-    Service {
+    MdnsService {
         kind: resolved.ty_domain.clone(),
         instance: resolved.fullname.clone(),
         addresses,

@@ -25,7 +25,7 @@ use socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
 pub use task::{BlockingTask, spawn, spawn_blocking, spawn_in};
 
 /// A result that a simulated machine has later.
-pub type Pending<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+pub type SimulatedFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
 /// A machine in a simulation. Its monotonic clock is that of a paused Tokio runtime.
 pub trait Simulated: Send + Sync {
@@ -45,7 +45,7 @@ pub trait Simulated: Send + Sync {
     fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>>;
 
     /// Opens a TCP connection.
-    fn connect(&self, address: SocketAddr) -> Pending<io::Result<Arc<dyn SimulatedStream>>>;
+    fn connect(&self, address: SocketAddr) -> SimulatedFuture<io::Result<Arc<dyn SimulatedStream>>>;
 
     /// Binds a UDP port.
     fn bind_datagrams(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedDatagrams>>;
@@ -54,13 +54,13 @@ pub trait Simulated: Send + Sync {
     fn addresses(&self) -> Vec<IpAddr>;
 
     /// Announces these services in place of earlier ones, and returns those that it hears on its network.
-    fn exchange_services(&self, own: &[mdns::Service]) -> Vec<mdns::Service>;
+    fn exchange_services(&self, own: &[mdns::MdnsService]) -> Vec<mdns::MdnsService>;
 
     /// Returns the files of its data directory.
     fn files(&self) -> Box<dyn Files>;
 
     /// Resolves when its disk has done what it was asked to do so far.
-    fn disk_done(&self) -> Pending<()>;
+    fn disk_done(&self) -> SimulatedFuture<()>;
 }
 
 thread_local! {

@@ -11,11 +11,11 @@ use std::task::{Context, Poll};
 
 use tokio::task::{AbortHandle, JoinError, JoinHandle, JoinSet};
 
-use super::{Pending, simulated};
+use super::{SimulatedFuture, simulated};
 
 /// Like [`tokio::spawn`].
 pub fn spawn<T: Send + 'static>(task: impl Future<Output = T> + Send + 'static) -> JoinHandle<T> {
-    tokio::spawn(Box::pin(task) as Pending<T>)
+    tokio::spawn(Box::pin(task) as SimulatedFuture<T>)
 }
 
 /// Like [`JoinSet::spawn`].
@@ -23,7 +23,7 @@ pub fn spawn_in<T: Send + 'static>(
     set: &mut JoinSet<T>,
     task: impl Future<Output = T> + Send + 'static,
 ) -> AbortHandle {
-    set.spawn(Box::pin(task) as Pending<T>)
+    set.spawn(Box::pin(task) as SimulatedFuture<T>)
 }
 
 /// Does work on a thread that may block.

@@ -52,7 +52,7 @@ pub enum ShareOutcome {
 /// wherever it is dropped.
 pub struct DeliveryToken {
     share: Arc<SubscriptionFilter>,
-    copy: Option<KeptCopy>,
+    copy: Option<OriginMessageRef>,
     job: OnceLock<Box<StoredJob>>,
 }
 
@@ -65,7 +65,7 @@ pub struct StoredJob {
     pub on_disk: OnDisk,
 }
 
-struct KeptCopy {
+struct OriginMessageRef {
     origin: Arc<dyn TokenOrigin>,
     number: u64,
     state: AtomicU8,
@@ -99,7 +99,7 @@ impl DeliveryToken {
         origin: Arc<dyn TokenOrigin>,
         number: u64,
     ) -> DeliveryToken {
-        let copy = Some(KeptCopy { origin, number, state: AtomicU8::new(OPEN) });
+        let copy = Some(OriginMessageRef { origin, number, state: AtomicU8::new(OPEN) });
         DeliveryToken { share, copy, job: OnceLock::new() }
     }
 
@@ -160,7 +160,7 @@ impl DeliveryToken {
     }
 }
 
-impl Drop for KeptCopy {
+impl Drop for OriginMessageRef {
     fn drop(&mut self) {
         let outcome = match *self.state.get_mut() {
             OPEN => ShareOutcome::Returned,

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use parking_lot::Mutex;
 
 /// Numbers of copies that can be deleted.
-pub type Unneeded = Arc<Mutex<Vec<u64>>>;
+pub type DeletableMessages = Arc<Mutex<Vec<u64>>>;
 
 /// The number of the message's copy on disk, if there is one. A clone of the message has no copy.
 #[derive(Debug, Default)]
@@ -15,7 +15,7 @@ pub struct OnDisk(OnceLock<Box<DiskCopy>>);
 #[derive(Debug)]
 struct DiskCopy {
     number: u64,
-    unneeded: Unneeded,
+    unneeded: DeletableMessages,
     /// The number of the last replica of the node's state that has the message.
     copied: AtomicU64,
 }
@@ -23,7 +23,7 @@ struct DiskCopy {
 impl OnDisk {
     /// Notes that the message is on disk with this number. When the message is dropped, the number is added to
     /// `unneeded`.
-    pub fn set(&self, number: u64, unneeded: &Unneeded) {
+    pub fn set(&self, number: u64, unneeded: &DeletableMessages) {
         // Only one task writes to disk, so the number is not set yet.
         let _ =
             self.0.set(Box::new(DiskCopy { number, unneeded: unneeded.clone(), copied: AtomicU64::new(0) }));

@@ -16,10 +16,10 @@ use crate::machine::clock;
 
 /// The addresses with connections.
 #[derive(Debug, Default)]
-pub(super) struct ConnectionsByAddress(Mutex<Known>);
+pub(super) struct ConnectionsByAddress(Mutex<KnownAddresses>);
 
 #[derive(Debug, Default)]
-struct Known {
+struct KnownAddresses {
     addresses: HashMap<IpNet, Address>,
     swept_at: Option<Instant>,
 }

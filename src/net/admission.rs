@@ -27,7 +27,7 @@ const CLOSES_A_TURN: usize = 8;
 
 /// The port of a listener, for the permits of its connections.
 #[derive(Debug)]
-pub(super) struct Port {
+pub(super) struct ListenerPort {
     /// The name of the listener.
     pub listener: Arc<str>,
     pub number: u16,
@@ -36,7 +36,7 @@ pub(super) struct Port {
 }
 
 /// Admits clients' connections, whichever listener accepts them.
-pub struct Admission {
+pub struct ConnectionAdmission {
     broker: Arc<Broker>,
     /// The number of permits in use.
     in_use: Arc<AtomicUsize>,
@@ -102,11 +102,11 @@ impl Drop for UsedPermit {
     }
 }
 
-impl Admission {
+impl ConnectionAdmission {
     /// Creates the admission of clients to a broker, within its limits. `proxies` may connect on behalf of clients.
-    pub fn new(broker: Arc<Broker>, proxies: TrustedProxies) -> Arc<Admission> {
+    pub fn new(broker: Arc<Broker>, proxies: TrustedProxies) -> Arc<ConnectionAdmission> {
         let files = crate::machine::files_for_clients();
-        Arc::new(Admission {
+        Arc::new(ConnectionAdmission {
             files,
             broker,
             in_use: Arc::default(),
@@ -128,7 +128,7 @@ impl Admission {
     /// Returns a permit for a new connection. If all permits of the node or the listener are in use, or the node is
     /// overloaded, this is counted, and the permit is one on which the client can only be refused. Returns `None` if
     /// too many clients are being refused at the moment.
-    pub(super) fn enter(&self, port: &Port) -> Option<ConnectionPermit> {
+    pub(super) fn enter(&self, port: &ListenerPort) -> Option<ConnectionPermit> {
         let used = UsedPermit([self.in_use.clone(), port.in_use.clone()]);
         let [on_node, on_listener] = used.0.each_ref().map(|in_use| in_use.fetch_add(1, Ordering::Relaxed));
         let has_room = on_node < self.broker.context.limits().max_connections.min(self.files)

@@ -16,7 +16,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use zstd::stream::raw::{CParameter, DParameter, Decoder, Operation};
 use zstd::stream::write::Encoder;
 
-use super::transport::Transport;
+use super::transport::ClientTransport;
 use crate::broker::client::DirectWrite;
 use crate::pki::revocation::ShownCertificate;
 
@@ -33,10 +33,10 @@ const BARREN_MAX: usize = 2 << WINDOW_BITS;
 /// A stream that passes bytes unchanged until [`Compressible::compress`] is called.
 pub struct Compressible<S> {
     stream: S,
-    codec: Option<Box<Codec>>,
+    codec: Option<Box<CompressionCodec>>,
 }
 
-struct Codec {
+struct CompressionCodec {
     /// Its buffer has the bytes that the stream has not taken yet.
     encoder: Encoder<'static, Vec<u8>>,
     unpacker: Unpacker,
@@ -67,7 +67,7 @@ impl<S> Compressible<S> {
         ]
         .into_iter()
         .try_for_each(|parameter| encoder.set_parameter(parameter))?;
-        self.codec = Some(Box::new(Codec { encoder, unpacker: Unpacker::new(received)? }));
+        self.codec = Some(Box::new(CompressionCodec { encoder, unpacker: Unpacker::new(received)? }));
         Ok(())
     }
 }
@@ -110,7 +110,7 @@ impl Unpacker {
     }
 }
 
-impl Codec {
+impl CompressionCodec {
     fn poll_read(
         &mut self,
         mut stream: Pin<&mut (dyn AsyncRead + Unpin)>,
@@ -170,7 +170,7 @@ impl Codec {
     }
 }
 
-impl<S: Transport> Transport for Compressible<S> {
+impl<S: ClientTransport> ClientTransport for Compressible<S> {
     fn direct(&self) -> Option<Arc<dyn DirectWrite>> {
         self.stream.direct().filter(|_| self.codec.is_none())
     }

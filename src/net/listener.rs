@@ -5,17 +5,17 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::admission::{Admission, Port};
+use super::admission::{ConnectionAdmission, ListenerPort};
 use super::opening;
-use super::protocol::Protocol;
+use super::protocol::ClientProtocol;
 use crate::machine::clock;
 use crate::machine::socket::SocketListener;
 
 /// A bound address for clients.
 pub struct Listener {
     listener: SocketListener,
-    protocol: Protocol,
-    port: Port,
+    protocol: ClientProtocol,
+    port: ListenerPort,
 }
 
 /// Pause after an accept failed for lack of memory or file descriptors.
@@ -24,9 +24,9 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 impl Listener {
     /// Binds an IPv4 or IPv6 `address` for clients that use `protocol`. Port 0 is any free one. The broker's limits and
     /// access rules for the listener have its `name`.
-    pub fn bind(name: Arc<str>, address: SocketAddr, protocol: Protocol) -> io::Result<Listener> {
+    pub fn bind(name: Arc<str>, address: SocketAddr, protocol: ClientProtocol) -> io::Result<Listener> {
         let listener = SocketListener::bind(address)?;
-        let port = Port { listener: name, number: listener.address().port(), in_use: Arc::default() };
+        let port = ListenerPort { listener: name, number: listener.address().port(), in_use: Arc::default() };
         Ok(Listener { listener, protocol, port })
     }
 
@@ -36,7 +36,7 @@ impl Listener {
     }
 
     /// Accepts connections until the task is dropped. Each connection has its own task.
-    pub async fn run(self, admission: Arc<Admission>) {
+    pub async fn run(self, admission: Arc<ConnectionAdmission>) {
         loop {
             match self.listener.accept().await {
                 Ok((stream, peer)) => {

@@ -1,7 +1,7 @@
 //! Listeners and connections, through which bytes enter and leave the node. All transports share one accept loop and
 //! one driver.
 //!
-//! A transport is a stream of the bytes of MQTT packets ([`transport::Transport`]): plain TCP, TLS, or a WebSocket over
+//! A transport is a stream of the bytes of MQTT packets ([`transport::ClientTransport`]): plain TCP, TLS, or a WebSocket over
 //! either. `opening` does everything that comes before the first packet. The driver does not know which transport it
 //! has.
 
@@ -25,8 +25,8 @@ mod token_bucket;
 pub mod transport;
 pub mod web_socket;
 
-pub use admission::Admission;
+pub use admission::ConnectionAdmission;
 pub use listener::Listener;
 pub use origins::{PageOrigin, PageOrigins};
-pub use protocol::Protocol;
+pub use protocol::ClientProtocol;
 pub use proxy::TrustedProxies;

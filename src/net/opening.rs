@@ -5,25 +5,25 @@ use std::future::Future;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use super::admission::{Admission, ConnectionPermit};
-use super::connection::Connection;
+use super::admission::{ConnectionAdmission, ConnectionPermit};
+use super::connection::ConnectionTask;
 use super::opening_error::OpeningError;
-use super::protocol::Protocol;
-use super::transport::{Tcp, Transport};
+use super::protocol::ClientProtocol;
+use super::transport::{ClientTransport, TcpTransport};
 use super::web_socket::WebSocket;
 use crate::machine::clock;
 use crate::machine::socket::SocketStream;
 
 /// Serves an accepted connection on its own task.
 pub(super) fn serve(
-    admission: &Arc<Admission>,
-    protocol: &Protocol,
+    admission: &Arc<ConnectionAdmission>,
+    protocol: &ClientProtocol,
     stream: SocketStream,
     peer: SocketAddr,
     permit: ConnectionPermit,
 ) {
     if admission.proxies.is_empty() {
-        return begin_protocol(admission, protocol, Tcp::new(stream, peer), permit);
+        return begin_protocol(admission, protocol, TcpTransport::new(stream, peer), permit);
     }
     let (proxies, protocol) = (admission.clone(), protocol.clone());
     let introduction = async move { proxies.proxies.introduce(stream, peer).await };
@@ -35,18 +35,23 @@ pub(super) fn serve(
 }
 
 /// Begins the protocol of the listener, after a proxy has named the client.
-fn begin_protocol(admission: &Arc<Admission>, protocol: &Protocol, tcp: Tcp, permit: ConnectionPermit) {
+fn begin_protocol(
+    admission: &Arc<ConnectionAdmission>,
+    protocol: &ClientProtocol,
+    tcp: TcpTransport,
+    permit: ConnectionPermit,
+) {
     let Some(permit) = admission.enter_from(tcp.peer_address(), permit, clock::now()) else { return };
     match protocol {
-        Protocol::Mqtt => connect(admission, tcp, permit),
-        Protocol::Mqtts(tls) => {
+        ClientProtocol::Mqtt => connect(admission, tcp, permit),
+        ClientProtocol::Mqtts(tls) => {
             let tls = tls.clone();
             open(admission, permit, async move { tls.accept(tcp).await }, connect);
         }
-        Protocol::Ws(origins) => {
+        ClientProtocol::Ws(origins) => {
             open(admission, permit, WebSocket::accept(tcp, origins.clone()), connect);
         }
-        Protocol::Wss(tls, origins) => {
+        ClientProtocol::Wss(tls, origins) => {
             let (tls, origins) = (tls.clone(), origins.clone());
             let handshake = async move { WebSocket::accept(tls.accept(tcp).await?, origins).await };
             open(admission, permit, handshake, connect);
@@ -56,10 +61,10 @@ fn begin_protocol(admission: &Arc<Admission>, protocol: &Protocol, tcp: Tcp, per
 
 /// Runs a handshake on a task of its own, and passes the result to `then`.
 fn open<T: Send + 'static>(
-    admission: &Arc<Admission>,
+    admission: &Arc<ConnectionAdmission>,
     permit: ConnectionPermit,
     handshake: impl Future<Output = Result<T, OpeningError>> + Send + 'static,
-    then: impl FnOnce(&Arc<Admission>, T, ConnectionPermit) + Send + 'static,
+    then: impl FnOnce(&Arc<ConnectionAdmission>, T, ConnectionPermit) + Send + 'static,
 ) {
     let admission = admission.clone();
     let timeout = admission.broker().context.limits().connect_timeout;
@@ -80,9 +85,9 @@ fn open<T: Send + 'static>(
     });
 }
 
-fn connect<T: Transport>(admission: &Arc<Admission>, transport: T, permit: ConnectionPermit) {
+fn connect<T: ClientTransport>(admission: &Arc<ConnectionAdmission>, transport: T, permit: ConnectionPermit) {
     let admission = admission.clone();
-    let mut connection = Connection::new(admission.broker().clone(), transport, permit);
+    let mut connection = ConnectionTask::new(admission.broker().clone(), transport, permit);
     tokio::spawn(async move {
         (&mut connection).await;
         // The box keeps the task small while the connection is open.

@@ -13,7 +13,7 @@ use crate::codec;
 use crate::machine::clock;
 
 /// The limits of one connection. A connection without limits has none.
-pub(super) struct Pace {
+pub(super) struct ConnectionPace {
     messages: Limit,
     bytes: Limit,
     /// Set while the client is not read from.
@@ -34,13 +34,13 @@ struct Limit {
 /// packet.
 const PAUSE_MIN: Duration = Duration::from_millis(10);
 
-impl Pace {
+impl ConnectionPace {
     /// Returns the pace for a new connection, or `None` if it may send as fast as it can.
-    pub fn of(limits: &RateLimits, now: Instant) -> Option<Box<Pace>> {
+    pub fn of(limits: &RateLimits, now: Instant) -> Option<Box<ConnectionPace>> {
         let limit = |name, rate| Limit { name, rate, used: TokenBucket::new(now) };
         let (messages, bytes) = (limits.max_message_rate, limits.max_byte_rate);
         (messages > 0 || bytes > 0).then(|| {
-            Box::new(Pace {
+            Box::new(ConnectionPace {
                 messages: limit("max_message_rate", messages),
                 bytes: limit("max_byte_rate", bytes),
                 timer: None,

@@ -8,8 +8,8 @@ use std::task::{Context, Poll};
 use tokio::io::{AsyncRead, AsyncWrite, DuplexStream, ReadBuf};
 
 use super::admission::ConnectionPermit;
-use super::connection::Connection;
-use super::transport::Transport;
+use super::connection::ConnectionTask;
+use super::transport::ClientTransport;
 use crate::broker::Broker;
 
 /// Most bytes that are buffered in each direction.
@@ -19,14 +19,14 @@ const CAPACITY: usize = 64 << 10;
 /// against no limit.
 pub fn connect(broker: &Arc<Broker>) -> DuplexStream {
     let (ours, theirs) = tokio::io::duplex(CAPACITY);
-    tokio::spawn(Connection::new(broker.clone(), Pipe(theirs), ConnectionPermit::INTERNAL));
+    tokio::spawn(ConnectionTask::new(broker.clone(), Pipe(theirs), ConnectionPermit::INTERNAL));
     ours
 }
 
 /// The broker's end of the connection.
 struct Pipe(DuplexStream);
 
-impl Transport for Pipe {
+impl ClientTransport for Pipe {
     fn is_internal(&self) -> bool {
         true
     }

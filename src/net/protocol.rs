@@ -7,7 +7,7 @@ use super::tls::Tls;
 
 /// The protocol of a listener's clients.
 #[derive(Clone)]
-pub enum Protocol {
+pub enum ClientProtocol {
     /// MQTT over plain TCP.
     Mqtt,
     /// MQTT over TLS.

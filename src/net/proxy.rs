@@ -16,7 +16,7 @@ use proxy_header::{ParseConfig, ProxyHeader};
 use tokio::io::AsyncReadExt;
 
 use super::opening_error::OpeningError;
-use super::transport::Tcp;
+use super::transport::TcpTransport;
 use crate::machine::socket::SocketStream;
 
 /// Longest header that is read, in bytes. The addresses take at most 52 of them. The rest is other information from the
@@ -53,11 +53,11 @@ impl TrustedProxies {
         &self,
         mut stream: SocketStream,
         peer: SocketAddr,
-    ) -> Result<Option<Tcp>, OpeningError> {
+    ) -> Result<Option<TcpTransport>, OpeningError> {
         if !self.trusts(peer.ip()) {
             return match begins_as_header(&mut stream).await.map_err(OpeningError::Proxy)? {
                 true => Err(OpeningError::UntrustedProxy(peer.ip())),
-                false => Ok(Some(Tcp::new(stream, peer))),
+                false => Ok(Some(TcpTransport::new(stream, peer))),
             };
         }
         let mut header = [0; HEADER_MAX];
@@ -72,15 +72,17 @@ impl TrustedProxies {
                 };
             }
             let (length, client) = match parse(&header[..read + more]) {
-                Parsed::Header { length, client } => (length, Some(client)),
+                ParsedProxyHeader::Header { length, client } => (length, Some(client)),
                 // Everything that has arrived belongs to the header.
-                Parsed::Incomplete if read + more < HEADER_MAX => (read + more, None),
-                Parsed::Incomplete | Parsed::Other => return Err(OpeningError::NoProxyHeader(peer.ip())),
+                ParsedProxyHeader::Incomplete if read + more < HEADER_MAX => (read + more, None),
+                ParsedProxyHeader::Incomplete | ParsedProxyHeader::Other => {
+                    return Err(OpeningError::NoProxyHeader(peer.ip()));
+                }
             };
             stream.read_exact(&mut header[read..length]).await.map_err(OpeningError::Proxy)?;
             read = length;
             if let Some(client) = client {
-                return Ok(Some(Tcp::new(stream, client.unwrap_or(peer))));
+                return Ok(Some(TcpTransport::new(stream, client.unwrap_or(peer))));
             }
         }
     }
@@ -99,7 +101,7 @@ async fn begins_as_header(stream: &mut SocketStream) -> io::Result<bool> {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-enum Parsed {
+enum ParsedProxyHeader {
     /// A header with its length in bytes and the client that it names. A proxy that connects for itself names none, as
     /// for a health check.
     Header { length: usize, client: Option<SocketAddr> },
@@ -109,20 +111,21 @@ enum Parsed {
     Other,
 }
 
-fn parse(bytes: &[u8]) -> Parsed {
+fn parse(bytes: &[u8]) -> ParsedProxyHeader {
     let begins_well = BEGINNINGS
         .iter()
         .any(|beginning| beginning.iter().zip(bytes).all(|(expected, byte)| expected == byte));
     if !begins_well {
-        return Parsed::Other;
+        return ParsedProxyHeader::Other;
     }
     let config = ParseConfig { include_tlvs: false, ..ParseConfig::default() };
     match ProxyHeader::parse(bytes, config) {
-        Ok((header, length)) => {
-            Parsed::Header { length, client: header.proxied_address().map(|address| address.source) }
-        }
-        Err(proxy_header::Error::BufferTooShort) if !is_complete(bytes) => Parsed::Incomplete,
-        Err(_) => Parsed::Other,
+        Ok((header, length)) => ParsedProxyHeader::Header {
+            length,
+            client: header.proxied_address().map(|address| address.source),
+        },
+        Err(proxy_header::Error::BufferTooShort) if !is_complete(bytes) => ParsedProxyHeader::Incomplete,
+        Err(_) => ParsedProxyHeader::Other,
     }
 }
 
@@ -140,7 +143,7 @@ fn is_complete(bytes: &[u8]) -> bool {
 /// Parses a header of the PROXY protocol. A complete one is no longer than the input.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    if let Parsed::Header { length, .. } = parse(data) {
+    if let ParsedProxyHeader::Header { length, .. } = parse(data) {
         assert!(length <= data.len());
     }
 }
@@ -152,7 +155,7 @@ mod tests {
 
     use super::*;
 
-    fn v1(text: &str) -> Parsed {
+    fn v1(text: &str) -> ParsedProxyHeader {
         parse(text.as_bytes())
     }
 
@@ -166,13 +169,16 @@ mod tests {
     fn headers_of_both_versions_name_the_client() {
         let client = "192.0.2.7:5000".parse().unwrap();
         let text = "PROXY TCP4 192.0.2.7 192.0.2.1 5000 1883\r\n";
-        assert_eq!(v1(&format!("{text}rest")), Parsed::Header { length: text.len(), client: Some(client) });
+        assert_eq!(
+            v1(&format!("{text}rest")),
+            ParsedProxyHeader::Header { length: text.len(), client: Some(client) }
+        );
         let body = [192, 0, 2, 7, 192, 0, 2, 1, 0x13, 0x88, 0x07, 0x5b];
         let bytes = v2(0x21, 0x11, &body);
-        assert_eq!(parse(&bytes), Parsed::Header { length: bytes.len(), client: Some(client) });
+        assert_eq!(parse(&bytes), ParsedProxyHeader::Header { length: bytes.len(), client: Some(client) });
         let six = "[2001:db8::1]:5000".parse().unwrap();
         let text = "PROXY TCP6 2001:db8::1 ::1 5000 1883\r\n";
-        assert_eq!(v1(text), Parsed::Header { length: text.len(), client: Some(six) });
+        assert_eq!(v1(text), ParsedProxyHeader::Header { length: text.len(), client: Some(six) });
     }
 
     #[test]
@@ -181,16 +187,16 @@ mod tests {
         let extra = [0xE0, 0, 3, b'a', b'b', b'c', 0x04, 0, 1, 0];
         let body = [&[192, 0, 2, 7, 192, 0, 2, 1, 0x13, 0x88, 0x07, 0x5b][..], &extra].concat();
         let bytes = v2(0x21, 0x11, &body);
-        assert_eq!(parse(&bytes), Parsed::Header { length: bytes.len(), client: Some(client) });
+        assert_eq!(parse(&bytes), ParsedProxyHeader::Header { length: bytes.len(), client: Some(client) });
     }
 
     #[test]
     fn a_proxy_may_connect_for_itself() {
         let local = v2(0x20, 0, &[]);
-        assert_eq!(parse(&local), Parsed::Header { length: 16, client: None });
+        assert_eq!(parse(&local), ParsedProxyHeader::Header { length: 16, client: None });
         let with_addresses = v2(0x20, 0x11, &[9; 12]);
-        assert_eq!(parse(&with_addresses), Parsed::Header { length: 28, client: None });
-        assert_eq!(v1("PROXY UNKNOWN\r\n"), Parsed::Header { length: 15, client: None });
+        assert_eq!(parse(&with_addresses), ParsedProxyHeader::Header { length: 28, client: None });
+        assert_eq!(v1("PROXY UNKNOWN\r\n"), ParsedProxyHeader::Header { length: 15, client: None });
     }
 
     #[test]
@@ -198,11 +204,19 @@ mod tests {
         for other in
             ["\x10", "\x16\x03\x01", "GET / HTTP/1.1", "PROXIES", "\r\n\r\nx", "PROXY TCP9 a b c d\r\n"]
         {
-            assert_eq!(v1(other), Parsed::Other, "{other:?}");
+            assert_eq!(v1(other), ParsedProxyHeader::Other, "{other:?}");
         }
-        assert_eq!(parse(&v2(0x21, 0x11, &[1; 11])), Parsed::Other, "too short for its addresses");
-        assert_eq!(parse(&v2(0x31, 0x11, &[1; 12])), Parsed::Other, "a version that does not exist");
-        assert_eq!(v1(&format!("PROXY TCP4 {}", "1".repeat(120))), Parsed::Other, "a line without end");
+        assert_eq!(parse(&v2(0x21, 0x11, &[1; 11])), ParsedProxyHeader::Other, "too short for its addresses");
+        assert_eq!(
+            parse(&v2(0x31, 0x11, &[1; 12])),
+            ParsedProxyHeader::Other,
+            "a version that does not exist"
+        );
+        assert_eq!(
+            v1(&format!("PROXY TCP4 {}", "1".repeat(120))),
+            ParsedProxyHeader::Other,
+            "a line without end"
+        );
     }
 
     #[test]
@@ -231,16 +245,16 @@ mod tests {
             let mut bytes = Vec::new();
             if text { header.encode_v1(&mut bytes) } else { header.encode_v2(&mut bytes) }.unwrap();
             let length = bytes.len();
-            prop_assert_eq!(parse(&bytes[..cut % length]), Parsed::Incomplete);
+            prop_assert_eq!(parse(&bytes[..cut % length]), ParsedProxyHeader::Incomplete);
             bytes.extend(rest);
-            prop_assert_eq!(parse(&bytes), Parsed::Header { length, client: Some(client) });
+            prop_assert_eq!(parse(&bytes), ParsedProxyHeader::Header { length, client: Some(client) });
         }
 
         /// No bytes cause a panic or are read beyond their end.
         #[test]
         fn any_bytes_are_handled(beginning in 0_usize..3, bytes in prop::collection::vec(any::<u8>(), 0..200)) {
             let bytes = [BEGINNINGS.get(beginning).copied().unwrap_or_default(), &bytes].concat();
-            if let Parsed::Header { length, .. } = parse(&bytes) {
+            if let ParsedProxyHeader::Header { length, .. } = parse(&bytes) {
                 prop_assert!(length <= bytes.len());
             }
         }

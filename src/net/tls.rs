@@ -19,9 +19,9 @@ use tokio_rustls::rustls::{DEFAULT_VERSIONS, ServerConfig, SupportedProtocolVers
 use tokio_rustls::{TlsAcceptor, server};
 
 use super::opening_error::OpeningError;
-use super::transport::{Tcp, Transport};
+use super::transport::{ClientTransport, TcpTransport};
 use crate::machine::clock;
-use crate::pki::revocation::{Revoked, ShownCertificate};
+use crate::pki::revocation::{RevokedCertificates, ShownCertificate};
 use crate::pki::{FileError, certificate, completed, files, has_issuer, tls_cryptography};
 
 static ONLY_NEWEST: [&SupportedProtocolVersion; 1] = [&version::TLS13];
@@ -105,7 +105,7 @@ pub struct Tls(RwLock<TlsConfig>);
 pub(crate) struct TlsConfig {
     files: TlsFiles,
     config: Arc<ServerConfig>,
-    revoked: Arc<Revoked>,
+    revoked: Arc<RevokedCertificates>,
     /// The end of the certificate's validity.
     expires: Option<SystemTime>,
 }
@@ -145,7 +145,7 @@ impl Tls {
     }
 
     /// Returns the client certificates that are revoked. New connections with them are refused.
-    pub fn revoked(&self) -> Arc<Revoked> {
+    pub fn revoked(&self) -> Arc<RevokedCertificates> {
         self.0.read().revoked.clone()
     }
 
@@ -155,7 +155,7 @@ impl Tls {
     }
 
     /// Runs the handshake with a client.
-    pub(super) async fn accept(&self, stream: Tcp) -> Result<TlsStream, OpeningError> {
+    pub(super) async fn accept(&self, stream: TcpTransport) -> Result<TlsStream, OpeningError> {
         let stream = self.acceptor().accept(stream).await.map_err(OpeningError::Tls)?;
         let shown = stream.get_ref().1.peer_certificates();
         let certificate = shown.map(|chain| Arc::new(ShownCertificate::of(chain)));
@@ -214,9 +214,9 @@ impl TlsFiles {
     }
 
     /// Returns the check of client certificates, with those that are revoked.
-    fn client_verifier(&self) -> Result<(Arc<dyn ClientCertVerifier>, Revoked), TlsError> {
+    fn client_verifier(&self) -> Result<(Arc<dyn ClientCertVerifier>, RevokedCertificates), TlsError> {
         let Some(path) = &self.client_ca else {
-            return Ok((WebPkiClientVerifier::no_client_auth(), Revoked::default()));
+            return Ok((WebPkiClientVerifier::no_client_auth(), RevokedCertificates::default()));
         };
         let flag = "--tls-client-ca-file";
         let roots = files::authorities(path, flag)?;
@@ -225,7 +225,7 @@ impl TlsFiles {
         if self.client_certificates == ClientCertificates::Optional {
             verifier = verifier.allow_unauthenticated();
         }
-        let mut revoked = Revoked::default();
+        let mut revoked = RevokedCertificates::default();
         if let Some(path) = &self.client_crl {
             let read = files::revocation_lists(path, "--tls-client-crl-file")?;
             verifier = match self.client_crl_required {
@@ -269,11 +269,11 @@ impl fmt::Display for ClientCertificates {
 /// The encrypted connection of a client. The part of a write that the socket does not accept at once is kept, at most
 /// 64 KiB, until [`AsyncWrite::poll_flush`].
 pub struct TlsStream {
-    stream: server::TlsStream<Tcp>,
+    stream: server::TlsStream<TcpTransport>,
     certificate: Option<Arc<ShownCertificate>>,
 }
 
-impl Transport for TlsStream {
+impl ClientTransport for TlsStream {
     fn tune_for_wan_link(&self) {
         self.stream.get_ref().0.tune_for_wan_link();
     }

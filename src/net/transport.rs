@@ -14,7 +14,7 @@ use crate::machine::socket::{SocketReader, SocketStream, SocketWriter};
 use crate::pki::revocation::ShownCertificate;
 
 /// A stream that carries MQTT.
-pub trait Transport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
+pub trait ClientTransport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
     /// Returns a writer for other tasks, if the transport has one. Otherwise only the connection's own task writes.
     fn direct(&self) -> Option<Arc<dyn DirectWrite>> {
         None
@@ -46,16 +46,16 @@ pub trait Transport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
 }
 
 /// Plain TCP.
-pub struct Tcp {
+pub struct TcpTransport {
     read: SocketReader,
     write: Arc<SocketWriter>,
     peer: SocketAddr,
 }
 
-impl Tcp {
+impl TcpTransport {
     /// Creates a transport from a connected stream. `peer` is the client's address.
-    pub fn new(stream: SocketStream, peer: SocketAddr) -> Tcp {
-        Tcp { read: stream.reader, write: Arc::new(stream.writer), peer }
+    pub fn new(stream: SocketStream, peer: SocketAddr) -> TcpTransport {
+        TcpTransport { read: stream.reader, write: Arc::new(stream.writer), peer }
     }
 
     /// Returns the client's address.
@@ -64,7 +64,7 @@ impl Tcp {
     }
 }
 
-impl Transport for Tcp {
+impl ClientTransport for TcpTransport {
     fn tune_for_wan_link(&self) {
         self.write.control().tune_for_wan_link();
     }
@@ -88,7 +88,7 @@ impl DirectWrite for SocketWriter {
     }
 }
 
-impl AsyncRead for Tcp {
+impl AsyncRead for TcpTransport {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -98,7 +98,7 @@ impl AsyncRead for Tcp {
     }
 }
 
-impl AsyncWrite for Tcp {
+impl AsyncWrite for TcpTransport {
     fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         self.poll_write_vectored(cx, &[IoSlice::new(bytes)])
     }

@@ -22,7 +22,7 @@ use crate::admin::{Guard, MemberPageError, MemberPageRequest};
 use crate::cluster::Cluster;
 use crate::cluster::requests::{InterNodeRequest, RequestFormat, Unanswered};
 use crate::machine::{clock, spawn};
-use crate::text_file::Kind;
+use crate::text_file::TextFileKind;
 
 /// The longest time for a transfer. The member drops the page after it.
 const TRANSFER_MAX: Duration = Duration::from_secs(60);
@@ -142,7 +142,7 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
             None => return Err(unavailable("it is no running member of this cluster")),
         };
         match answer {
-            PieceAnswer::Piece(length, piece) if length <= Kind::BACKUP_PAGE.max_len() => {
+            PieceAnswer::Piece(length, piece) if length <= TextFileKind::BACKUP_PAGE.max_len() => {
                 page.extend(piece);
                 question.offset = page.len();
                 if page.len() >= length {

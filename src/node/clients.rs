@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use super::sorted_pages::{Named, SortedPages};
+use super::sorted_pages::{NamedEntry, SortedPages};
 use crate::admin::view::{ClientView, ClientsPage, SubscriptionView, SubscriptionsPage};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, SubscriptionsQuery};
 use crate::broker::client::Client;
@@ -13,7 +13,7 @@ use crate::codec::packet::ProtocolVersion;
 /// The ordered list of clients, which is read page by page.
 pub(super) type ClientPages = SortedPages<ClientsQuery, Arc<Client>>;
 
-impl Named for Arc<Client> {
+impl NamedEntry for Arc<Client> {
     fn name(&self) -> &str {
         self.id()
     }

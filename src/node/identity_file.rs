@@ -27,29 +27,29 @@ const REFRESH_MS: u64 = 300_000;
 const CLOCK_TOLERANCE_MS: u64 = 60_000;
 
 /// The data that a node starts with.
-pub(super) struct Start {
+pub(super) struct StartIdentity {
     /// The node's name, a new incarnation, and the members that it knew.
     pub(super) identity: StoredIdentity,
     /// The data directory, if there is one.
     pub(super) dir: Option<Arc<DataDir>>,
 }
 
-impl Start {
+impl StartIdentity {
     /// Opens the data directory, if one is configured, and records the new start in it. With `is_default`, the
     /// name that the directory has takes the place of `node`.
     pub(super) async fn begin(
         path: Option<PathBuf>,
         node: &NodeName,
         is_default: bool,
-    ) -> Result<Start, StoreError> {
+    ) -> Result<StartIdentity, StoreError> {
         let node = node.clone();
         match path {
-            None => Ok(Start { identity: Start::identity(node, None), dir: None }),
-            Some(path) => blocking(move || Start::from(path, node, is_default)).await,
+            None => Ok(StartIdentity { identity: StartIdentity::identity(node, None), dir: None }),
+            Some(path) => blocking(move || StartIdentity::from(path, node, is_default)).await,
         }
     }
 
-    fn from(path: PathBuf, node: NodeName, is_default: bool) -> Result<Start, StoreError> {
+    fn from(path: PathBuf, node: NodeName, is_default: bool) -> Result<StartIdentity, StoreError> {
         let dir = DataDir::open(&path)?;
         let former = load(&dir)?;
         if let Some(former) = former.as_ref().filter(|former| former.node != node && !is_default) {
@@ -57,9 +57,9 @@ impl Start {
             return Err(StoreError::OtherNode { path, owner, node });
         }
         let node = former.as_ref().map_or(node, |former| former.node.clone());
-        let identity = Start::identity(node, former);
+        let identity = StartIdentity::identity(node, former);
         dir.save_identity(&identity)?;
-        Ok(Start { identity, dir: Some(Arc::new(dir)) })
+        Ok(StartIdentity { identity, dir: Some(Arc::new(dir)) })
     }
 
     fn identity(node: NodeName, former: Option<StoredIdentity>) -> StoredIdentity {
@@ -116,7 +116,7 @@ pub(super) fn load(dir: &DataDir) -> Result<Option<StoredIdentity>, StoreError> 
 
 /// The last data that a node writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Last {
+enum FinalIdentityWrite {
     /// Everything that it knows, because it may return.
     Everything,
     /// Only its incarnation, because it no longer belongs to a cluster.
@@ -126,7 +126,7 @@ enum Last {
 /// The task that writes the data directory.
 pub(super) struct IdentityWriter {
     /// Ends the task with the data to write last.
-    stop: oneshot::Sender<Last>,
+    stop: oneshot::Sender<FinalIdentityWrite>,
     task: JoinHandle<()>,
 }
 
@@ -140,7 +140,7 @@ impl IdentityWriter {
         config: &Config,
     ) -> IdentityWriter {
         let (stop, stopping) = oneshot::channel();
-        let book = Book {
+        let book = IdentityWriterState {
             dir,
             cluster,
             written,
@@ -154,13 +154,13 @@ impl IdentityWriter {
 
     /// Writes the data of a node that stops, and ends the task.
     pub(super) async fn stop(self) {
-        let _ = self.stop.send(Last::Everything);
+        let _ = self.stop.send(FinalIdentityWrite::Everything);
         let _ = self.task.await;
     }
 
     /// Writes the data of a node that has left its cluster, and ends the task.
     pub(super) async fn leave(self) {
-        let _ = self.stop.send(Last::Incarnation);
+        let _ = self.stop.send(FinalIdentityWrite::Incarnation);
         let _ = self.task.await;
     }
 }
@@ -176,7 +176,7 @@ pub(super) fn count_errors(registry: &Registry) -> IntCounter {
     errors
 }
 
-struct Book {
+struct IdentityWriterState {
     dir: Arc<DataDir>,
     cluster: Arc<Cluster>,
     written: StoredIdentity,
@@ -188,9 +188,9 @@ struct Book {
     errors: IntCounter,
 }
 
-impl Book {
+impl IdentityWriterState {
     /// Runs the task. If its [`IdentityWriter`] is dropped, it ends without writing, like a crash.
-    async fn keep(mut self, mut stopping: oneshot::Receiver<Last>) {
+    async fn keep(mut self, mut stopping: oneshot::Receiver<FinalIdentityWrite>) {
         loop {
             tokio::select! {
                 () = wakeups::sleep(CHECK_EVERY) => {}
@@ -199,7 +199,7 @@ impl Book {
                     if let Ok(last) = asked {
                         let mut present = self.present();
                         present.last_run.is_running = false;
-                        if last == Last::Incarnation {
+                        if last == FinalIdentityWrite::Incarnation {
                             present.has_left = self.is_founder && !present.peers.is_empty();
                             present.hints.clear();
                             (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);

@@ -7,23 +7,23 @@ use super::StartError;
 use crate::broker::Limits;
 use crate::config::{ClientListener, Config, ListenerProtocol};
 use crate::net::tls::{Tls, TlsConfig, TlsError};
-use crate::net::{Listener, PageOrigins, Protocol};
-use crate::pki::revocation::Revoked;
+use crate::net::{ClientProtocol, Listener, PageOrigins};
+use crate::pki::revocation::RevokedCertificates;
 
 /// The name under which the HTTP API has its certificate. No listener for clients may have it.
 const API: &str = "http";
 
 /// The certificates and keys of the listeners with TLS, by the name of the listener.
 #[derive(Clone)]
-pub(super) struct ListenerTls(HashMap<&'static str, Arc<Tls>>);
+pub(super) struct TlsByListener(HashMap<&'static str, Arc<Tls>>);
 
 /// The certificates and keys that the files of these listeners have.
 pub(super) type ReadTls = Vec<(&'static str, TlsConfig)>;
 
-impl ListenerTls {
+impl TlsByListener {
     /// Reads the files of all listeners.
     pub fn read(config: &Config) -> Result<ReadTls, StartError> {
-        let (read, faults) = ListenerTls::read_usable(config);
+        let (read, faults) = TlsByListener::read_usable(config);
         faults.into_iter().next().map_or(Ok(read), Err)
     }
 
@@ -53,9 +53,9 @@ impl ListenerTls {
         (read, faults)
     }
 
-    /// Like [`ListenerTls::read_usable`], for the files that are to replace the present ones.
+    /// Like [`TlsByListener::read_usable`], for the files that are to replace the present ones.
     pub fn read_renewed(&self, config: &Config) -> (ReadTls, Vec<StartError>) {
-        let (mut read, mut faults) = ListenerTls::read_usable(config);
+        let (mut read, mut faults) = TlsByListener::read_usable(config);
         read.retain(|(name, next)| {
             self.0
                 .get(name)
@@ -65,8 +65,8 @@ impl ListenerTls {
     }
 
     /// Creates the configurations from these files.
-    pub fn new(read: ReadTls) -> ListenerTls {
-        ListenerTls(read.into_iter().map(|(name, read)| (name, Arc::new(Tls::new(read)))).collect())
+    pub fn new(read: ReadTls) -> TlsByListener {
+        TlsByListener(read.into_iter().map(|(name, read)| (name, Arc::new(Tls::new(read)))).collect())
     }
 
     /// Returns the certificate and the key for `https`.
@@ -91,22 +91,25 @@ impl ListenerTls {
     }
 
     /// Returns the client certificates that are revoked. All listeners that ask for certificates have the same lists.
-    pub fn revoked(&self) -> Arc<Revoked> {
+    pub fn revoked(&self) -> Arc<RevokedCertificates> {
         let mut lists = self.0.values().map(|tls| tls.revoked());
         lists.find(|revoked| !revoked.is_empty()).unwrap_or_default()
     }
 }
 
 /// Binds the listeners, first the one for MQTT over TCP. Returns them with their names.
-pub(super) fn bind(config: &Config, tls: &ListenerTls) -> Result<Vec<(&'static str, Listener)>, StartError> {
+pub(super) fn bind(
+    config: &Config,
+    tls: &TlsByListener,
+) -> Result<Vec<(&'static str, Listener)>, StartError> {
     let origins = PageOrigins::new(config.ws_origins.clone());
     let bind = |ClientListener { name, protocol, address, .. }: ClientListener| {
         let tls = tls.0.get(name).cloned();
         let protocol = match (protocol, tls) {
-            (ListenerProtocol::Mqtts, Some(tls)) => Protocol::Mqtts(tls),
-            (ListenerProtocol::Wss, Some(tls)) => Protocol::Wss(tls, origins.clone()),
-            (ListenerProtocol::Ws, _) => Protocol::Ws(origins.clone()),
-            _ => Protocol::Mqtt,
+            (ListenerProtocol::Mqtts, Some(tls)) => ClientProtocol::Mqtts(tls),
+            (ListenerProtocol::Wss, Some(tls)) => ClientProtocol::Wss(tls, origins.clone()),
+            (ListenerProtocol::Ws, _) => ClientProtocol::Ws(origins.clone()),
+            _ => ClientProtocol::Mqtt,
         };
         let bound = Listener::bind(name.into(), address, protocol);
         bound.map(|listener| (name, listener)).map_err(|error| StartError::Bind {

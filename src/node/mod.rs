@@ -59,7 +59,7 @@ use crate::edge::{self, Uplink};
 use crate::machine::{clock, spawn, spawn_blocking};
 pub use crate::message::Message;
 use crate::net::tls::TlsError;
-use crate::net::{Admission, TrustedProxies};
+use crate::net::{ConnectionAdmission, TrustedProxies};
 use crate::sink::Sinks;
 use crate::store::{Fsync, StoreError, StoredIdentity};
 use crate::topic::Topic;
@@ -68,16 +68,16 @@ use authentication::AuthenticationServices;
 use configuration::{BridgePlacement, Configuration};
 use departure::{DrainPlan, NodeExit};
 use drain::DrainDriver;
-use identity_file::{IdentityWriter, Start};
+use identity_file::{IdentityWriter, StartIdentity};
 pub(crate) use inspection::AUDIT_TARGET;
 use inspection::{AuditWriter, Inspected, Inspector};
 #[cfg(any(test, fuzzing))]
 pub(crate) use joining::fuzz as fuzz_invitation;
 use joining::{Cookies, Inviter, Rotation};
-use listeners::ListenerTls;
+use listeners::TlsByListener;
 #[doc(hidden)]
 pub use preflight::unusable_files;
-use saver::{Directory, Saver};
+use saver::{SaverDirectory, SaverHandle};
 pub use subscription::{SubscribeError, Subscription};
 use tls_files::TlsFilesInUse;
 pub(crate) use tls_files::tls_paths;
@@ -212,7 +212,7 @@ pub struct Node {
     configuration: Arc<Configuration>,
     placement: Arc<BridgePlacement>,
     guard: Guard,
-    tls: ListenerTls,
+    tls: TlsByListener,
     http: SocketAddr,
     https: Option<SocketAddr>,
     audit: Arc<AuditWriter>,
@@ -228,7 +228,7 @@ pub struct Node {
     sinks: Arc<Sinks>,
     cookies: Arc<Cookies>,
     identity_writer: Option<IdentityWriter>,
-    saver: Option<Saver>,
+    saver: Option<SaverHandle>,
     tasks: Vec<JoinHandle<()>>,
 }
 
@@ -243,7 +243,7 @@ impl Node {
         let bind =
             |listener: &'static str, address| move |error| StartError::Bind { listener, address, error };
         let tls_files = TlsFilesInUse::read(&config);
-        let tls = ListenerTls::new(ListenerTls::read(&config)?);
+        let tls = TlsByListener::new(TlsByListener::read(&config)?);
         let clients = listeners::bind(&config, &tls)?;
         let mut http = HttpServer::bind(config.http).await.map_err(bind("http", config.http))?;
         let https = config
@@ -264,7 +264,7 @@ impl Node {
                  another node has a replica; --data-dir DIR keeps both"
             );
         }
-        let start = Start::begin(config.data_dir.clone(), &name, config.node.is_none()).await?;
+        let start = StartIdentity::begin(config.data_dir.clone(), &name, config.node.is_none()).await?;
         let hosts = own_hosts(&name, config.advertise_http.as_ref());
         let name = start.identity.node.clone();
         let authentication = AuthenticationServices::start(&config);
@@ -290,14 +290,14 @@ impl Node {
         let scope = if config.session_copies > 1 { ReplicaScope::Sessions } else { ReplicaScope::Wills };
         let configuration = Configuration::new(config.clone(), authentication, broker.clone());
         let downtime = cluster.transport.check_clock(scope == ReplicaScope::Sessions).await;
-        let directory = dir.clone().map(|(dir, errors)| Directory {
+        let directory = dir.clone().map(|(dir, errors)| SaverDirectory {
             dir,
             fsync: config.fsync,
             errors,
             skipped: downtime.skipped,
             last_budget: start.identity.last_run.disk_budget,
         });
-        let saver = Saver::start(
+        let saver = SaverHandle::start(
             directory,
             scope,
             budget::of(&config),
@@ -408,7 +408,7 @@ impl Node {
         bridges.ready().await;
         tasks.push(spawn(placement.clone().run()));
         configuration.ready().await;
-        let admission = Admission::new(broker.clone(), TrustedProxies::new(config.trusted_proxies));
+        let admission = ConnectionAdmission::new(broker.clone(), TrustedProxies::new(config.trusted_proxies));
         let listening =
             clients.into_iter().map(|(_, listener)| spawn(listener.run(admission.clone()))).collect();
         tracing::info!(node = %name, %mqtt, http = %http_addr, "started");

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::StartError;
-use super::listeners::ListenerTls;
+use super::listeners::TlsByListener;
 use crate::bridge;
 use crate::broker::Broker;
 use crate::cluster::link::LinkTls;
@@ -14,7 +14,7 @@ use crate::sink;
 /// Reads the certificates, keys and passwords that a valid configuration names. Returns the errors that would keep a
 /// node from starting.
 pub fn unusable_files(config: &Config) -> Vec<StartError> {
-    let clients = || ListenerTls::read(config).map(drop);
+    let clients = || TlsByListener::read(config).map(drop);
     let links = || {
         let (files, name) = (config.cluster_tls_files()?, config.node_name()?);
         Ok(files.map(|files| LinkTls::load(&files, &name)).transpose().map(drop)?)

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::inspection::{Inspector, ReportAnswer, edges, queues};
-use super::joining::{Claims, CookieStep};
+use super::joining::{CookieStep, InvitationClaims};
 use super::members::sites;
 use super::{histories, sinks};
 use crate::admin::view::{
@@ -70,7 +70,7 @@ requests! {
         |it, here| here.answer(it.settings);
     GetEdges as Name("edges") => edges::EdgeSessions,
         |_, here| edges::sessions(&here.node.broker);
-    GetClaims { invitation: String } as Json(&["claims"]) => Claims,
+    GetClaims { invitation: String } as Json(&["claims"]) => InvitationClaims,
         |it, here| here.node.inviter.claims(&it.invitation);
     /// `by` is the node that coordinates the change. With the last step, `keeps` names the nodes that have the new cookie.
     ChangeCookie { step: CookieStep, by: String, keeps: Option<Vec<String>> } as Json(&["cookie"]) => Result<String, String>,

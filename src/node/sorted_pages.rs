@@ -18,13 +18,13 @@ const WINDOW: usize = 1 << 16;
 #[derive(Debug)]
 pub(super) struct SortedPages<Q, C> {
     /// The lock guards only the reference, and is not held during a search.
-    window: Mutex<Option<Arc<Window<Q, C>>>>,
+    window: Mutex<Option<Arc<EntryWindow<Q, C>>>>,
     size: usize,
 }
 
 /// Consecutive entries.
 #[derive(Debug)]
-struct Window<Q, C> {
+struct EntryWindow<Q, C> {
     query: Q,
     /// The name that precedes the entries; `None` if they are the first.
     after: Option<String>,
@@ -34,7 +34,7 @@ struct Window<Q, C> {
 }
 
 /// An entry with a name.
-pub(super) trait Named {
+pub(super) trait NamedEntry {
     /// Returns the name.
     fn name(&self) -> &str;
 }
@@ -45,7 +45,7 @@ impl<Q, C> Default for SortedPages<Q, C> {
     }
 }
 
-impl<Q: Clone + PartialEq, C: Named> SortedPages<Q, C> {
+impl<Q: Clone + PartialEq, C: NamedEntry> SortedPages<Q, C> {
     /// Calls `take` for the entries after `after`, in order, until it says that this is enough. `all` returns all
     /// entries in any order, and `wanted` says which of them belong to `query`. An entry that exists from before the
     /// first page, which follows `None`, until after the last one is on one of the pages.
@@ -82,7 +82,7 @@ impl<Q: Clone + PartialEq, C: Named> SortedPages<Q, C> {
         query: &Q,
         after: Option<&str>,
         find: impl Fn(Option<&str>) -> (Vec<C>, bool),
-    ) -> Arc<Window<Q, C>> {
+    ) -> Arc<EntryWindow<Q, C>> {
         // A reader who begins the list wants to see new entries.
         if let (Some(window), Some(after)) = (self.window.lock().clone(), after)
             && window.query == *query
@@ -92,14 +92,14 @@ impl<Q: Clone + PartialEq, C: Named> SortedPages<Q, C> {
         }
         let (entries, more) = find(after);
         let after = after.map(str::to_owned);
-        let window = Arc::new(Window { query: query.clone(), after, entries, more });
+        let window = Arc::new(EntryWindow { query: query.clone(), after, entries, more });
         // If everything fits on a page, the window is not needed again.
         *self.window.lock() = (window.entries.len() > MAX_LIMIT.min(self.size - 1)).then(|| window.clone());
         window
     }
 }
 
-impl<Q, C: Named> Window<Q, C> {
+impl<Q, C: NamedEntry> EntryWindow<Q, C> {
     fn goes_on_behind(&self, after: &str) -> bool {
         let begins = self.after.as_deref().is_none_or(|begin| begin <= after);
         begins && (!self.more || self.entries.last().is_some_and(|last| after < last.name()))
@@ -107,7 +107,7 @@ impl<Q, C: Named> Window<Q, C> {
 }
 
 /// Returns the first entries, sorted, and whether there are more. At most twice `size` are held meanwhile.
-fn first_of<C: Named>(entries: impl Iterator<Item = C>, size: usize) -> (Vec<C>, bool) {
+fn first_of<C: NamedEntry>(entries: impl Iterator<Item = C>, size: usize) -> (Vec<C>, bool) {
     let (mut first, mut more) = (Vec::new(), false);
     for entry in entries {
         first.push(entry);
@@ -132,7 +132,7 @@ mod tests {
 
     use super::*;
 
-    impl Named for String {
+    impl NamedEntry for String {
         fn name(&self) -> &str {
             self
         }

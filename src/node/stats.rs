@@ -14,12 +14,12 @@ use crate::machine::clock;
 pub(super) struct Stats {
     started: Instant,
     /// The last census of all sessions. No other lock is taken while this one is held.
-    census: Mutex<Option<Counted>>,
+    census: Mutex<Option<CachedCensus>>,
 }
 
 /// A census, and the time until which it is used.
 #[derive(Clone, Copy)]
-struct Counted {
+struct CachedCensus {
     census: Census,
     until: Instant,
 }
@@ -75,7 +75,7 @@ impl Stats {
         let begun = clock::now();
         let census = broker.census.take();
         let until = now + CENSUS_EVERY.max(50 * clock::since(begun));
-        *self.census.lock() = Some(Counted { census, until });
+        *self.census.lock() = Some(CachedCensus { census, until });
         census
     }
 }

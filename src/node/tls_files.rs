@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use ring::digest::{SHA256, digest};
 
 use crate::config::{Change, Config, Counts};
-use crate::pki::certificate::{self, Expiry};
+use crate::pki::certificate::{self, CertificateExpiry};
 use crate::pki::files;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 use crate::thin::ThinSort;
 
 /// Most certificates of a file whose end is kept: those that end first. A system's file of authorities has hundreds.
@@ -27,7 +27,7 @@ struct FileInUse {
     counts: Counts,
     /// `None` if the file cannot be read.
     digest: Option<Vec<u8>>,
-    expiries: Vec<Expiry>,
+    expiries: Vec<CertificateExpiry>,
 }
 
 /// Returns the paths of all files for TLS in a valid configuration.
@@ -93,13 +93,17 @@ impl TlsFilesInUse {
         if !path.is_file() {
             return; // A pipe can be read only once, and TLS needs its content.
         }
-        let kind = if key.ends_with("_crl_file") { Kind::REVOCATION_LISTS } else { Kind::CERTIFICATES };
+        let kind = if key.ends_with("_crl_file") {
+            TextFileKind::REVOCATION_LISTS
+        } else {
+            TextFileKind::CERTIFICATES
+        };
         let digest =
             text_file::read_bytes(path, kind).ok().map(|bytes| digest(&SHA256, &bytes).as_ref().to_vec());
         let has_certificates =
             ["_certificate_file", "_chain_file", "_ca_file"].iter().any(|it| key.ends_with(it));
         let certificates = has_certificates.then(|| files::certificates(path, "").ok()).flatten();
-        let mut expiries: Vec<Expiry> =
+        let mut expiries: Vec<CertificateExpiry> =
             certificates.iter().flatten().filter_map(certificate::expiry).collect();
         expiries.thin_sort_by_key(|expiry| expiry.at);
         expiries.truncate(EXPIRIES_MAX);
@@ -128,7 +132,7 @@ impl TlsFilesInUse {
     }
 
     /// Returns the ends of the certificates, each with the key of the setting that names its file.
-    pub fn expiries(&self) -> impl Iterator<Item = (&str, &Expiry)> {
+    pub fn expiries(&self) -> impl Iterator<Item = (&str, &CertificateExpiry)> {
         self.0.iter().flat_map(|file| file.expiries.iter().map(|expiry| (file.key.as_str(), expiry)))
     }
 }

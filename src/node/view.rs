@@ -44,7 +44,7 @@ use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
 use crate::machine::{clock, spawn};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
-use crate::observation::trace::{Order, Part as TracePart, TracerFull};
+use crate::observation::trace::{Order, TracePart, TracerFull};
 use crate::router::{MatchingFilter, MemberCount, PeerIndex};
 use crate::sink::Sinks;
 use crate::thin::{ThinCollect, ThinSort};
@@ -504,10 +504,10 @@ impl View {
 struct FirstRoutes<'a> {
     query: &'a RoutesQuery,
     /// The nodes of each filter. If the filter is that of a group, each has the number of its members.
-    nodes: FirstEntries<(String, Nodes)>,
+    nodes: FirstEntries<(String, RouteNodes)>,
 }
 
-type Nodes = BTreeMap<String, Option<u32>>;
+type RouteNodes = BTreeMap<String, Option<u32>>;
 
 impl<'a> FirstRoutes<'a> {
     fn of(query: &'a RoutesQuery) -> FirstRoutes<'a> {
@@ -543,7 +543,7 @@ impl<'a> FirstRoutes<'a> {
     }
 }
 
-fn route(filter: String, nodes: Nodes) -> RouteView {
+fn route(filter: String, nodes: RouteNodes) -> RouteView {
     let counted = |(node, members): (&String, &Option<u32>)| Some((node.clone(), (*members)?));
     let members = nodes.iter().filter_map(counted).collect();
     RouteView { filter, nodes: nodes.into_keys().collect(), members }
@@ -661,7 +661,7 @@ mod tests {
         ) {
             let query = RoutesQuery { filter, node, away: false, part: PageRange { after, limit } };
             let mut first = FirstRoutes::of(&query);
-            let mut all: BTreeMap<String, Nodes> = BTreeMap::new();
+            let mut all: BTreeMap<String, RouteNodes> = BTreeMap::new();
             let members = |filter: &str| filter.starts_with('a').then_some(2);
             for (filter, node) in &routes {
                 first.handle_route(filter, node, members(filter));

@@ -12,7 +12,7 @@ use hashbrown::HashTable;
 #[derive(Debug)]
 pub struct HeavyHitters {
     capacity: usize,
-    counters: Vec<Counter>,
+    counters: Vec<HitterCounter>,
     /// The counters as a binary heap with the lightest first. The elements are indices in `counters`.
     heap: Vec<usize>,
     /// The indices of the counters, by the hash of their text.
@@ -22,7 +22,7 @@ pub struct HeavyHitters {
 }
 
 #[derive(Debug)]
-struct Counter {
+struct HitterCounter {
     text: Box<str>,
     hash: u64,
     weight: u64,
@@ -85,8 +85,11 @@ impl HeavyHitters {
 
     /// Returns the texts in the list, the heaviest first.
     pub fn into_hitters(self) -> Vec<Hitter> {
-        let hitter =
-            |counter: Counter| Hitter { text: counter.text, weight: counter.weight, error: counter.error };
+        let hitter = |counter: HitterCounter| Hitter {
+            text: counter.text,
+            weight: counter.weight,
+            error: counter.error,
+        };
         let mut hitters: Vec<Hitter> = self.counters.into_iter().map(hitter).collect();
         hitters.sort_unstable_by(|a, b| (b.weight, &a.text).cmp(&(a.weight, &b.text)));
         hitters
@@ -94,7 +97,7 @@ impl HeavyHitters {
 
     fn enter(&mut self, text: &str, hash: u64) -> usize {
         let at = self.counters.len();
-        self.counters.push(Counter { text: text.into(), hash, weight: 0, error: 0, at });
+        self.counters.push(HitterCounter { text: text.into(), hash, weight: 0, error: 0, at });
         self.heap.push(at);
         let hash_of = |&at: &usize| self.counters[at].hash;
         self.table.insert_unique(hash, at, hash_of);

@@ -24,12 +24,12 @@ pub struct SlowSubscribers {
     /// The threshold in milliseconds; 0 if nothing is noted.
     threshold_ms: AtomicU64,
     /// The lock is a leaf: no other lock is taken while it is held. It is taken under clients' locks.
-    list: Mutex<List>,
+    list: Mutex<SlowClientList>,
 }
 
 #[derive(Debug, Default)]
-struct List {
-    clients: HashMap<Box<str>, Late>,
+struct SlowClientList {
+    clients: HashMap<Box<str>, LateAcks>,
     /// All clients in the full list were slower than this, or as slow.
     floor: Duration,
     /// The time until which `floor` is assumed to be right.
@@ -38,7 +38,7 @@ struct List {
 
 /// The late acknowledgements of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Late {
+pub struct LateAcks {
     /// The first late acknowledgement, after a long time without any.
     pub since: Instant,
     /// The last late acknowledgement.
@@ -58,7 +58,7 @@ impl SlowSubscribers {
         let ms = u64::try_from(threshold.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX);
         self.threshold_ms.store(ms, Ordering::Relaxed);
         if ms == 0 {
-            *self.list.lock() = List::default();
+            *self.list.lock() = SlowClientList::default();
         }
     }
 
@@ -82,24 +82,25 @@ impl SlowSubscribers {
     }
 
     /// Returns the clients that were late in the last minutes, in no order.
-    pub fn late(&self, now: Instant) -> Vec<(Box<str>, Late)> {
+    pub fn late(&self, now: Instant) -> Vec<(Box<str>, LateAcks)> {
         let list = self.list.lock();
         let lately = list.clients.iter().filter(|(_, late)| late.is_lately(now));
         lately.map(|(client, late)| (client.clone(), late.clone())).collect()
     }
 }
 
-impl Late {
+impl LateAcks {
     fn is_lately(&self, now: Instant) -> bool {
         now.saturating_duration_since(self.last) < KEPT
     }
 }
 
-impl List {
+impl SlowClientList {
     fn note(&mut self, client: &str, topic: &str, took: Duration, now: Instant) {
         if let Some(late) = self.clients.get_mut(client) {
             if !late.is_lately(now) {
-                *late = Late { since: now, last: now, worst: Duration::ZERO, topic: "".into(), messages: 0 };
+                *late =
+                    LateAcks { since: now, last: now, worst: Duration::ZERO, topic: "".into(), messages: 0 };
             }
             late.last = now;
             late.messages += 1;
@@ -111,7 +112,7 @@ impl List {
         if self.clients.len() >= CLIENTS_MAX && !self.make_room(took, now) {
             return;
         }
-        let late = Late { since: now, last: now, worst: took, topic: cut(topic), messages: 1 };
+        let late = LateAcks { since: now, last: now, worst: took, topic: cut(topic), messages: 1 };
         self.clients.insert(client.into(), late);
     }
 
@@ -182,7 +183,7 @@ mod tests {
             at += Duration::from_secs(200);
         }
         let late = slow.late(now + Duration::from_secs(700));
-        let expected = Late {
+        let expected = LateAcks {
             since: now + Duration::from_secs(200),
             last: now + Duration::from_secs(600),
             worst: ms(300),

@@ -21,11 +21,11 @@ const TOPIC_MAX: usize = 256;
 pub struct TopTopics {
     on: AtomicBool,
     /// The lock is a leaf: no other lock is taken while it is held.
-    counts: Mutex<Vec<Count>>,
+    counts: Mutex<Vec<RunningTopicCount>>,
 }
 
 #[derive(Debug)]
-struct Count {
+struct RunningTopicCount {
     /// The name by which it is fetched.
     id: String,
     begun: Instant,
@@ -78,7 +78,7 @@ impl TopTopics {
             return Err(CountsFull);
         }
         let [messages, bytes] = [(); 2].map(|()| HeavyHitters::new(TOPICS_MAX));
-        counts.push(Count { id: id.to_owned(), begun: now, ends: now + time, messages, bytes });
+        counts.push(RunningTopicCount { id: id.to_owned(), begun: now, ends: now + time, messages, bytes });
         self.on.store(true, Ordering::Relaxed);
         Ok(())
     }

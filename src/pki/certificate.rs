@@ -85,7 +85,7 @@ pub(super) fn is_version_1(certificate: &CertificateDer<'_>) -> bool {
 
 /// The end of a certificate's validity, and the fields that tell it from others.
 #[derive(Clone, Debug)]
-pub struct Expiry {
+pub struct CertificateExpiry {
     /// The subject, such as `CN=node1`.
     pub subject: String,
     /// The serial number, in hexadecimal digits.
@@ -95,10 +95,10 @@ pub struct Expiry {
 }
 
 /// Returns the end of a certificate's validity, or `None` if the certificate cannot be read.
-pub fn expiry(certificate: &CertificateDer<'_>) -> Option<Expiry> {
+pub fn expiry(certificate: &CertificateDer<'_>) -> Option<CertificateExpiry> {
     let certificate = Certificate::from_der(certificate).ok()?;
     let certificate = certificate.tbs_certificate();
-    Some(Expiry {
+    Some(CertificateExpiry {
         subject: certificate.subject().to_string(),
         serial: certificate.serial_number().to_string(),
         at: certificate.validity().not_after.to_system_time(),

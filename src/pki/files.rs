@@ -13,7 +13,7 @@ use super::handshake_failure::ISSUE_VERSION_3;
 use super::pem::Pem;
 use super::revocation::{ListError, RevocationLists};
 use crate::machine::clock;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 /// The reason why a file cannot be used. The operator must correct all of these.
 #[derive(Debug, thiserror::Error)]
@@ -118,7 +118,7 @@ pub fn check_renewal(
 
 /// Reads the first private key.
 pub fn private_key(path: &Path, flag: &'static str) -> Result<PrivateKeyDer<'static>, FileError> {
-    let content = read(path, Kind::CERTIFICATES, "private key", flag)?;
+    let content = read(path, TextFileKind::CERTIFICATES, "private key", flag)?;
     let pem = Pem::new(&content);
     if pem.is_encrypted() {
         return Err(FileError::Encrypted { path: path.to_owned(), flag });
@@ -143,7 +143,7 @@ pub fn authorities(path: &Path, flag: &'static str) -> Result<RootCertStore, Fil
 /// Reads the lists of revoked certificates, at least one. Warns about lists that should have been replaced.
 pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLists, FileError> {
     let what = "revocation list";
-    let content = read(path, Kind::REVOCATION_LISTS, what, flag)?;
+    let content = read(path, TextFileKind::REVOCATION_LISTS, what, flag)?;
     let lists = RevocationLists::parse(&content, clock::wall()).map_err(|error| match error {
         ListError::Pem(error) => blame(error, &content, &Pem::new(&content), what, path, flag),
         ListError::Damaged => {
@@ -161,7 +161,7 @@ pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLis
 
 /// Reads at least one certificate, in the order of the file.
 pub fn certificates(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, FileError> {
-    let content = read(path, Kind::CERTIFICATES, "certificate", flag)?;
+    let content = read(path, TextFileKind::CERTIFICATES, "certificate", flag)?;
     let pem = Pem::new(&content);
     let all = CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<Vec<_>, _>>();
     let some = all.and_then(|all| if all.is_empty() { Err(PemError::NoItemsFound) } else { Ok(all) });
@@ -169,7 +169,12 @@ pub fn certificates(path: &Path, flag: &'static str) -> Result<Vec<CertificateDe
 }
 
 /// Reads a file. The text around the certificates may have any encoding.
-fn read(path: &Path, kind: Kind, what: &'static str, flag: &'static str) -> Result<Vec<u8>, FileError> {
+fn read(
+    path: &Path,
+    kind: TextFileKind,
+    what: &'static str,
+    flag: &'static str,
+) -> Result<Vec<u8>, FileError> {
     text_file::read_bytes(path, kind).map_err(|error| FileError::Unreadable {
         what,
         path: path.to_owned(),

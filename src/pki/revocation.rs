@@ -55,9 +55,9 @@ impl ShownCertificate {
 
 /// The certificates that are revoked.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Revoked(HashSet<CertificateId>);
+pub struct RevokedCertificates(HashSet<CertificateId>);
 
-impl Revoked {
+impl RevokedCertificates {
     /// Returns whether no certificate is revoked.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
@@ -84,7 +84,7 @@ pub struct RevocationLists {
     /// The lists, to check new certificates with them.
     pub lists: Vec<CertificateRevocationListDer<'static>>,
     /// The certificates in these lists.
-    pub revoked: Revoked,
+    pub revoked: RevokedCertificates,
     /// For each list that should have been replaced by now, its issuer and the date.
     pub outdated: Vec<(String, String)>,
 }
@@ -116,7 +116,7 @@ impl RevocationLists {
                 outdated.push((list.issuer.to_string(), next.to_string()));
             }
         }
-        Ok(RevocationLists { lists, revoked: Revoked(revoked), outdated })
+        Ok(RevocationLists { lists, revoked: RevokedCertificates(revoked), outdated })
     }
 }
 

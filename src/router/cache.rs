@@ -18,7 +18,7 @@ pub struct MatchCache<S> {
     publisher: Option<S>,
     capacity_bytes: usize,
     bytes: usize,
-    slots: Vec<Slot<S>>,
+    slots: Vec<MatchCacheSlot<S>>,
     /// Maps the topic's hash to the position in `slots`.
     index: HashTable<u32>,
     hasher: DefaultHashBuilder,
@@ -28,7 +28,7 @@ pub struct MatchCache<S> {
     hand: usize,
 }
 
-struct Slot<S> {
+struct MatchCacheSlot<S> {
     topic: Box<str>,
     hash: u64,
     /// Whether the topic was looked up again since the match was made, or since the hand passed. So topics that are
@@ -106,7 +106,7 @@ impl<S: SubscriberKey> MatchCache<S> {
     fn insert(&mut self, router: &Router<S>, topic: Topic<'_>) -> usize {
         let hash = self.hasher.hash_one(topic.as_str());
         let matched = Arc::new(router.matches(topic, self.publisher.as_ref()));
-        let slot = Slot { topic: topic.as_str().into(), hash, used: false, matched };
+        let slot = MatchCacheSlot { topic: topic.as_str().into(), hash, used: false, matched };
         self.bytes += slot.bytes();
         self.slots.push(slot);
         let position = self.slots.len() - 1;
@@ -147,7 +147,7 @@ impl<S: SubscriberKey> MatchCache<S> {
     }
 }
 
-impl<S> Slot<S> {
+impl<S> MatchCacheSlot<S> {
     fn bytes(&self) -> usize {
         // A bucket of the index takes 5 bytes. The allocations of the topic and the match have some overhead.
         const OVERHEAD: usize = 64;
@@ -171,7 +171,7 @@ mod tests {
         for text in topics(1000) {
             cache.look_up(&router, topic(&text));
             assert!(cache.bytes <= 10_000);
-            assert_eq!(cache.bytes, cache.slots.iter().map(Slot::bytes).sum::<usize>());
+            assert_eq!(cache.bytes, cache.slots.iter().map(MatchCacheSlot::bytes).sum::<usize>());
             assert_eq!(cache.index.len(), cache.slots.len());
         }
         assert!(cache.slots.len() > 20);

@@ -17,7 +17,7 @@ use crate::topic::{Level, ShareName, SubscriptionFilter, Topic, TopicFilter};
 /// The trie. Branches that lead to no entry are removed.
 pub(super) struct FilterTrie<S> {
     tree: LevelTree<FilterNode>,
-    entries: Slab<Entry<S>>,
+    entries: Slab<FilterEntry<S>>,
     filters: usize,
     groups: usize,
 }
@@ -40,17 +40,17 @@ enum Receivers {
 }
 
 /// The subscribers and peers of one filter. An entry in the trie is never empty.
-pub(super) struct Entry<S> {
+pub(super) struct FilterEntry<S> {
     pub(super) locals: SubscriberMap<S, MatchOptions>,
     /// Ascending. Eight fit without an allocation. No cluster has so many peers that inserting in the middle is
     /// expensive.
     pub(super) peers: SmallVec<[PeerIndex; 8]>,
     /// The groups of shared subscriptions. Few filters have any.
-    pub(super) groups: Option<Box<Groups<S>>>,
+    pub(super) groups: Option<Box<FilterGroups<S>>>,
 }
 
 /// The groups of one filter. In the trie it is never empty.
-pub(super) struct Groups<S>(Vec<Arc<ShareGroup<S>>>);
+pub(super) struct FilterGroups<S>(Vec<Arc<ShareGroup<S>>>);
 
 impl<S> Default for FilterTrie<S> {
     fn default() -> Self {
@@ -64,13 +64,13 @@ impl Default for FilterNode {
     }
 }
 
-impl<S> Default for Groups<S> {
+impl<S> Default for FilterGroups<S> {
     fn default() -> Self {
-        Groups(Vec::new())
+        FilterGroups(Vec::new())
     }
 }
 
-impl<S> Groups<S> {
+impl<S> FilterGroups<S> {
     pub(super) fn iter(&self) -> impl Iterator<Item = &Arc<ShareGroup<S>>> {
         self.0.iter()
     }
@@ -80,15 +80,15 @@ impl<S> Groups<S> {
     }
 }
 
-impl<S> Default for Entry<S> {
+impl<S> Default for FilterEntry<S> {
     fn default() -> Self {
-        Entry { locals: SubscriberMap::default(), peers: SmallVec::new(), groups: None }
+        FilterEntry { locals: SubscriberMap::default(), peers: SmallVec::new(), groups: None }
     }
 }
 
-impl<S: SubscriberKey> Entry<S> {
+impl<S: SubscriberKey> FilterEntry<S> {
     fn of_peer(peer: PeerIndex) -> Self {
-        Entry { peers: SmallVec::from_slice(&[peer]), ..Entry::default() }
+        FilterEntry { peers: SmallVec::from_slice(&[peer]), ..FilterEntry::default() }
     }
 
     /// Returns the receivers in a form that needs no entry, if they have one.
@@ -237,7 +237,7 @@ impl<S: SubscriberKey> FilterTrie<S> {
         &self,
         hasher: &LevelHasher,
         topic: Topic<'_>,
-        mut visit: impl FnMut(NodeId, &Entry<S>),
+        mut visit: impl FnMut(NodeId, &FilterEntry<S>),
     ) {
         // A leading wildcard does not match topics that begin with $ [MQTT-4.7.2-1].
         let mut wildcards = !topic.is_system();
@@ -271,10 +271,10 @@ impl<S: SubscriberKey> FilterTrie<S> {
         }
     }
 
-    fn visit_entry(&self, id: NodeId, visit: &mut impl FnMut(NodeId, &Entry<S>)) {
+    fn visit_entry(&self, id: NodeId, visit: &mut impl FnMut(NodeId, &FilterEntry<S>)) {
         match self.tree[id].receivers {
             Receivers::None => {}
-            Receivers::Peer(peer) => visit(id, &Entry::of_peer(peer)),
+            Receivers::Peer(peer) => visit(id, &FilterEntry::of_peer(peer)),
             Receivers::Entry(index) => visit(id, &self.entries[index as usize]),
         }
     }
@@ -284,7 +284,7 @@ impl<S: SubscriberKey> FilterTrie<S> {
         &mut self,
         hasher: &LevelHasher,
         filter: &TopicFilter,
-        take: impl FnOnce(&mut Entry<S>) -> bool,
+        take: impl FnOnce(&mut FilterEntry<S>) -> bool,
     ) -> bool {
         self.node(hasher, filter).is_some_and(|id| self.change_entry(hasher, id, take))
     }
@@ -295,12 +295,12 @@ impl<S: SubscriberKey> FilterTrie<S> {
         &mut self,
         hasher: &LevelHasher,
         id: NodeId,
-        change: impl FnOnce(&mut Entry<S>) -> R,
+        change: impl FnOnce(&mut FilterEntry<S>) -> R,
     ) -> R {
         let before = self.tree[id].receivers;
         let mut entry = match before {
-            Receivers::None => Entry::default(),
-            Receivers::Peer(peer) => Entry::of_peer(peer),
+            Receivers::None => FilterEntry::default(),
+            Receivers::Peer(peer) => FilterEntry::of_peer(peer),
             Receivers::Entry(index) => self.entries.remove(index as usize),
         };
         let result = change(&mut entry);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::filter_trie::Entry;
+use super::filter_trie::FilterEntry;
 use super::peer::PeerSet;
 use super::share::{MemberCount, PeerMembers, ShareGroup};
 use super::stamp::CacheStamp;
@@ -13,7 +13,7 @@ use super::subscribers::SubscriberMap;
 use super::{MatchOptions, SubscriberKey};
 use crate::codec::packet::QoS;
 use crate::history::History;
-use crate::rules::Rule;
+use crate::rules::SqlRule;
 
 /// All receivers of a publish to a topic.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ pub struct Match<S> {
     /// The groups of matching shared subscriptions, in no order. Each group gets one copy.
     pub groups: Box<[Arc<ShareGroup<S>>]>,
     /// The rules that run on the topic.
-    pub rules: Box<[Arc<Rule>]>,
+    pub rules: Box<[Arc<SqlRule>]>,
     /// The histories that record the topic.
     pub histories: Box<[Arc<History>]>,
     /// Whether No Local withholds the message from a subscription of its publisher.
@@ -94,7 +94,7 @@ impl MatchingShare {
 }
 
 impl MatchingFilter {
-    pub(super) fn new<S: SubscriberKey>(filter: String, entry: &Entry<S>) -> Self {
+    pub(super) fn new<S: SubscriberKey>(filter: String, entry: &FilterEntry<S>) -> Self {
         MatchingFilter {
             filter,
             locals: entry.locals.iter().len(),
@@ -147,7 +147,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
         }
     }
 
-    pub(super) fn add(&mut self, entry: &Entry<S>) {
+    pub(super) fn add(&mut self, entry: &FilterEntry<S>) {
         self.peers.extend(entry.peers.iter().copied());
         if let Some(groups) = &entry.groups {
             self.groups.extend(groups.iter().filter(|group| group.share.queue().is_none()).cloned());
@@ -174,7 +174,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
         self.histories.extend(histories);
     }
 
-    pub(super) fn finish(self, rules: Box<[Arc<Rule>]>, stamp: CacheStamp) -> Match<S> {
+    pub(super) fn finish(self, rules: Box<[Arc<SqlRule>]>, stamp: CacheStamp) -> Match<S> {
         let locals = self.locals.into_list().into_iter().map(|(subscriber, options)| Local {
             subscriber,
             qos: options.qos,

@@ -27,16 +27,16 @@ use prefetch_index::prefetch_index;
 pub use cache::MatchCache;
 pub use matched::{CombinedOptions, Local, Match, MatchingFilter, MatchingShare};
 pub use peer::{PeerIndex, PeerSet};
-pub use retained::{RetainedSlot, RetainedTrie, Search};
+pub use retained::{RetainedSlot, RetainedTreeSearch, RetainedTrie};
 pub use share::{Choice, MemberCount, PeerMembers, ShareGroup, ShareMember, ShareTarget, Strategy};
 
 use crate::codec::packet::QoS;
 use crate::history::History;
-use crate::rules::RuleSet;
+use crate::rules::SqlRuleSet;
 use crate::topic::level_hash::{LevelHasher, Prefixes};
 use crate::topic::level_tree::NodeId;
 use crate::topic::{ShareName, SubscriptionFilter, Topic, TopicFilter};
-use filter_trie::{Entry, FilterTrie};
+use filter_trie::{FilterEntry, FilterTrie};
 use matched::Collector;
 use stamp::Stamps;
 
@@ -86,10 +86,10 @@ pub struct Router<S> {
     stamps: Stamps,
     /// The shards. The first two literal levels of a filter choose its shard. Shard 0 has the filters that begin with a
     /// wildcard.
-    shards: Box<[Shard<S>]>,
+    shards: Box<[RouterShard<S>]>,
     /// Number of filters that begin with `$`.
     system_filters: AtomicUsize,
-    rules: RwLock<Arc<RuleSet>>,
+    rules: RwLock<Arc<SqlRuleSet>>,
     /// The number of the rules' filters, and of those that begin with `$`. They are written like a shard's number.
     rule_filters: (AtomicUsize, AtomicUsize),
     /// The filter and the group of each declared queue. The trie has these groups under the names of their queues.
@@ -101,7 +101,7 @@ pub struct Router<S> {
 
 /// A part of the trie. Readers write to its lock word, so it has its own cache lines.
 #[repr(align(128))]
-struct Shard<S> {
+struct RouterShard<S> {
     /// The number of filters in the trie, which is written under its lock. Readers check it without the lock, so that
     /// they need not lock an empty shard.
     filters: AtomicUsize,
@@ -127,7 +127,7 @@ impl<S> Default for Router<S> {
         Router {
             hasher: LevelHasher::default(),
             stamps: Stamps::default(),
-            shards: (0..=LITERAL_SHARDS).map(|_| Shard::default()).collect(),
+            shards: (0..=LITERAL_SHARDS).map(|_| RouterShard::default()).collect(),
             system_filters: AtomicUsize::new(0),
             rules: RwLock::default(),
             rule_filters: Default::default(),
@@ -139,9 +139,9 @@ impl<S> Default for Router<S> {
     }
 }
 
-impl<S> Default for Shard<S> {
+impl<S> Default for RouterShard<S> {
     fn default() -> Self {
-        Shard { filters: AtomicUsize::new(0), trie: RwLock::default() }
+        RouterShard { filters: AtomicUsize::new(0), trie: RwLock::default() }
     }
 }
 
@@ -301,7 +301,7 @@ impl<S: SubscriberKey> Router<S> {
     }
 
     /// Replaces the rules that matches name.
-    pub fn replace_rules(&self, set: Arc<RuleSet>) {
+    pub fn replace_rules(&self, set: Arc<SqlRuleSet>) {
         let mut rules = self.rules.write();
         let filters = || set.all().iter().flat_map(|rule| &rule.statement.filters);
         self.rule_filters.0.store(filters().count(), Ordering::Release);
@@ -393,7 +393,7 @@ impl<S: SubscriberKey> Router<S> {
         &self,
         topic: Topic<'_>,
         prefixes: &Prefixes,
-        mut visit: impl FnMut(&FilterTrie<S>, NodeId, &Entry<S>),
+        mut visit: impl FnMut(&FilterTrie<S>, NodeId, &FilterEntry<S>),
     ) {
         for shard in shards_of_topic(prefixes).map(|shard| &self.shards[shard]) {
             if shard.filters.load(Ordering::Acquire) > 0 {

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use crate::topic::Topic;
 use crate::topic::level_hash::LevelHasher;
 use crate::topic::level_tree::{LevelTree, NodeId, ROOT};
-pub use search::Search;
+pub use search::RetainedTreeSearch;
 
 /// The retained messages, at most one for each topic.
 pub struct RetainedTrie<M> {

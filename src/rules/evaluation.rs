@@ -7,25 +7,26 @@ use smallvec::SmallVec;
 use smol_str::SmolStr;
 
 use super::functions::{self, Call};
-use super::operators::{Operator, are_equal, truth};
-use super::syntax::{Expr, Statement, Step};
-use super::{Fields, Input, RowId, RuleFailure, Value};
+use super::operators::{SqlOperator, are_equal, truth};
+use super::syntax::{Expr, PathStep, Statement};
+use super::{ObjectFields, RowId, RuleFailure, RuleInput, Value};
 
 type Evaluated = Result<Value, RuleFailure>;
-type Known = SmallVec<[OnceCell<Value>; 8]>;
+type ColumnCache = SmallVec<[OnceCell<Value>; 8]>;
 
 impl Statement {
     /// Passes each row of the input to `take`. Stops at the first failure, also of `take`.
     pub fn run(
         &self,
-        input: &Input<'_>,
+        input: &RuleInput<'_>,
         next_id: &mut dyn FnMut() -> RowId,
-        take: &mut dyn FnMut(RowId, Fields) -> Result<(), RuleFailure>,
+        take: &mut dyn FnMut(RowId, ObjectFields) -> Result<(), RuleFailure>,
     ) -> Result<(), RuleFailure> {
-        let unknown = |count: usize| -> Known { std::iter::repeat_with(OnceCell::new).take(count).collect() };
+        let unknown =
+            |count: usize| -> ColumnCache { std::iter::repeat_with(OnceCell::new).take(count).collect() };
         let (outer, inner) = (unknown(self.outer), unknown(self.columns.len() - self.outer));
         let expansion_left = &Cell::new(functions::EXPANDED_BYTES_MAX);
-        let message = Scope {
+        let message = RowScope {
             statement: self,
             input,
             id: next_id(),
@@ -44,7 +45,7 @@ impl Statement {
         };
         for item in items.iter() {
             let inner = unknown(inner.len());
-            let element = Scope { id: next_id(), item, known: [&outer, &inner], ..message };
+            let element = RowScope { id: next_id(), item, known: [&outer, &inner], ..message };
             if element.holds(self.incase.as_ref())? {
                 take(element.id, element.row()?)?;
             }
@@ -55,24 +56,24 @@ impl Statement {
 
 /// The values of the names for one row.
 #[derive(Clone, Copy)]
-struct Scope<'a, 'i> {
+struct RowScope<'a, 'i> {
     statement: &'a Statement,
-    input: &'a Input<'i>,
+    input: &'a RuleInput<'i>,
     id: RowId,
     item: &'a Value,
     /// The columns that are worked out: those of FOREACH, and the others.
-    known: [&'a Known; 2],
+    known: [&'a ColumnCache; 2],
     expansion_left: &'a Cell<usize>,
 }
 
-impl Scope<'_, '_> {
+impl RowScope<'_, '_> {
     fn holds(&self, condition: Option<&Expr>) -> Result<bool, RuleFailure> {
         condition.map_or(Ok(true), |condition| Ok(truth(&self.evaluate(condition)?)? == Some(true)))
     }
 
     /// Returns the fields. Those of `object.*` give way to all others, so a payload cannot replace `clientid`.
-    fn row(&self) -> Result<Fields, RuleFailure> {
-        let (mut spread, mut row) = (self.spread_fields()?, Fields::new());
+    fn row(&self) -> Result<ObjectFields, RuleFailure> {
+        let (mut spread, mut row) = (self.spread_fields()?, ObjectFields::new());
         for (index, column) in self.statement.columns.iter().enumerate().skip(self.statement.outer) {
             if let [name, below @ ..] = &column.path[..] {
                 if let Some(object) = spread.get(name).filter(|_| !below.is_empty()) {
@@ -92,8 +93,8 @@ impl Scope<'_, '_> {
     }
 
     /// Returns the fields of all `object.*`. Of two with one name, the later one counts.
-    fn spread_fields(&self) -> Result<Fields, RuleFailure> {
-        let mut fields = Fields::new();
+    fn spread_fields(&self) -> Result<ObjectFields, RuleFailure> {
+        let mut fields = ObjectFields::new();
         for column in self.statement.columns.iter().filter(|column| column.is_spread()) {
             match self.decoded(&column.expr)? {
                 Value::Object(object) => fields.append(&mut Arc::unwrap_or_clone(object)),
@@ -166,10 +167,10 @@ impl Scope<'_, '_> {
         }
     }
 
-    fn step(&self, value: &Value, step: &Step) -> Evaluated {
+    fn step(&self, value: &Value, step: &PathStep) -> Evaluated {
         let found = match (functions::entered(value), step) {
-            (Value::Object(fields), Step::Key(key)) => fields.get(key).cloned(),
-            (Value::Array(elements), Step::Range(from, to)) => {
+            (Value::Object(fields), PathStep::Key(key)) => fields.get(key).cloned(),
+            (Value::Array(elements), PathStep::Range(from, to)) => {
                 let place = |index: i128| {
                     if index < 0 { index.saturating_add(elements.len() as i128) } else { index - 1 }
                 };
@@ -182,7 +183,7 @@ impl Scope<'_, '_> {
                         .collect(),
                 )
             }
-            (value, Step::Index(index)) => match (value, self.evaluate(index)?) {
+            (value, PathStep::Index(index)) => match (value, self.evaluate(index)?) {
                 (Value::Object(fields), Value::Text(key)) => fields.get(&key).cloned(),
                 (Value::Array(elements), Value::Int(index)) => Some(functions::element(&elements, index)?),
                 _ => None,
@@ -193,14 +194,14 @@ impl Scope<'_, '_> {
     }
 
     fn object_of(&self, indexes: &[usize]) -> Evaluated {
-        let mut fields = Fields::new();
+        let mut fields = ObjectFields::new();
         for index in indexes {
             put(&mut fields, &self.statement.columns[*index].path[1..], self.column(*index)?);
         }
         Ok(fields.into())
     }
 
-    fn chain(&self, first: &Expr, rest: &[(Operator, Expr)]) -> Evaluated {
+    fn chain(&self, first: &Expr, rest: &[(SqlOperator, Expr)]) -> Evaluated {
         rest.iter().try_fold(self.evaluate(first)?, |left, (operator, right)| {
             match operator.is_decided_by(&left) {
                 true => Ok(left),
@@ -238,14 +239,14 @@ fn is_payload(expr: &Expr) -> bool {
 }
 
 /// Sets the value at a path, and makes the objects on the way.
-pub(super) fn put(fields: &mut Fields, path: &[SmolStr], value: Value) {
+pub(super) fn put(fields: &mut ObjectFields, path: &[SmolStr], value: Value) {
     match path {
         [] => {}
         [name] => drop(fields.insert(name.clone(), value)),
         [name, rest @ ..] => {
             let mut inner = match fields.remove(name).map(|former| functions::entered(&former)) {
                 Some(Value::Object(inner)) => Arc::unwrap_or_clone(inner),
-                _ => Fields::new(),
+                _ => ObjectFields::new(),
             };
             put(&mut inner, rest, value);
             fields.insert(name.clone(), inner.into());

@@ -5,9 +5,9 @@
 
 use std::cell::Cell;
 
-use super::functions::{Call, EXPANDED_BYTES_MAX, Function, entered};
+use super::functions::{Call, EXPANDED_BYTES_MAX, SqlFunction, entered};
 use super::mistake::MistakeAt;
-use super::operators::{Operator, are_equal, truth};
+use super::operators::{SqlOperator, are_equal, truth};
 use super::syntax::{Expr, Statement};
 use super::{RowId, RuleEvent, RuleFailure, SqlMistake, Value};
 use crate::topic::TopicFilter;
@@ -16,20 +16,20 @@ use crate::topic::TopicFilter;
 const CONSTANT_BYTES_MAX: usize = 4096;
 /// A value of each kind that conditions tell apart. The number stands for all other values.
 const KINDS: [Value; 4] = [Value::Bool(true), Value::Bool(false), Value::Null, Value::Int(0)];
-const ANY: Possible = Possible::Kinds([true; 4]);
-const TRUTH: Possible = Possible::Kinds([true, true, true, false]);
-const NO_TRUTH: Possible = Possible::Kinds([false, false, true, true]);
+const ANY: PossibleValues = PossibleValues::Kinds([true; 4]);
+const TRUTH: PossibleValues = PossibleValues::Kinds([true, true, true, false]);
+const NO_TRUTH: PossibleValues = PossibleValues::Kinds([false, false, true, true]);
 
 /// The values that an expression may have.
 #[derive(Clone)]
-enum Possible {
+enum PossibleValues {
     Only(Value),
     /// For each of [`KINDS`], whether it may be of that kind.
     Kinds([bool; 4]),
 }
 
 /// The values of an expression, or the reason why it fails on every message.
-type Outlook = Result<Possible, RuleFailure>;
+type ForecastResult = Result<PossibleValues, RuleFailure>;
 
 impl Statement {
     /// Returns the reason why the statement never gives a row, with its place in `sql`. `delays` is whether all
@@ -63,7 +63,7 @@ pub fn why_unseen(filter: &TopicFilter, delays: bool) -> Option<String> {
 }
 
 struct Forecast {
-    columns: Vec<Outlook>,
+    columns: Vec<ForecastResult>,
     expansion_left: Cell<usize>,
 }
 
@@ -87,7 +87,7 @@ impl Forecast {
         for (column, outlook) in columns.iter().zip(&forecast.columns).skip(*outer) {
             let failure = match outlook {
                 Err(failure) => failure.clone(),
-                Ok(Possible::Only(value))
+                Ok(PossibleValues::Only(value))
                     if column.is_spread() && !matches!(entered(value), Value::Object(_) | Value::Null) =>
                 {
                     value.is_no("an object before .*")
@@ -112,18 +112,18 @@ impl Forecast {
 
     fn check_array(&self, column: usize) -> Result<(), String> {
         match &self.columns[column] {
-            Ok(Possible::Only(value)) if matches!(entered(value), Value::Array(items) if !items.is_empty()) => {
+            Ok(PossibleValues::Only(value)) if matches!(entered(value), Value::Array(items) if !items.is_empty()) => {
                 Ok(())
             }
-            Ok(Possible::Kinds([.., true])) => Ok(()),
+            Ok(PossibleValues::Kinds([.., true])) => Ok(()),
             Ok(_) => Err("this is never an array with elements: name one such as payload.sensors".to_owned()),
             Err(failure) => Err(format!("the array of FOREACH always fails: {failure}")),
         }
     }
 
-    fn outlook(&self, expr: &Expr) -> Outlook {
+    fn outlook(&self, expr: &Expr) -> ForecastResult {
         match expr {
-            Expr::Constant(value) => Ok(Possible::Only(value.clone())),
+            Expr::Constant(value) => Ok(PossibleValues::Only(value.clone())),
             Expr::Field(name) if !RuleEvent::TRUTH_FIELDS.contains(name) => Ok(NO_TRUTH),
             Expr::Field(_) | Expr::Name(..) | Expr::Item | Expr::Columns(_) => Ok(ANY),
             Expr::Column(index) => self.columns[*index].clone(),
@@ -131,9 +131,10 @@ impl Forecast {
                 self.outlook(root).map(|root| if steps.is_empty() { root } else { ANY })
             }
             Expr::Array(elements) => Ok(constants(&self.all(elements)?)
-                .map_or(NO_TRUTH, |values| Possible::of(values.into_iter().collect()))),
+                .map_or(NO_TRUTH, |values| PossibleValues::of(values.into_iter().collect()))),
             Expr::Not(operand) => {
-                let negated = |value: Value| Ok(Possible::Only(truth(&value)?.map(|truth| !truth).into()));
+                let negated =
+                    |value: Value| Ok(PossibleValues::Only(truth(&value)?.map(|truth| !truth).into()));
                 either(self.outlook(operand)?.samples().into_iter().map(negated))
             }
             Expr::Chain(first, rest) => {
@@ -149,26 +150,26 @@ impl Forecast {
         }
     }
 
-    fn all(&self, list: &[Expr]) -> Result<Vec<Possible>, RuleFailure> {
+    fn all(&self, list: &[Expr]) -> Result<Vec<PossibleValues>, RuleFailure> {
         list.iter().map(|expr| self.outlook(expr)).collect()
     }
 
-    fn is_in(&self, operand: &Possible, list: &[Expr]) -> Outlook {
-        let Possible::Only(value) = operand else { return Ok(TRUTH) };
+    fn is_in(&self, operand: &PossibleValues, list: &[Expr]) -> ForecastResult {
+        let PossibleValues::Only(value) = operand else { return Ok(TRUTH) };
         if value.is_null() {
             return Ok(operand.clone());
         }
         let Some(list) = self.all(list).ok().and_then(|list| constants(&list)) else { return Ok(TRUTH) };
-        Ok(Possible::Only(list.iter().any(|element| are_equal(value, element)).into()))
+        Ok(PossibleValues::Only(list.iter().any(|element| are_equal(value, element)).into()))
     }
 
-    fn case(&self, subject: Option<&Expr>, branches: &[(Expr, Expr)], otherwise: &Expr) -> Outlook {
+    fn case(&self, subject: Option<&Expr>, branches: &[(Expr, Expr)], otherwise: &Expr) -> ForecastResult {
         let subject = subject.map(|subject| self.outlook(subject)).transpose()?;
         let mut reachable = Vec::new();
         for (when, then) in branches {
             let when = self.outlook(when);
             let chosen =
-                subject.as_ref().map_or(when.clone(), |subject| applied(Operator::Equal, subject, &when));
+                subject.as_ref().map_or(when.clone(), |subject| applied(SqlOperator::Equal, subject, &when));
             match chosen.map(|chosen| chosen.kinds()) {
                 Ok([true, false, false, _]) => {
                     return either(reachable.into_iter().chain([self.outlook(then)]));
@@ -186,12 +187,12 @@ impl Forecast {
 
     fn call(
         &self,
-        function: &Function,
-        arguments: &[Possible],
+        function: &SqlFunction,
+        arguments: &[PossibleValues],
         regex: Option<&regex_lite::Regex>,
-    ) -> Outlook {
-        if !function.takes_null && arguments.iter().any(Possible::is_null) {
-            return Ok(Possible::Only(Value::Null));
+    ) -> ForecastResult {
+        if !function.takes_null && arguments.iter().any(PossibleValues::is_null) {
+            return Ok(PossibleValues::Only(Value::Null));
         }
         let (unknown, expansion_left) =
             (if function.may_give_truth { ANY } else { NO_TRUTH }, &self.expansion_left);
@@ -210,60 +211,64 @@ impl Forecast {
         match function.call(&call) {
             // A message does not take all branches, and may stay within the limit.
             _ if expansion_left.get() == 0 => Ok(unknown),
-            result => result.map(|value| if function.varies { unknown } else { Possible::of(value) }),
+            result => result.map(|value| if function.varies { unknown } else { PossibleValues::of(value) }),
         }
     }
 }
 
-fn applied(operator: Operator, left: &Possible, right: &Outlook) -> Outlook {
-    if matches!(operator, Operator::And | Operator::Or) {
+fn applied(operator: SqlOperator, left: &PossibleValues, right: &ForecastResult) -> ForecastResult {
+    if matches!(operator, SqlOperator::And | SqlOperator::Or) {
         let with = |left: Value| match operator.is_decided_by(&left) {
-            true => Ok(Possible::Only(left)),
+            true => Ok(PossibleValues::Only(left)),
             false => either(
-                right.clone()?.samples().iter().map(|it| operator.apply(&left, it).map(Possible::Only)),
+                right.clone()?.samples().iter().map(|it| operator.apply(&left, it).map(PossibleValues::Only)),
             ),
         };
         return either(left.samples().into_iter().map(with));
     }
     match (left, &right.clone()?) {
-        (Possible::Only(left), Possible::Only(right)) => operator.apply(left, right).map(Possible::of),
-        (left, right) if left.is_null() || right.is_null() => Ok(Possible::Only(Value::Null)),
+        (PossibleValues::Only(left), PossibleValues::Only(right)) => {
+            operator.apply(left, right).map(PossibleValues::of)
+        }
+        (left, right) if left.is_null() || right.is_null() => Ok(PossibleValues::Only(Value::Null)),
         _ => Ok(if operator.is_arithmetic() { NO_TRUTH } else { TRUTH }),
     }
 }
 
 /// Returns the outlook of an expression that has one of these. There is at least one.
-fn either(outlooks: impl Iterator<Item = Outlook>) -> Outlook {
+fn either(outlooks: impl Iterator<Item = ForecastResult>) -> ForecastResult {
     let joined = outlooks.reduce(|one, other| match (one, other) {
         (Ok(one), Ok(other)) => {
-            Ok(Possible::Kinds(std::array::from_fn(|at| one.kinds()[at] || other.kinds()[at])))
+            Ok(PossibleValues::Kinds(std::array::from_fn(|at| one.kinds()[at] || other.kinds()[at])))
         }
         (one, other) => one.or(other),
     });
     joined.unwrap_or(Ok(ANY))
 }
 
-fn constants(list: &[Possible]) -> Option<Vec<Value>> {
-    list.iter().map(|it| if let Possible::Only(value) = it { Some(value.clone()) } else { None }).collect()
+fn constants(list: &[PossibleValues]) -> Option<Vec<Value>> {
+    list.iter()
+        .map(|it| if let PossibleValues::Only(value) = it { Some(value.clone()) } else { None })
+        .collect()
 }
 
-impl Possible {
+impl PossibleValues {
     /// Returns a result of constants. A long one is forgotten, so that the check stays quick.
-    fn of(value: Value) -> Possible {
+    fn of(value: Value) -> PossibleValues {
         match value.to_bytes().is_ok_and(|bytes| bytes.len() <= CONSTANT_BYTES_MAX) {
-            true => Possible::Only(value),
+            true => PossibleValues::Only(value),
             false => NO_TRUTH,
         }
     }
 
     fn is_null(&self) -> bool {
-        matches!(self, Possible::Only(Value::Null))
+        matches!(self, PossibleValues::Only(Value::Null))
     }
 
     fn kinds(&self) -> [bool; 4] {
         match self {
-            Possible::Kinds(kinds) => *kinds,
-            Possible::Only(value) => {
+            PossibleValues::Kinds(kinds) => *kinds,
+            PossibleValues::Only(value) => {
                 let kind = KINDS.iter().position(|kind| kind == value).unwrap_or(KINDS.len() - 1);
                 std::array::from_fn(|at| at == kind)
             }
@@ -273,8 +278,8 @@ impl Possible {
     /// Returns a value of each possible kind.
     fn samples(&self) -> Vec<Value> {
         match self {
-            Possible::Only(value) => vec![value.clone()],
-            Possible::Kinds(kinds) => {
+            PossibleValues::Only(value) => vec![value.clone()],
+            PossibleValues::Kinds(kinds) => {
                 KINDS.into_iter().zip(kinds).filter(|it| *it.1).map(|it| it.0).collect()
             }
         }

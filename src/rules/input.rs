@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 use super::event::EDGE_FIELDS;
-use super::{Fields, RuleEvent, RuleFailure, Value};
+use super::{ObjectFields, RuleEvent, RuleFailure, Value};
 use crate::message::ApplicationMessage;
 use crate::sparkplug::{BIRTH_MARK, Birth};
 
@@ -15,7 +15,7 @@ pub(crate) trait Births {
 }
 
 /// One message or event, for all its rules.
-pub struct Input<'a> {
+pub struct RuleInput<'a> {
     /// The occasion.
     pub event: RuleEvent,
     /// The payload of the message, if there is one.
@@ -29,20 +29,28 @@ pub struct Input<'a> {
     births: Option<&'a dyn Births>,
 }
 
-impl<'a> Input<'a> {
+impl<'a> RuleInput<'a> {
     /// Creates the input. `field` returns null for a name that it does not know.
     pub fn new(
         event: RuleEvent,
         payload: &'a [u8],
         field: &'a dyn Fn(&str) -> Value,
         now_ns: u64,
-    ) -> Input<'a> {
-        Input { event, payload, field, now_ns, text: OnceCell::new(), json: OnceCell::new(), births: None }
+    ) -> RuleInput<'a> {
+        RuleInput {
+            event,
+            payload,
+            field,
+            now_ns,
+            text: OnceCell::new(),
+            json: OnceCell::new(),
+            births: None,
+        }
     }
 
     /// Lets `spb_decode` find the names of metrics.
-    pub(crate) fn with_births(self, births: &'a dyn Births) -> Input<'a> {
-        Input { births: Some(births), ..self }
+    pub(crate) fn with_births(self, births: &'a dyn Births) -> RuleInput<'a> {
+        RuleInput { births: Some(births), ..self }
     }
 
     /// Returns the birth of the Sparkplug device that the message is from or for.
@@ -71,7 +79,7 @@ impl<'a> Input<'a> {
     }
 
     /// Returns all fields but `id`.
-    pub fn fields(&self) -> Fields {
+    pub fn fields(&self) -> ObjectFields {
         let all = self.event.fields().filter(|name| *name != "id").map(|name| (name, self.field(name)));
         let had = all.filter(|(name, value)| !(value.is_null() && EDGE_FIELDS.contains(name)));
         had.map(|(name, value)| (name.into(), value)).collect()

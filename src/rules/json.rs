@@ -5,7 +5,7 @@ use std::fmt;
 use serde::de::{DeserializeSeed, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
-use super::{Fields, Value};
+use super::{ObjectFields, Value};
 
 /// serde_json rounds whole numbers beyond 64 bits, such as those of SIM cards. None of them is smaller than this.
 const LONG: f64 = i64::MAX as f64;
@@ -100,7 +100,7 @@ impl<'de> Visitor<'de> for &mut ValueReader<'_> {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Value, A::Error> {
-        let mut fields = Fields::new();
+        let mut fields = ObjectFields::new();
         while let Some(name) = entries.next_key()? {
             fields.insert(name, entries.next_value_seed(&mut *self)?);
         }

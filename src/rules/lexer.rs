@@ -12,7 +12,7 @@ const SYMBOLS: [&str; 21] = [
 ];
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Token {
+pub(super) enum SqlToken {
     /// A keyword or a name.
     Word(SmolStr),
     /// A name in double quotes.
@@ -24,17 +24,17 @@ pub(super) enum Token {
     End,
 }
 
-/// Returns the tokens, each with its first byte. The last one is [`Token::End`].
-pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, Token)>, MistakeAt> {
+/// Returns the tokens, each with its first byte. The last one is [`SqlToken::End`].
+pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, SqlToken)>, MistakeAt> {
     let (mut tokens, mut rest) = (Vec::new(), sql);
     loop {
         rest = rest.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
         let at = sql.len() - rest.len();
         let mistake = |reason: &str| MistakeAt(at, reason.to_owned());
-        let follows_dot = matches!(tokens.last(), Some((_, Token::Symbol("."))));
+        let follows_dot = matches!(tokens.last(), Some((_, SqlToken::Symbol("."))));
         let (token, length) = match rest.chars().next() {
             None => {
-                tokens.push((at, Token::End));
+                tokens.push((at, SqlToken::End));
                 return Ok(tokens);
             }
             _ if rest.starts_with("--") => {
@@ -49,19 +49,19 @@ pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, Token)>, MistakeAt> {
             Some(quote @ ('\'' | '"')) => {
                 let (text, length) = quoted(rest, quote)
                     .ok_or_else(|| mistake("this quote is not closed: add the second one"))?;
-                (if quote == '"' { Token::Quoted(text) } else { Token::Text(text) }, length)
+                (if quote == '"' { SqlToken::Quoted(text) } else { SqlToken::Text(text) }, length)
             }
             Some('0'..='9') if !follows_dot => {
                 let length = number_length(rest.as_bytes());
                 let number = Value::from(&rest[..length]).to_number();
-                (Token::Number(number.ok_or_else(|| mistake("this number is too large"))?), length)
+                (SqlToken::Number(number.ok_or_else(|| mistake("this number is too large"))?), length)
             }
             Some(first) if is_in_word(first) => {
                 let length = rest.find(|c| !is_in_word(c)).unwrap_or(rest.len());
-                (Token::Word(rest[..length].into()), length)
+                (SqlToken::Word(rest[..length].into()), length)
             }
             Some(other) => match SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
-                Some(symbol) => (Token::Symbol(symbol), symbol.len()),
+                Some(symbol) => (SqlToken::Symbol(symbol), symbol.len()),
                 None => return Err(mistake(&format!("{other:?} has no meaning here: {}", advice(other)))),
             },
         };

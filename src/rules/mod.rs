@@ -33,15 +33,15 @@ pub use event::{EDGE_CLIENT, EDGE_TIME, RuleEvent};
 pub use functions::time::{parse_rfc3339, rfc3339};
 pub use futility::why_unseen;
 pub(crate) use input::Births;
-pub use input::{Input, PublishFields};
+pub use input::{PublishFields, RuleInput};
 pub use mistake::{RuleFailure, SqlMistake, nearest};
-pub use properties::PublishProperties;
+pub use properties::RulePublishProperties;
 pub use row::{ROW_BYTES_MAX, Row, RowId, RowIds, RowOrigin};
-pub use set::{Rule, RuleConfig, RuleCounts, RuleSet, SinkKeys};
+pub use set::{RuleConfig, RuleCounts, SinkKeys, SqlRule, SqlRuleSet};
 pub use syntax::Statement;
 pub use template::RowTemplate;
 pub use trial::{TrialError, TrialMessage};
-pub use value::{Fields, Value};
+pub use value::{ObjectFields, Value};
 
 /// The user property of a republished message that an event has led to. Its value is the name of the rule.
 pub const EVENT_MARK: &str = "rumormq-event-rule";
@@ -56,7 +56,7 @@ pub(crate) fn fuzz(data: &[u8]) {
     let Ok(statement) = Statement::parse(&sql) else { return };
     let _ = statement.futility(&sql, true);
     let input =
-        Input::new(statement.first_event(), payload.get(1..).unwrap_or_default(), &|name| name.into(), 0);
+        RuleInput::new(statement.first_event(), payload.get(1..).unwrap_or_default(), &|name| name.into(), 0);
     let _ = statement.run(&input, &mut RowId::default, &mut |id, fields| {
         let row = Row { id, origin: RowOrigin::default(), fields, reason: None };
         assert_eq!(Row::decode(&row.encode()?), Some(row));

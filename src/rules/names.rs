@@ -2,7 +2,7 @@
 
 use super::RuleEvent;
 use super::mistake::{MistakeAt, nearest};
-use super::syntax::{Column, DEPTH_MAX, Expr, Statement, Step};
+use super::syntax::{DEPTH_MAX, Expr, PathStep, Statement, StatementColumn};
 
 /// Replaces each name by its meaning.
 pub(super) fn resolve(mut statement: Statement) -> Result<Statement, MistakeAt> {
@@ -12,7 +12,7 @@ pub(super) fn resolve(mut statement: Statement) -> Result<Statement, MistakeAt> 
     let (outer, mut depths) = (statement.outer, Vec::new());
     for index in 0..statement.columns.len() {
         let (before, rest) = statement.columns.split_at_mut(index);
-        let names = Names { fields: &fields, columns: before, outer, depths: &depths };
+        let names = NamesInScope { fields: &fields, columns: before, outer, depths: &depths };
         depths.push(names.resolve(&mut rest[0].expr)?);
     }
     // WHERE is about the message, and knows no element.
@@ -20,22 +20,23 @@ pub(super) fn resolve(mut statement: Statement) -> Result<Statement, MistakeAt> 
     for (condition, known) in
         [(&mut statement.incase, statement.columns.len()), (&mut statement.condition, of_message)]
     {
-        let names = Names { fields: &fields, columns: &statement.columns[..known], outer, depths: &depths };
+        let names =
+            NamesInScope { fields: &fields, columns: &statement.columns[..known], outer, depths: &depths };
         condition.as_mut().map(|condition| names.resolve(condition)).transpose()?;
     }
     Ok(statement)
 }
 
 /// The names that an expression knows.
-struct Names<'a> {
+struct NamesInScope<'a> {
     fields: &'a [&'static str],
-    columns: &'a [Column],
+    columns: &'a [StatementColumn],
     outer: usize,
     /// The levels of each column's expression.
     depths: &'a [usize],
 }
 
-impl Names<'_> {
+impl NamesInScope<'_> {
     /// Returns the levels of the expression.
     fn resolve(&self, expr: &mut Expr) -> Result<usize, MistakeAt> {
         let mut no_steps = Vec::new();
@@ -66,10 +67,10 @@ impl Names<'_> {
     }
 
     /// Returns the meaning of a name. The steps that are part of a dotted alias are removed.
-    fn find(&self, name: &str, steps: &mut Vec<Step>) -> Option<Expr> {
+    fn find(&self, name: &str, steps: &mut Vec<PathStep>) -> Option<Expr> {
         let aliases = || self.columns.iter().enumerate().filter(|(_, it)| it.is_alias && it.path[0] == name);
-        let is_meant = |(_, column): &(usize, &Column)| {
-            let is_step = |(at, key)| matches!(steps.get(at), Some(Step::Key(step)) if step == key);
+        let is_meant = |(_, column): &(usize, &StatementColumn)| {
+            let is_step = |(at, key)| matches!(steps.get(at), Some(PathStep::Key(step)) if step == key);
             column.path[1..].iter().enumerate().all(is_step)
         };
         if let Some((index, column)) = aliases().rfind(is_meant) {

@@ -6,7 +6,7 @@ use super::{RuleFailure, Value};
 use crate::topic::{Topic, TopicFilter};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Operator {
+pub(super) enum SqlOperator {
     Or,
     And,
     Equal,
@@ -25,35 +25,35 @@ pub(super) enum Operator {
     Remainder,
 }
 
-impl Operator {
+impl SqlOperator {
     /// Returns whether this left operand decides the result.
     pub fn is_decided_by(self, left: &Value) -> bool {
-        matches!((self, left), (Operator::Or, Value::Bool(true)) | (Operator::And, Value::Bool(false)))
+        matches!((self, left), (SqlOperator::Or, Value::Bool(true)) | (SqlOperator::And, Value::Bool(false)))
     }
 
     /// Returns whether it calculates or joins, and so never gives true or false.
     pub fn is_arithmetic(self) -> bool {
-        use Operator::{Add, Divide, Multiply, Quotient, Remainder, Subtract};
+        use SqlOperator::{Add, Divide, Multiply, Quotient, Remainder, Subtract};
         matches!(self, Add | Subtract | Multiply | Divide | Quotient | Remainder)
     }
 
     pub fn apply(self, left: &Value, right: &Value) -> Result<Value, RuleFailure> {
         let ordered = |holds: fn(Ordering) -> bool| Ok(order(left, right).map(holds).into());
         match self {
-            Operator::Or | Operator::And => {
-                let (truths, deciding) = ([truth(left)?, truth(right)?], self == Operator::Or);
+            SqlOperator::Or | SqlOperator::And => {
+                let (truths, deciding) = ([truth(left)?, truth(right)?], self == SqlOperator::Or);
                 let undecided = (!truths.contains(&None)).then_some(!deciding);
                 Ok(if truths.contains(&Some(deciding)) { Some(deciding) } else { undecided }.into())
             }
             _ if left.is_null() || right.is_null() => Ok(Value::Null),
-            Operator::Equal | Operator::Unequal => {
-                Ok((are_equal(left, right) == (self == Operator::Equal)).into())
+            SqlOperator::Equal | SqlOperator::Unequal => {
+                Ok((are_equal(left, right) == (self == SqlOperator::Equal)).into())
             }
-            Operator::Less => ordered(Ordering::is_lt),
-            Operator::AtMost => ordered(Ordering::is_le),
-            Operator::Greater => ordered(Ordering::is_gt),
-            Operator::AtLeast => ordered(Ordering::is_ge),
-            Operator::Matches => {
+            SqlOperator::Less => ordered(Ordering::is_lt),
+            SqlOperator::AtMost => ordered(Ordering::is_le),
+            SqlOperator::Greater => ordered(Ordering::is_gt),
+            SqlOperator::AtLeast => ordered(Ordering::is_ge),
+            SqlOperator::Matches => {
                 let (topic, filter) = (left.to_text()?, TopicFilter::parse(&right.to_text()?));
                 Ok(Topic::new(&topic)
                     .ok()
@@ -61,7 +61,7 @@ impl Operator {
                     .is_some_and(|(topic, it)| it.matches(topic))
                     .into())
             }
-            Operator::Add if left.as_bytes().or(right.as_bytes()).is_some() => {
+            SqlOperator::Add if left.as_bytes().or(right.as_bytes()).is_some() => {
                 Value::of_parts([&*left.to_bytes()?, &*right.to_bytes()?])
             }
             _ => self.calculate(&number(left)?, &number(right)?),
@@ -70,20 +70,22 @@ impl Operator {
 
     fn calculate(self, left: &Value, right: &Value) -> Result<Value, RuleFailure> {
         let (one, other) = (left.as_float().unwrap_or_default(), right.as_float().unwrap_or_default());
-        if other == 0.0 && matches!(self, Operator::Divide | Operator::Quotient | Operator::Remainder) {
+        if other == 0.0
+            && matches!(self, SqlOperator::Divide | SqlOperator::Quotient | SqlOperator::Remainder)
+        {
             return Err("division by zero".into());
         }
         let whole = match (self, left, right) {
-            (Operator::Add, Value::Int(one), Value::Int(other)) => one.checked_add(*other),
-            (Operator::Subtract, Value::Int(one), Value::Int(other)) => one.checked_sub(*other),
-            (Operator::Multiply, Value::Int(one), Value::Int(other)) => one.checked_mul(*other),
-            (Operator::Quotient, Value::Int(one), Value::Int(other)) => one.checked_div(*other),
-            (Operator::Remainder, Value::Int(one), Value::Int(other)) => one.checked_rem(*other),
-            (Operator::Add, ..) => return Value::finite(one + other),
-            (Operator::Subtract, ..) => return Value::finite(one - other),
-            (Operator::Multiply, ..) => return Value::finite(one * other),
-            (Operator::Quotient, ..) => return whole((one / other).trunc()),
-            (Operator::Remainder, ..) => return Value::finite(one % other),
+            (SqlOperator::Add, Value::Int(one), Value::Int(other)) => one.checked_add(*other),
+            (SqlOperator::Subtract, Value::Int(one), Value::Int(other)) => one.checked_sub(*other),
+            (SqlOperator::Multiply, Value::Int(one), Value::Int(other)) => one.checked_mul(*other),
+            (SqlOperator::Quotient, Value::Int(one), Value::Int(other)) => one.checked_div(*other),
+            (SqlOperator::Remainder, Value::Int(one), Value::Int(other)) => one.checked_rem(*other),
+            (SqlOperator::Add, ..) => return Value::finite(one + other),
+            (SqlOperator::Subtract, ..) => return Value::finite(one - other),
+            (SqlOperator::Multiply, ..) => return Value::finite(one * other),
+            (SqlOperator::Quotient, ..) => return whole((one / other).trunc()),
+            (SqlOperator::Remainder, ..) => return Value::finite(one % other),
             _ => return Value::finite(one / other),
         };
         whole.map(Value::Int).ok_or_else(|| "the result is too large".into())

@@ -3,10 +3,10 @@
 use regex_lite::Regex;
 use smol_str::SmolStr;
 
-use super::lexer::{Token, tokens};
+use super::lexer::{SqlToken, tokens};
 use super::mistake::{MistakeAt, nearest};
-use super::operators::Operator;
-use super::syntax::{Column, DEPTH_MAX, Expr, Statement, Step};
+use super::operators::SqlOperator;
+use super::syntax::{DEPTH_MAX, Expr, PathStep, Statement, StatementColumn};
 use super::{RuleEvent, Value, functions};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
@@ -18,35 +18,35 @@ const KEYWORDS: [&str; 19] = [
     "when", "then", "else", "end", "div", "mod",
 ];
 /// The operators between two operands, the loosest first. NOT binds between the second and the third.
-const PRECEDENCE: [&[(&str, Operator)]; 5] = [
-    &[("or", Operator::Or)],
-    &[("and", Operator::And)],
+const PRECEDENCE: [&[(&str, SqlOperator)]; 5] = [
+    &[("or", SqlOperator::Or)],
+    &[("and", SqlOperator::And)],
     &[
-        ("=", Operator::Equal),
-        ("==", Operator::Equal),
-        ("!=", Operator::Unequal),
-        ("<>", Operator::Unequal),
-        ("<", Operator::Less),
-        ("<=", Operator::AtMost),
-        (">", Operator::Greater),
-        (">=", Operator::AtLeast),
-        ("=~", Operator::Matches),
+        ("=", SqlOperator::Equal),
+        ("==", SqlOperator::Equal),
+        ("!=", SqlOperator::Unequal),
+        ("<>", SqlOperator::Unequal),
+        ("<", SqlOperator::Less),
+        ("<=", SqlOperator::AtMost),
+        (">", SqlOperator::Greater),
+        (">=", SqlOperator::AtLeast),
+        ("=~", SqlOperator::Matches),
     ],
-    &[("+", Operator::Add), ("-", Operator::Subtract)],
+    &[("+", SqlOperator::Add), ("-", SqlOperator::Subtract)],
     &[
-        ("*", Operator::Multiply),
-        ("/", Operator::Divide),
-        ("div", Operator::Quotient),
-        ("mod", Operator::Remainder),
+        ("*", SqlOperator::Multiply),
+        ("/", SqlOperator::Divide),
+        ("div", SqlOperator::Quotient),
+        ("mod", SqlOperator::Remainder),
     ],
 ];
 const COMPARISON: usize = 2;
 
-type Parsed<T> = Result<T, MistakeAt>;
+type ParseResult<T> = Result<T, MistakeAt>;
 
 /// Returns the statement, whose names are not looked up yet.
-pub(super) fn parse(sql: &str) -> Parsed<Statement> {
-    let mut parser = Parser { tokens: tokens(sql)?, next: 0, depth: 0 };
+pub(super) fn parse(sql: &str) -> ParseResult<Statement> {
+    let mut parser = SqlParser { tokens: tokens(sql)?, next: 0, depth: 0 };
     let mut statement = Statement::default();
     if parser.takes("foreach") {
         parser.foreach(&mut statement)?;
@@ -64,22 +64,22 @@ pub(super) fn parse(sql: &str) -> Parsed<Statement> {
     statement.condition = parser.after("where")?;
     parser.takes(";");
     match (parser.peek(), &statement.condition) {
-        (Token::End, _) => Ok(statement),
+        (SqlToken::End, _) => Ok(statement),
         (_, None) => Err(parser.expected("WHERE or the end")),
         (_, Some(_)) => Err(parser.expected("AND, OR or the end")),
     }
 }
 
-struct Parser {
-    tokens: Vec<(usize, Token)>,
+struct SqlParser {
+    tokens: Vec<(usize, SqlToken)>,
     next: usize,
     depth: usize,
 }
 
-impl Parser {
+impl SqlParser {
     // ---- Clauses ----
 
-    fn foreach(&mut self, statement: &mut Statement) -> Parsed<()> {
+    fn foreach(&mut self, statement: &mut Statement) -> ParseResult<()> {
         let (at, mut columns) = (self.at(), self.columns(true)?);
         let Some(array) = columns.last_mut().filter(|it| !it.path.is_empty()) else {
             return Err(MistakeAt(at, "FOREACH needs an array, such as payload.sensors".to_owned()));
@@ -87,16 +87,20 @@ impl Parser {
         if !std::mem::replace(&mut array.is_alias, true) {
             array.path = vec!["item".into()];
         }
-        let item = Column { path: array.path.clone(), is_alias: false, expr: Expr::Item, at };
+        let item = StatementColumn { path: array.path.clone(), is_alias: false, expr: Expr::Item, at };
         statement.outer = columns.len();
-        columns.extend(if self.takes("do") { self.columns(false)? } else { vec![Column::star(), item] });
+        columns.extend(if self.takes("do") {
+            self.columns(false)?
+        } else {
+            vec![StatementColumn::star(), item]
+        });
         statement.places.incase = self.after_next();
         (statement.columns, statement.incase) = (columns, self.after("incase")?);
         Ok(())
     }
 
     /// Reads fields. Those that are not `in_foreach` need a name.
-    fn columns(&mut self, in_foreach: bool) -> Parsed<Vec<Column>> {
+    fn columns(&mut self, in_foreach: bool) -> ParseResult<Vec<StatementColumn>> {
         let columns = self.list(|parser| parser.column(in_foreach))?;
         match columns.len() > COLUMNS_MAX {
             true => Err(MistakeAt(
@@ -107,9 +111,9 @@ impl Parser {
         }
     }
 
-    fn column(&mut self, in_foreach: bool) -> Parsed<Column> {
+    fn column(&mut self, in_foreach: bool) -> ParseResult<StatementColumn> {
         if self.takes("*") {
-            return Ok(Column::star());
+            return Ok(StatementColumn::star());
         }
         let (at, expr) = (self.at(), self.expression()?);
         if self.is_at_spread() {
@@ -118,7 +122,7 @@ impl Parser {
                 _ if in_foreach => "FOREACH needs an array, such as payload.sensors: .* belongs after DO",
                 _ if self.is_at("as") => "the fields of .* keep their names: leave out .* or AS",
                 Expr::Name(..) | Expr::Path(..) | Expr::Call(..) => {
-                    return Ok(Column { path: Vec::new(), is_alias: false, expr, at });
+                    return Ok(StatementColumn { path: Vec::new(), is_alias: false, expr, at });
                 }
                 _ => ".* follows a path or a function, as in payload.*",
             };
@@ -129,9 +133,9 @@ impl Parser {
             while path.len() < DEPTH_MAX && self.takes(".") {
                 path.push(self.name()?);
             }
-            return Ok(Column { path, is_alias: true, expr, at });
+            return Ok(StatementColumn { path, is_alias: true, expr, at });
         }
-        let key = |step: &Step| if let Step::Key(key) = step { Some(key.clone()) } else { None };
+        let key = |step: &PathStep| if let PathStep::Key(key) = step { Some(key.clone()) } else { None };
         let path = match &expr {
             Expr::Name(_, name, _) => Some(vec![name.clone()]),
             Expr::Path(root, steps)
@@ -146,11 +150,11 @@ impl Parser {
         let path = path.or(in_foreach.then(|| vec!["item".into()]));
         let path =
             path.ok_or_else(|| MistakeAt(at, "this field has no name: add AS and a name".to_owned()))?;
-        Ok(Column { path, is_alias: false, expr, at })
+        Ok(StatementColumn { path, is_alias: false, expr, at })
     }
 
-    fn source(&mut self, statement: &mut Statement) -> Parsed<()> {
-        let (at, Token::Quoted(text) | Token::Text(text)) = (self.at(), self.peek().clone()) else {
+    fn source(&mut self, statement: &mut Statement) -> ParseResult<()> {
+        let (at, SqlToken::Quoted(text) | SqlToken::Text(text)) = (self.at(), self.peek().clone()) else {
             return Err(self.expected("a topic filter in quotes, such as \"farm/#\","));
         };
         self.next += 1;
@@ -182,15 +186,15 @@ impl Parser {
 
     // ---- Expressions ----
 
-    fn after(&mut self, keyword: &str) -> Parsed<Option<Expr>> {
+    fn after(&mut self, keyword: &str) -> ParseResult<Option<Expr>> {
         self.takes(keyword).then(|| self.expression()).transpose()
     }
 
-    fn expression(&mut self) -> Parsed<Expr> {
+    fn expression(&mut self) -> ParseResult<Expr> {
         self.nested(|parser| parser.chain(0))
     }
 
-    fn nested(&mut self, read: impl FnOnce(&mut Parser) -> Parsed<Expr>) -> Parsed<Expr> {
+    fn nested(&mut self, read: impl FnOnce(&mut SqlParser) -> ParseResult<Expr>) -> ParseResult<Expr> {
         if self.depth == DEPTH_MAX {
             return Err(MistakeAt(self.at(), format!("this is nested more than {DEPTH_MAX} levels deep")));
         }
@@ -200,7 +204,7 @@ impl Parser {
         expr
     }
 
-    fn chain(&mut self, level: usize) -> Parsed<Expr> {
+    fn chain(&mut self, level: usize) -> ParseResult<Expr> {
         let Some(operators) = PRECEDENCE.get(level) else { return self.signed() };
         if level == COMPARISON && self.takes("not") {
             return Ok(Expr::Not(Box::new(self.nested(|parser| parser.chain(level))?)));
@@ -222,7 +226,7 @@ impl Parser {
     }
 
     /// Reads `[NOT] IN (...)` or `IS [NOT] NULL`, if one follows.
-    fn test_of(&mut self, operand: Expr) -> Parsed<Expr> {
+    fn test_of(&mut self, operand: Expr) -> ParseResult<Expr> {
         let (is_null_test, is_negated) = (self.takes("is"), self.takes("not"));
         let test = if is_null_test {
             self.expect("null")?;
@@ -238,22 +242,24 @@ impl Parser {
         Ok(if is_negated { Expr::Not(Box::new(test)) } else { test })
     }
 
-    fn signed(&mut self) -> Parsed<Expr> {
+    fn signed(&mut self) -> ParseResult<Expr> {
         if !self.takes("-") {
             self.takes("+");
             return self.path();
         }
-        Ok(match self.nested(Parser::signed)? {
+        Ok(match self.nested(SqlParser::signed)? {
             Expr::Constant(Value::Int(number)) => Expr::Constant(Value::Int(-number)),
-            other => Expr::Chain(Box::new(Expr::Constant(Value::Int(0))), vec![(Operator::Subtract, other)]),
+            other => {
+                Expr::Chain(Box::new(Expr::Constant(Value::Int(0))), vec![(SqlOperator::Subtract, other)])
+            }
         })
     }
 
-    fn path(&mut self) -> Parsed<Expr> {
+    fn path(&mut self) -> ParseResult<Expr> {
         let (root, mut steps) = (self.operand()?, Vec::new());
         loop {
             if !self.is_at_spread() && self.takes(".") {
-                steps.push(Step::Key(self.name()?));
+                steps.push(PathStep::Key(self.name()?));
             } else if self.takes("[") {
                 steps.push(self.index()?);
                 self.expect("]")?;
@@ -263,49 +269,49 @@ impl Parser {
         }
     }
 
-    fn index(&mut self) -> Parsed<Step> {
+    fn index(&mut self) -> ParseResult<PathStep> {
         let at = self.at();
         match (self.expression()?, self.after("..")?) {
             (Expr::Constant(Value::Int(0)), _) | (_, Some(Expr::Constant(Value::Int(0)))) => {
                 Err(MistakeAt(at, "arrays count from 1: write [1] for the first element".to_owned()))
             }
             (Expr::Constant(Value::Int(from)), Some(Expr::Constant(Value::Int(to)))) => {
-                Ok(Step::Range(from, to))
+                Ok(PathStep::Range(from, to))
             }
             (_, Some(_)) => Err(MistakeAt(at, "a range has two numbers, as in [1..3]".to_owned())),
-            (index, None) => Ok(Step::Index(index)),
+            (index, None) => Ok(PathStep::Index(index)),
         }
     }
 
-    fn operand(&mut self) -> Parsed<Expr> {
+    fn operand(&mut self) -> ParseResult<Expr> {
         let (at, token) = (self.at(), self.peek().clone());
         if self.takes("case") {
             return self.case();
         }
-        if matches!(token, Token::End) || KEYWORDS.iter().any(|keyword| self.is_at(keyword)) {
+        if matches!(token, SqlToken::End) || KEYWORDS.iter().any(|keyword| self.is_at(keyword)) {
             return Err(self.expected("a field or a value"));
         }
         self.next += 1;
         match token {
-            Token::Number(number) => Ok(Expr::Constant(number)),
-            Token::Text(text) => Ok(Expr::Constant(Value::Text(text))),
-            Token::Quoted(name) => Ok(Expr::Name(at, name, true)),
-            Token::Word(name) if self.takes("(") => self.call(at, &name),
-            Token::Word(name) => Ok(match &*name.to_ascii_lowercase() {
+            SqlToken::Number(number) => Ok(Expr::Constant(number)),
+            SqlToken::Text(text) => Ok(Expr::Constant(Value::Text(text))),
+            SqlToken::Quoted(name) => Ok(Expr::Name(at, name, true)),
+            SqlToken::Word(name) if self.takes("(") => self.call(at, &name),
+            SqlToken::Word(name) => Ok(match &*name.to_ascii_lowercase() {
                 "null" => Expr::Constant(Value::Null),
                 truth @ ("true" | "false") => Expr::Constant((truth == "true").into()),
                 _ => Expr::Name(at, name, false),
             }),
-            Token::Symbol("[") => Ok(Expr::Array(self.arguments("]")?)),
-            Token::Symbol("(") => self.expression().and_then(|inner| self.expect(")").map(|()| inner)),
-            Token::Symbol(_) | Token::End => {
+            SqlToken::Symbol("[") => Ok(Expr::Array(self.arguments("]")?)),
+            SqlToken::Symbol("(") => self.expression().and_then(|inner| self.expect(")").map(|()| inner)),
+            SqlToken::Symbol(_) | SqlToken::End => {
                 self.next -= 1;
                 Err(self.expected("a field or a value"))
             }
         }
     }
 
-    fn case(&mut self) -> Parsed<Expr> {
+    fn case(&mut self) -> ParseResult<Expr> {
         let subject = (!self.is_at("when")).then(|| self.expression().map(Box::new)).transpose()?;
         let mut branches = Vec::new();
         while branches.is_empty() || self.is_at("when") {
@@ -319,7 +325,7 @@ impl Parser {
         Ok(Expr::Case { subject, branches, otherwise })
     }
 
-    fn call(&mut self, at: usize, name: &str) -> Parsed<Expr> {
+    fn call(&mut self, at: usize, name: &str) -> ParseResult<Expr> {
         let arguments = self.arguments(")")?;
         let function = functions::find(name, arguments.len()).map_err(|reason| MistakeAt(at, reason))?;
         let regex = match arguments.get(1) {
@@ -339,14 +345,14 @@ impl Parser {
     }
 
     /// Reads expressions between commas, and the symbol after them.
-    fn arguments(&mut self, end: &str) -> Parsed<Vec<Expr>> {
-        let arguments = if self.is_at(end) { Vec::new() } else { self.list(Parser::expression)? };
+    fn arguments(&mut self, end: &str) -> ParseResult<Vec<Expr>> {
+        let arguments = if self.is_at(end) { Vec::new() } else { self.list(SqlParser::expression)? };
         self.expect(end).map(|()| arguments)
     }
 
     // ---- Tokens ----
 
-    fn list<T>(&mut self, mut read: impl FnMut(&mut Parser) -> Parsed<T>) -> Parsed<Vec<T>> {
+    fn list<T>(&mut self, mut read: impl FnMut(&mut SqlParser) -> ParseResult<T>) -> ParseResult<Vec<T>> {
         let mut list = vec![read(self)?];
         while self.takes(",") {
             list.push(read(self)?);
@@ -354,15 +360,16 @@ impl Parser {
         Ok(list)
     }
 
-    fn name(&mut self) -> Parsed<SmolStr> {
-        let (Token::Word(name) | Token::Quoted(name) | Token::Text(name)) = self.peek().clone() else {
+    fn name(&mut self) -> ParseResult<SmolStr> {
+        let (SqlToken::Word(name) | SqlToken::Quoted(name) | SqlToken::Text(name)) = self.peek().clone()
+        else {
             return Err(self.expected("a name"));
         };
         self.next += 1;
         Ok(name)
     }
 
-    fn peek(&self) -> &Token {
+    fn peek(&self) -> &SqlToken {
         &self.tokens[self.next].1
     }
 
@@ -378,14 +385,14 @@ impl Parser {
     /// Returns whether this keyword or symbol is next.
     fn is_at(&self, text: &str) -> bool {
         match self.peek() {
-            Token::Word(word) => word.eq_ignore_ascii_case(text),
-            Token::Symbol(symbol) => *symbol == text,
+            SqlToken::Word(word) => word.eq_ignore_ascii_case(text),
+            SqlToken::Symbol(symbol) => *symbol == text,
             _ => false,
         }
     }
 
     fn is_at_spread(&self) -> bool {
-        self.is_at(".") && self.tokens[self.next + 1].1 == Token::Symbol("*")
+        self.is_at(".") && self.tokens[self.next + 1].1 == SqlToken::Symbol("*")
     }
 
     fn takes(&mut self, text: &str) -> bool {
@@ -394,16 +401,16 @@ impl Parser {
         is_next
     }
 
-    fn expect(&mut self, text: &str) -> Parsed<()> {
+    fn expect(&mut self, text: &str) -> ParseResult<()> {
         if self.takes(text) { Ok(()) } else { Err(self.expected(&text.to_ascii_uppercase())) }
     }
 
     fn expected(&self, what: &str) -> MistakeAt {
         let found = match self.peek() {
-            Token::Word(text) | Token::Quoted(text) | Token::Text(text) => format!("{text:?}"),
-            Token::Symbol(symbol) => format!("{symbol:?}"),
-            Token::Number(_) => "a number".to_owned(),
-            Token::End => "the end".to_owned(),
+            SqlToken::Word(text) | SqlToken::Quoted(text) | SqlToken::Text(text) => format!("{text:?}"),
+            SqlToken::Symbol(symbol) => format!("{symbol:?}"),
+            SqlToken::Number(_) => "a number".to_owned(),
+            SqlToken::End => "the end".to_owned(),
         };
         let advice = match () {
             () if self.is_at("like") => ": write regex_match(text, 'pattern'), or =~ for topics",
@@ -418,13 +425,13 @@ impl Parser {
     }
 }
 
-fn check_comparison(operator: Operator, operand: &Expr, is_first: bool) -> Result<(), String> {
+fn check_comparison(operator: SqlOperator, operand: &Expr, is_first: bool) -> Result<(), String> {
     match (operator, operand) {
         _ if !is_first => Err("comparisons do not chain: join them with AND".to_owned()),
         (_, Expr::Constant(Value::Null)) => {
             Err("a comparison with null is never true: write is_null(...)".to_owned())
         }
-        (Operator::Matches, Expr::Constant(Value::Text(filter))) => TopicFilter::parse(filter)
+        (SqlOperator::Matches, Expr::Constant(Value::Text(filter))) => TopicFilter::parse(filter)
             .map(drop)
             .map_err(|error| format!("{filter:?} is no topic filter: {error}")),
         _ => Ok(()),

@@ -3,11 +3,11 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::{Input, Value};
+use super::{RuleInput, Value};
 
 /// The parts of a publish that are neither its topic nor its payload.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PublishProperties {
+pub struct RulePublishProperties {
     /// The retain flag.
     pub retain: bool,
     /// The Message Expiry Interval, from the making of the row on.
@@ -24,9 +24,9 @@ pub struct PublishProperties {
     pub users: Vec<(SmolStr, SmolStr)>,
 }
 
-impl PublishProperties {
+impl RulePublishProperties {
     /// Reads them from the fields `flags` and `pub_props`, which a dead letter has, too.
-    pub fn of(input: &Input<'_>) -> PublishProperties {
+    pub fn of(input: &RuleInput<'_>) -> RulePublishProperties {
         let get = |object: &Value, name: &str| match object {
             Value::Object(fields) => fields.get(name).cloned().unwrap_or_default(),
             _ => Value::Null,
@@ -39,7 +39,7 @@ impl PublishProperties {
             }
             _ => Vec::new(),
         };
-        PublishProperties {
+        RulePublishProperties {
             retain: get(&input.field("flags"), "retain") == Value::Bool(true),
             expiry_secs: get(&all, "Message-Expiry-Interval").as_float().map(|seconds| seconds as u32),
             is_utf8: get(&all, "Payload-Format-Indicator").as_float().map(|indicator| indicator == 1.0),

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::value::BoundedBuffer;
-use super::{Fields, PublishProperties, RuleEvent, RuleFailure, Value};
+use super::{ObjectFields, RuleEvent, RuleFailure, RulePublishProperties, Value};
 
 /// The most bytes of a row, and of any value. A frame between nodes has room for them.
 pub const ROW_BYTES_MAX: usize = 15 << 20;
@@ -24,7 +24,7 @@ pub struct Row {
     /// The cause of the row.
     pub origin: RowOrigin,
     /// The content.
-    pub fields: Fields,
+    pub fields: ObjectFields,
     /// The reason why it is a dead letter.
     pub reason: Option<String>,
 }
@@ -42,7 +42,7 @@ pub struct RowOrigin {
     pub failed_on: Option<RuleEvent>,
     /// The properties of the publish, if a sink of the rule keeps them.
     #[serde(skip)]
-    pub properties: Option<Arc<PublishProperties>>,
+    pub properties: Option<Arc<RulePublishProperties>>,
 }
 
 /// The identifier of a row. It is written as 32 hexadecimal digits, which begin with the time.
@@ -58,7 +58,7 @@ pub struct RowId {
 pub struct RowIds(RowId);
 
 #[derive(Serialize, Deserialize)]
-enum Token<'a> {
+enum RowToken<'a> {
     Null,
     Bool(bool),
     Int(i128),
@@ -138,7 +138,7 @@ fn write(item: &impl Serialize, out: &mut BoundedBuffer) -> Result<(), RuleFailu
     postcard::to_io(item, out).map(drop).map_err(|_| RuleFailure::too_long())
 }
 
-fn write_fields(fields: &Fields, out: &mut BoundedBuffer, levels: usize) -> Result<(), RuleFailure> {
+fn write_fields(fields: &ObjectFields, out: &mut BoundedBuffer, levels: usize) -> Result<(), RuleFailure> {
     fields
         .iter()
         .try_for_each(|(name, value)| write(name, out).and_then(|()| write_value(value, out, levels)))
@@ -147,18 +147,18 @@ fn write_fields(fields: &Fields, out: &mut BoundedBuffer, levels: usize) -> Resu
 fn write_value(value: &Value, out: &mut BoundedBuffer, levels: usize) -> Result<(), RuleFailure> {
     let levels = levels.checked_sub(1).ok_or("the row is nested too deeply")?;
     match value {
-        Value::Null => write(&Token::Null, out),
-        Value::Bool(truth) => write(&Token::Bool(*truth), out),
-        Value::Int(number) => write(&Token::Int(*number), out),
-        Value::Float(number) => write(&Token::Float(*number), out),
-        Value::Text(text) => write(&Token::Text(text), out),
-        Value::Binary(bytes) => write(&Token::Binary(bytes), out),
+        Value::Null => write(&RowToken::Null, out),
+        Value::Bool(truth) => write(&RowToken::Bool(*truth), out),
+        Value::Int(number) => write(&RowToken::Int(*number), out),
+        Value::Float(number) => write(&RowToken::Float(*number), out),
+        Value::Text(text) => write(&RowToken::Text(text), out),
+        Value::Binary(bytes) => write(&RowToken::Binary(bytes), out),
         Value::Array(values) => {
-            write(&Token::Array(values.len()), out)?;
+            write(&RowToken::Array(values.len()), out)?;
             values.iter().try_for_each(|value| write_value(value, out, levels))
         }
         Value::Object(fields) => {
-            write(&Token::Object(fields.len()), out).and_then(|()| write_fields(fields, out, levels))
+            write(&RowToken::Object(fields.len()), out).and_then(|()| write_fields(fields, out, levels))
         }
     }
 }
@@ -169,8 +169,8 @@ fn read<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> Option<T> {
     Some(item)
 }
 
-fn read_fields(bytes: &mut &[u8], count: usize, levels: usize) -> Option<Fields> {
-    let mut fields = Fields::new();
+fn read_fields(bytes: &mut &[u8], count: usize, levels: usize) -> Option<ObjectFields> {
+    let mut fields = ObjectFields::new();
     for _ in 0..count {
         fields.insert(read::<&str>(bytes)?.into(), read_value(bytes, levels)?);
     }
@@ -180,13 +180,13 @@ fn read_fields(bytes: &mut &[u8], count: usize, levels: usize) -> Option<Fields>
 fn read_value(bytes: &mut &[u8], levels: usize) -> Option<Value> {
     let levels = levels.checked_sub(1)?;
     Some(match read(bytes)? {
-        Token::Null => Value::Null,
-        Token::Bool(truth) => truth.into(),
-        Token::Int(number) => Value::Int(number),
-        Token::Float(number) => Value::finite(number).ok()?,
-        Token::Text(text) => text.into(),
-        Token::Binary(binary) => Value::of_bytes(binary),
-        Token::Array(count) => (0..count).map(|_| read_value(bytes, levels)).collect::<Option<_>>()?,
-        Token::Object(count) => read_fields(bytes, count, levels)?.into(),
+        RowToken::Null => Value::Null,
+        RowToken::Bool(truth) => truth.into(),
+        RowToken::Int(number) => Value::Int(number),
+        RowToken::Float(number) => Value::finite(number).ok()?,
+        RowToken::Text(text) => text.into(),
+        RowToken::Binary(binary) => Value::of_bytes(binary),
+        RowToken::Array(count) => (0..count).map(|_| read_value(bytes, levels)).collect::<Option<_>>()?,
+        RowToken::Object(count) => read_fields(bytes, count, levels)?.into(),
     })
 }

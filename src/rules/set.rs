@@ -38,7 +38,7 @@ struct RuleTable {
 
 /// A rule that runs.
 #[derive(Debug)]
-pub struct Rule {
+pub struct SqlRule {
     /// Its name.
     pub name: SmolStr,
     /// Its statement.
@@ -75,12 +75,12 @@ pub struct SinkKeys {
 
 /// All rules.
 #[derive(Default)]
-pub struct RuleSet {
-    rules: Vec<Arc<Rule>>,
+pub struct SqlRuleSet {
+    rules: Vec<Arc<SqlRule>>,
     /// The indexes of the rules by their filters. There is no root while no rule has one.
     index: FilterIndex<Vec<usize>>,
     root: Option<NodeId>,
-    by_event: [Vec<Arc<Rule>>; RuleEvent::NAMED.len() + 1],
+    by_event: [Vec<Arc<SqlRule>>; RuleEvent::NAMED.len() + 1],
 }
 
 impl RuleConfig {
@@ -145,18 +145,22 @@ impl SinkKeys {
     }
 }
 
-impl RuleSet {
+impl SqlRuleSet {
     /// Creates the set. Rules go on with the counts of those in `former` that have their names. `keeping` names the sinks
     /// that need the properties of each publish.
-    pub fn new(configs: impl IntoIterator<Item = RuleConfig>, keeping: &[&str], former: &RuleSet) -> RuleSet {
+    pub fn new(
+        configs: impl IntoIterator<Item = RuleConfig>,
+        keeping: &[&str],
+        former: &SqlRuleSet,
+    ) -> SqlRuleSet {
         let counts: std::collections::HashMap<_, _> =
             former.rules.iter().map(|it| (&*it.name, &it.counts)).collect();
-        let mut set = RuleSet::default();
+        let mut set = SqlRuleSet::default();
         for RuleConfig { name, statement, to, .. } in configs {
             let counts = counts.get(&*name).map(|counts| Arc::clone(counts)).unwrap_or_default();
             let sinks = to.iter().filter_map(|sink| SinkKeys::of(sink)).collect();
             let keeps_properties = to.iter().any(|sink| keeping.contains(&sink.as_str()));
-            let rule = Arc::new(Rule { name: name.into(), statement, sinks, keeps_properties, counts });
+            let rule = Arc::new(SqlRule { name: name.into(), statement, sinks, keeps_properties, counts });
             for filter in &rule.statement.filters {
                 let root = *set.root.get_or_insert_with(|| set.index.add_root());
                 set.index.value_mut(root, filter, |_| false).push(set.rules.len());
@@ -168,12 +172,12 @@ impl RuleSet {
     }
 
     /// Returns all rules, in the order of the configuration.
-    pub fn all(&self) -> &[Arc<Rule>] {
+    pub fn all(&self) -> &[Arc<SqlRule>] {
         &self.rules
     }
 
     /// Returns the rules of a topic, each once.
-    pub fn of_topic(&self, topic: Topic<'_>) -> Box<[Arc<Rule>]> {
+    pub fn of_topic(&self, topic: Topic<'_>) -> Box<[Arc<SqlRule>]> {
         let mut found = Vec::new();
         self.index.find_covering(
             self.root.as_slice(),
@@ -190,7 +194,7 @@ impl RuleSet {
     }
 
     /// Returns the rules of an event.
-    pub fn of_event(&self, event: RuleEvent) -> &[Arc<Rule>] {
+    pub fn of_event(&self, event: RuleEvent) -> &[Arc<SqlRule>] {
         &self.by_event[event as usize]
     }
 }

@@ -3,9 +3,9 @@
 use regex_lite::Regex;
 use smol_str::SmolStr;
 
-use super::functions::Function;
+use super::functions::SqlFunction;
 use super::mistake::MistakeAt;
-use super::operators::Operator;
+use super::operators::SqlOperator;
 use super::{RuleEvent, SqlMistake, Value, names, parser};
 use crate::topic::TopicFilter;
 
@@ -22,7 +22,7 @@ pub struct Statement {
     /// The other occasions on which it runs.
     pub events: Vec<RuleEvent>,
     /// The fields of FOREACH, and then those of SELECT or DO.
-    pub(super) columns: Vec<Column>,
+    pub(super) columns: Vec<StatementColumn>,
     /// The number of fields of FOREACH. The last of them is the array.
     pub(super) outer: usize,
     pub(super) incase: Option<Expr>,
@@ -40,7 +40,7 @@ pub(super) struct ClausePlaces {
 
 /// A field of SELECT, FOREACH or DO.
 #[derive(Debug)]
-pub(super) struct Column {
+pub(super) struct StatementColumn {
     /// Its place in the row. It is empty for `*`, and for `object.*`, whose expression is the object.
     pub path: Vec<SmolStr>,
     /// Whether later fields and conditions know it by its path.
@@ -63,11 +63,11 @@ pub(super) enum Expr {
     Columns(Vec<usize>),
     /// The element of FOREACH.
     Item,
-    Path(Box<Expr>, Vec<Step>),
+    Path(Box<Expr>, Vec<PathStep>),
     Array(Vec<Expr>),
     Not(Box<Expr>),
     /// Operators of one precedence, from left to right.
-    Chain(Box<Expr>, Vec<(Operator, Expr)>),
+    Chain(Box<Expr>, Vec<(SqlOperator, Expr)>),
     In(Box<Expr>, Vec<Expr>),
     Case {
         subject: Option<Box<Expr>>,
@@ -75,12 +75,12 @@ pub(super) enum Expr {
         otherwise: Box<Expr>,
     },
     /// A function with its arguments, its regular expression if it takes one, and its byte in the statement.
-    Call(&'static Function, Vec<Expr>, Option<Regex>, usize),
+    Call(&'static SqlFunction, Vec<Expr>, Option<Regex>, usize),
 }
 
 /// A step of a path. Indexes count from 1, or from -1 at the end.
 #[derive(Debug)]
-pub(super) enum Step {
+pub(super) enum PathStep {
     Key(SmolStr),
     Index(Expr),
     Range(i128, i128),
@@ -105,7 +105,7 @@ impl Statement {
 
     /// Returns `SELECT *` for these topics.
     pub fn everything_of(filters: Vec<TopicFilter>) -> Statement {
-        Statement { filters, columns: vec![Column::star()], ..Statement::default() }
+        Statement { filters, columns: vec![StatementColumn::star()], ..Statement::default() }
     }
 
     /// Returns the publish if FROM has a topic, and otherwise its first event.
@@ -114,9 +114,9 @@ impl Statement {
     }
 }
 
-impl Column {
-    pub fn star() -> Column {
-        Column { path: Vec::new(), is_alias: false, expr: Expr::Field("*"), at: 0 }
+impl StatementColumn {
+    pub fn star() -> StatementColumn {
+        StatementColumn { path: Vec::new(), is_alias: false, expr: Expr::Field("*"), at: 0 }
     }
 
     /// Returns whether it is `*`, and not `object.*`.
@@ -143,7 +143,7 @@ impl Expr {
             Expr::Path(root, steps) => {
                 let indexes = steps
                     .iter_mut()
-                    .filter_map(|step| if let Step::Index(index) = step { Some(index) } else { None });
+                    .filter_map(|step| if let PathStep::Index(index) = step { Some(index) } else { None });
                 indexes.chain([&mut **root]).collect()
             }
             Expr::Array(list) | Expr::Call(_, list, ..) => list.iter_mut().collect(),

@@ -5,7 +5,7 @@ use std::fmt;
 use smol_str::SmolStr;
 
 use super::functions::entered;
-use super::{Fields, RuleFailure, Value};
+use super::{ObjectFields, RuleFailure, Value};
 
 /// A text with places for the fields of a row.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,7 +55,7 @@ impl RowTemplate {
     }
 
     /// Returns the value of a template that is one place and nothing else, or `None` for any other template.
-    pub fn whole(&self, fields: &Fields) -> Option<Result<Value, RuleFailure>> {
+    pub fn whole(&self, fields: &ObjectFields) -> Option<Result<Value, RuleFailure>> {
         match &self.places[..] {
             [(before, path)] if before.is_empty() && self.end.is_empty() => Some(find(fields, path)),
             _ => None,
@@ -63,7 +63,7 @@ impl RowTemplate {
     }
 
     /// Fills the places with the bytes of their values.
-    pub fn fill_as_is(&self, fields: &Fields) -> Result<Vec<u8>, RuleFailure> {
+    pub fn fill_as_is(&self, fields: &ObjectFields) -> Result<Vec<u8>, RuleFailure> {
         self.fill(fields, |_, value, filled| {
             filled.extend_from_slice(value);
             Ok(())
@@ -73,7 +73,7 @@ impl RowTemplate {
     /// Fills the places. `escape` gets the name of a place, unless that has dots, and its bytes, and appends them.
     pub fn fill(
         &self,
-        fields: &Fields,
+        fields: &ObjectFields,
         escape: impl Fn(&str, &[u8], &mut Vec<u8>) -> Result<(), RuleFailure>,
     ) -> Result<Vec<u8>, RuleFailure> {
         let mut filled = Vec::new();
@@ -87,7 +87,7 @@ impl RowTemplate {
     }
 }
 
-fn find(fields: &Fields, path: &[SmolStr]) -> Result<Value, RuleFailure> {
+fn find(fields: &ObjectFields, path: &[SmolStr]) -> Result<Value, RuleFailure> {
     let Some((first, rest)) = path.split_first() else { return Ok(fields.clone().into()) };
     let step = |value: Value, key| {
         if let Value::Object(inner) = entered(&value) { inner.get(key).cloned() } else { None }

@@ -13,7 +13,7 @@ pub(super) fn run(sql: &str, payload: &[u8]) -> Result<Json, String> {
         _ => Value::Null,
     };
     let (input, mut ids, mut rows) =
-        (Input::new(statement.first_event(), payload, &field, NOW_NS), RowIds::new(7), Vec::new());
+        (RuleInput::new(statement.first_event(), payload, &field, NOW_NS), RowIds::new(7), Vec::new());
     let result = statement.run(&input, &mut || ids.next(NOW_NS), &mut |id, fields| {
         let row = Row { id, origin: RowOrigin::default(), fields, reason: None };
         assert_eq!(Row::decode(&row.encode()?).as_ref(), Some(&row));
@@ -320,8 +320,11 @@ fn identifiers_differ_when_the_clock_stands_or_is_set_back() {
 #[test]
 fn a_rule_is_found_once_by_topic_and_by_event() {
     let rule = |name, from| RuleConfig::new(name, &format!("SELECT * FROM {from}"), &["s"]).unwrap();
-    let set =
-        RuleSet::new([rule("a", "'a/#', '+/b'"), rule("b", "'#', '$events/#'")], &[], &RuleSet::default());
+    let set = SqlRuleSet::new(
+        [rule("a", "'a/#', '+/b'"), rule("b", "'#', '$events/#'")],
+        &[],
+        &SqlRuleSet::default(),
+    );
     let found = |topic| {
         set.of_topic(Topic::new(topic).unwrap()).iter().map(|it| it.name.to_string()).collect::<String>()
     };

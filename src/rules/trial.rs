@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Fields, Input, PublishFields, RowIds, RuleEvent, SqlMistake, Statement, Value};
+use super::{ObjectFields, PublishFields, RowIds, RuleEvent, RuleInput, SqlMistake, Statement, Value};
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::topic::Topic;
@@ -41,7 +41,12 @@ pub enum TrialError {
 
 impl TrialMessage {
     /// Returns the rows of a statement, or `None` if no filter of its FROM matches the topic.
-    pub fn run(&self, sql: &str, payload: &[u8], now_ns: u64) -> Result<Option<Vec<Fields>>, TrialError> {
+    pub fn run(
+        &self,
+        sql: &str,
+        payload: &[u8],
+        now_ns: u64,
+    ) -> Result<Option<Vec<ObjectFields>>, TrialError> {
         let statement = Statement::parse_new(sql)?;
         let event = statement.first_event();
         let topic =
@@ -62,7 +67,7 @@ impl TrialMessage {
         };
         let (mut ids, mut rows, mut bytes) = (RowIds::new(0), Vec::new(), 0);
         statement.run(
-            &Input::new(event, payload, &field, now_ns),
+            &RuleInput::new(event, payload, &field, now_ns),
             &mut || ids.next(now_ns),
             &mut |_, fields| {
                 bytes += Value::from(fields.clone()).to_json()?.len();

@@ -13,7 +13,7 @@ use smol_str::SmolStr;
 use super::{ROW_BYTES_MAX, RuleFailure};
 
 /// The fields of an object or a row.
-pub type Fields = BTreeMap<SmolStr, Value>;
+pub type ObjectFields = BTreeMap<SmolStr, Value>;
 
 /// A value. Clones share their content.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -34,7 +34,7 @@ pub enum Value {
     /// An array.
     Array(Arc<[Value]>),
     /// An object.
-    Object(Arc<Fields>),
+    Object(Arc<ObjectFields>),
 }
 
 impl Value {
@@ -45,7 +45,7 @@ impl Value {
 
     /// Returns an object with these fields.
     pub fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> Value {
-        fields.into_iter().map(|(name, value)| (name.into(), value)).collect::<Fields>().into()
+        fields.into_iter().map(|(name, value)| (name.into(), value)).collect::<ObjectFields>().into()
     }
 
     /// Returns the value for an answer of the HTTP API. Whole numbers beyond 64 bits are texts there.
@@ -187,8 +187,8 @@ impl From<u64> for Value {
     }
 }
 
-impl From<Fields> for Value {
-    fn from(fields: Fields) -> Value {
+impl From<ObjectFields> for Value {
+    fn from(fields: ObjectFields) -> Value {
         Value::Object(Arc::new(fields))
     }
 }

@@ -1,7 +1,7 @@
 //! Acknowledgements for a publishing client. They are sent in the order of its PUBLISH packets [MQTT-4.6.0-2,
 //! MQTT-4.6.0-3].
 //!
-//! A publish may have to wait until other nodes have confirmed it. They refer to it by its [`Slot`], the position in
+//! A publish may have to wait until other nodes have confirmed it. They refer to it by its [`AckSlot`], the position in
 //! the ring. All complete entries at the front of the ring are sent together.
 
 use std::collections::VecDeque;
@@ -11,11 +11,11 @@ use crate::sparse::Empty;
 
 /// Identifies one publish of one session, by its position among all publishes that ever entered the ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Slot(pub u64);
+pub struct AckSlot(pub u64);
 
 /// An acknowledgement to be sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Owed {
+pub struct OwedAck {
     /// The packet identifier of the PUBLISH.
     pub packet_id: PacketId,
     /// 1 for PUBACK, 2 for PUBREC.
@@ -25,8 +25,8 @@ pub struct Owed {
 }
 
 #[derive(Debug)]
-struct Entry {
-    owed: Owed,
+struct AckEntry {
+    owed: OwedAck,
     /// Number of missing confirmations.
     pending: u32,
     /// Whether the publish, or its repetition, came on the current connection.
@@ -38,7 +38,7 @@ struct Entry {
 /// Publishes whose acknowledgement waits, in order of arrival.
 #[derive(Debug, Default)]
 pub struct AckRing {
-    entries: VecDeque<Entry>,
+    entries: VecDeque<AckEntry>,
     first: u64,
     /// Number of QoS 1 entries from the current connection.
     at_least_once: usize,
@@ -67,28 +67,28 @@ impl AckRing {
 
     /// Adds a publish that waits for `pending` confirmations. With 0, it only waits for earlier publishes. `wanted` is
     /// whether it came on the current connection.
-    pub fn push(&mut self, owed: Owed, pending: u32, wanted: bool) -> Slot {
+    pub fn push(&mut self, owed: OwedAck, pending: u32, wanted: bool) -> AckSlot {
         self.at_least_once += usize::from(wanted && owed.qos == QoS::AtLeastOnce);
-        self.entries.push_back(Entry { owed, pending, wanted, is_stored: false });
-        Slot(self.first + self.entries.len() as u64 - 1)
+        self.entries.push_back(AckEntry { owed, pending, wanted, is_stored: false });
+        AckSlot(self.first + self.entries.len() as u64 - 1)
     }
 
     /// Notes one confirmation for `slot`. Call [`AckRing::pop_ready`] afterwards. Returns whether the publish has left the
     /// [unconfirmed](AckRing::unconfirmed) ones, and gets no PUBREC for which the session would be saved.
-    pub fn confirm(&mut self, slot: Slot) -> bool {
+    pub fn confirm(&mut self, slot: AckSlot) -> bool {
         let Some(entry) = self.entry(slot) else { return false };
         entry.pending = entry.pending.saturating_sub(1);
         !entry.wanted && entry.pending == 0 && entry.owed.qos == QoS::ExactlyOnce
     }
 
     /// Notes that the publish of `slot` is stored for the nodes that have not confirmed it.
-    pub fn note_stored(&mut self, slot: Slot) {
+    pub fn note_stored(&mut self, slot: AckSlot) {
         if let Some(entry) = self.entry(slot) {
             entry.is_stored = true;
         }
     }
 
-    fn entry(&mut self, slot: Slot) -> Option<&mut Entry> {
+    fn entry(&mut self, slot: AckSlot) -> Option<&mut AckEntry> {
         self.entries.get_mut(slot.0.checked_sub(self.first)? as usize)
     }
 
@@ -109,7 +109,7 @@ impl AckRing {
     }
 
     /// Returns the next acknowledgement that can be sent.
-    pub fn pop_ready(&mut self) -> Option<Owed> {
+    pub fn pop_ready(&mut self) -> Option<OwedAck> {
         while self.entries.front()?.pending == 0 {
             let entry = self.entries.pop_front()?;
             self.first += 1;
@@ -135,8 +135,8 @@ impl AckRing {
 mod tests {
     use super::*;
 
-    fn owed(id: u16, qos: QoS) -> Owed {
-        Owed { packet_id: PacketId::new(id).expect("not zero"), qos, reason: ReasonCode::Success }
+    fn owed(id: u16, qos: QoS) -> OwedAck {
+        OwedAck { packet_id: PacketId::new(id).expect("not zero"), qos, reason: ReasonCode::Success }
     }
 
     #[test]
@@ -163,7 +163,7 @@ mod tests {
         assert!(ring.pop_ready().is_some());
         ring.push(owed(2, QoS::AtLeastOnce), 1, true);
         ring.confirm(slot);
-        ring.confirm(Slot(99));
+        ring.confirm(AckSlot(99));
         assert_eq!(ring.pop_ready(), None);
     }
 

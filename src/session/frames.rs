@@ -73,7 +73,7 @@ pub struct Frames<'a> {
 struct Encodings {
     bytes: Vec<u8>,
     /// One entry for each variant that was needed. There are rarely more than two.
-    entries: SmallVec<[Encoded; 2]>,
+    entries: SmallVec<[EncodedPublish; 2]>,
 }
 
 /// The options in which encoded forms differ. Packet identifier and topic alias are written into each copy.
@@ -87,7 +87,7 @@ struct Variant {
 }
 
 #[derive(Clone, Debug)]
-struct Encoded {
+struct EncodedPublish {
     variant: Variant,
     bytes: Range<usize>,
     packet_id_at: usize,
@@ -264,7 +264,7 @@ impl Encodings {
         if !is_shared(application) {
             self.bytes.extend_from_slice(application.payload);
         }
-        self.entries.push(Encoded {
+        self.entries.push(EncodedPublish {
             variant,
             bytes: start..self.bytes.len(),
             packet_id_at: head.packet_id_at.map_or(0, |at| at - start),

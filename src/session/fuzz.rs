@@ -4,11 +4,11 @@ use std::num::NonZeroU16;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::ack_ring::{Owed, Slot};
+use super::ack_ring::{AckSlot, OwedAck};
 use super::frames::Frames;
 use super::image::AcceptLocal;
-use super::saved::SavedMessages;
-use super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
+use super::saved::SavedSessionState;
+use super::{DeliveryOptions, Incoming, Negotiated, Session, SessionLimits};
 use crate::codec::packet::{Ack, PacketId, PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::message::{ApplicationMessage, PublishId};
 use crate::topic::Topic;
@@ -26,8 +26,8 @@ pub(crate) fn fuzz(data: &[u8]) {
         max_queued_bytes: 4096,
         max_outbox_bytes: 1024,
     });
-    let (mut session, mut saved) = (Session::new(limits.clone()), SavedMessages::default());
-    let (mut now, mut slots, mut published) = (Instant::now(), Vec::<Slot>::new(), 0);
+    let (mut session, mut saved) = (Session::new(limits.clone()), SavedSessionState::default());
+    let (mut now, mut slots, mut published) = (Instant::now(), Vec::<AckSlot>::new(), 0);
     for input in data.chunks_exact(2) {
         let [kind, value] = [input[0], input[1]];
         let id = PacketId::new(u16::from(value % 8) + 1).expect("not zero");
@@ -50,7 +50,7 @@ pub(crate) fn fuzz(data: &[u8]) {
             }
             1 => session.handle_disconnected(),
             2 if is_connected && session.handle_publish(qos, id, value & 64 != 0) == Incoming::New => {
-                let owed = Owed { packet_id: id, qos, reason };
+                let owed = OwedAck { packet_id: id, qos, reason };
                 slots.extend(session.acknowledge(owed, u32::from(value >> 7)));
             }
             3 if is_connected => session.handle_puback(&ack, now),
@@ -71,7 +71,7 @@ pub(crate) fn fuzz(data: &[u8]) {
                     expires_at: (value & 8 == 0).then(|| now + Duration::from_secs(2)),
                 };
                 let granted = if kind & 4 == 0 { QoS::ExactlyOnce } else { QoS::AtMostOnce };
-                let delivery = Delivery { qos: granted, retain: false, identifiers: &[], token: None };
+                let delivery = DeliveryOptions { qos: granted, retain: false, identifiers: &[], token: None };
                 let publish = PublishId { origin: 1, number: published };
                 let mut frames = Frames::new(&application, now);
                 frames.set_publish(publish);
@@ -87,7 +87,7 @@ pub(crate) fn fuzz(data: &[u8]) {
                 session.handle_disconnected();
                 let image = session.image().into_portable(now).accept(&AcceptLocal, now);
                 session = Session::from_image(image, limits.clone(), now).expect("it is a session's image");
-                (saved, slots) = (SavedMessages::default(), Vec::new());
+                (saved, slots) = (SavedSessionState::default(), Vec::new());
             }
             15 => drop(session.save(&mut saved)),
             _ => {}

@@ -11,7 +11,7 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use super::reading::PortablePositions;
-use super::window::Window;
+use super::window::InFlightWindow;
 use super::{InFlight, Session, SessionLimits};
 use crate::backlog::Publishes;
 use crate::backlog::{BacklogItem, Blocks, PublishSet, Run, interleave};
@@ -66,7 +66,7 @@ pub struct PortableQueued {
 }
 
 /// Takes over the messages of sessions that arrive from other nodes.
-pub trait Accept {
+pub trait MessageAcceptor {
     /// Converts the token of a message.
     fn accept_token(&self, token: PortableToken) -> DeliveryToken {
         DeliveryToken::local(Arc::new(token.share))
@@ -86,7 +86,7 @@ pub trait Accept {
 /// Accepts messages that no other node has a copy of.
 pub struct AcceptLocal;
 
-impl Accept for AcceptLocal {}
+impl MessageAcceptor for AcceptLocal {}
 
 /// The error for a state that no session can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -143,7 +143,7 @@ impl Session {
         let waiting = messages.split_off(&progress.queue_from);
         let entries = progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number)));
         let mut session = Session {
-            window: Window::restore(progress.first, entries.collect()).ok_or(InvalidState)?,
+            window: InFlightWindow::restore(progress.first, entries.collect()).ok_or(InvalidState)?,
             queue: waiting.into_values().collect(),
             unreleased: progress.unreleased.into_iter().collect(),
             numbered,
@@ -248,7 +248,7 @@ impl<M> MessageImage<M> {
 
 impl MessageImage<PortableQueued> {
     /// Takes over the messages. Those that no client may get are left out.
-    pub fn accept(self, accept: &dyn Accept, now: Instant) -> MessageImage {
+    pub fn accept(self, accept: &dyn MessageAcceptor, now: Instant) -> MessageImage {
         let runs = self.runs.iter().filter_map(|run| accept.accept_run(run)).collect();
         self.map(|queued| queued.into_queued(accept, now)).with_runs(runs)
     }
@@ -320,7 +320,7 @@ impl MessageImage {
             InFlight::Done => false,
         };
         let held = self.progress.window.iter().enumerate().filter(|(_, entry)| is_held(entry));
-        held.map(|(at, _)| Window::id_after(self.progress.first, at)).collect()
+        held.map(|(at, _)| InFlightWindow::id_after(self.progress.first, at)).collect()
     }
 
     /// Returns the messages that the client may not have, oldest first, each with its number or 0. Those that were sent
@@ -350,7 +350,7 @@ impl PortableQueued {
     }
 
     /// Returns the message, unless no client may get it.
-    fn into_queued(self, accept: &dyn Accept, now: Instant) -> Option<QueuedMessage> {
+    fn into_queued(self, accept: &dyn MessageAcceptor, now: Instant) -> Option<QueuedMessage> {
         let token = self.token.map(|token| Arc::new(accept.accept_token(token)));
         // A message with QoS 0 would never be acknowledged.
         let Some(message) = self.message.into_message(now).filter(|_| self.qos != QoS::AtMostOnce) else {

@@ -4,13 +4,13 @@ use std::collections::{HashMap, HashSet, VecDeque};
 
 use super::Session;
 use super::image::MessageImage;
-use super::version::{Dot, Version};
+use super::version::{Dot, SessionVersion};
 use crate::backlog::{BacklogEntry, BacklogItem, Run};
 use crate::message::{PublishId, QueuedMessage};
 
 impl Session {
     /// Removes the queued messages that the client has got from another holding. `own` is this session's version.
-    pub fn forget_delivered(&mut self, own: &Version, other: &MessageImage, version: &Version) {
+    pub fn forget_delivered(&mut self, own: &SessionVersion, other: &MessageImage, version: &SessionVersion) {
         let loose: HashSet<Dot> = other.messages.keys().filter_map(|number| version.dot(*number)).collect();
         let run_with = |number: u64| other.runs.get(other.runs.partition_point(|run| run.last() < number));
         let mut last_run: Option<(u64, Vec<u64>)> = None;

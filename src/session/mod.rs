@@ -44,18 +44,18 @@ use hashbrown::HashSet;
 
 use crate::message::{DeliveryToken, Message, QueuedMessage};
 use crate::sparse::Sparse;
-use ack_ring::{AckRing, Owed, Slot};
+use ack_ring::{AckRing, AckSlot, OwedAck};
 use frames::{CopyOptions, Frames, TooLarge, append_queued};
 pub use limits::SessionLimits;
 use outbound_alias::{Naming, OutboundAliases};
 use outbox::Outbox;
 pub use packed::{PackedProgress, PackedQueue};
-use queue::Queue;
+use queue::SessionQueue;
 pub use reading::MessageSource;
-pub use sent::Sent;
-use twin::Elsewhere;
+pub use sent::SentPacketCounts;
+use twin::MovedSessionState;
 pub use window::InFlight;
-use window::Window;
+use window::InFlightWindow;
 
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, Properties, ProtocolVersion, QoS, ReasonCode};
@@ -83,7 +83,7 @@ pub struct Negotiated {
 
 /// The options of a client's subscriptions for one message.
 #[derive(Clone, Copy, Debug)]
-pub struct Delivery<'a> {
+pub struct DeliveryOptions<'a> {
     /// The highest QoS that was granted.
     pub qos: QoS,
     /// Whether the publisher's retain flag is kept.
@@ -160,11 +160,11 @@ pub struct Session {
     /// written, and then the client may use the identifier for another publish.
     in_doubt: Sparse<Vec<PacketId>>,
     /// Set if messages may arrive from other sources than the session's routes.
-    elsewhere: Option<Box<Elsewhere>>,
-    window: Window,
+    elsewhere: Option<Box<MovedSessionState>>,
+    window: InFlightWindow,
     /// Messages of the window that were not sent on the current connection yet.
     resend: Sparse<VecDeque<PacketId>>,
-    queue: Sparse<Queue>,
+    queue: Sparse<SessionQueue>,
     /// The highest number that a message has got, see [`Session::number_messages`].
     numbered: u64,
     limits: Arc<SessionLimits>,
@@ -177,7 +177,7 @@ pub struct Session {
     /// See [`Session::take_exactly_once`].
     has_sent_exactly_once: bool,
     expired: u64,
-    sent: Sent,
+    sent: SentPacketCounts,
 }
 
 impl Session {
@@ -191,7 +191,7 @@ impl Session {
             unreleased: HashSet::new(),
             in_doubt: Sparse::default(),
             elsewhere: None,
-            window: Window::default(),
+            window: InFlightWindow::default(),
             resend: Sparse::default(),
             queue: Sparse::default(),
             numbered: 0,
@@ -201,7 +201,7 @@ impl Session {
             sends_each: false,
             has_sent_exactly_once: false,
             expired: 0,
-            sent: Sent::default(),
+            sent: SentPacketCounts::default(),
         }
     }
 
@@ -289,7 +289,7 @@ impl Session {
     /// Acknowledges a publish that was routed. The acknowledgement is sent after `pending` confirmations, and after the
     /// acknowledgements of earlier publishes.
     #[inline(always)]
-    pub fn acknowledge(&mut self, owed: Owed, pending: u32) -> Option<Slot> {
+    pub fn acknowledge(&mut self, owed: OwedAck, pending: u32) -> Option<AckSlot> {
         self.free_if_refused(owed);
         if pending == 0 && self.acks.is_empty() {
             self.send_owed(owed);
@@ -300,14 +300,14 @@ impl Session {
 
     /// Like [`Session::acknowledge`], for a publish from an earlier connection. The acknowledgement is only sent if the
     /// client sends the publish again on the current one.
-    pub fn acknowledge_former(&mut self, owed: Owed, pending: u32) -> Option<Slot> {
+    pub fn acknowledge_former(&mut self, owed: OwedAck, pending: u32) -> Option<AckSlot> {
         self.free_if_refused(owed);
         let asked_again_for = owed.qos == QoS::ExactlyOnce && pending > 0 && !owed.reason.is_error();
         asked_again_for.then(|| self.acks.allocate().push(owed, pending, false))
     }
 
     /// Notes one confirmation for a waiting publish.
-    pub fn confirm(&mut self, slot: Slot) {
+    pub fn confirm(&mut self, slot: AckSlot) {
         self.has_sent_exactly_once |= self.acks.allocate().confirm(slot);
         while let Some(owed) = self.acks.allocate().pop_ready() {
             self.send_owed(owed);
@@ -385,7 +385,7 @@ impl Session {
 
     /// Delivers a message that matches subscriptions of the client.
     #[inline]
-    pub fn deliver(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>) -> Delivered {
+    pub fn deliver(&mut self, frames: &mut Frames<'_>, delivery: DeliveryOptions<'_>) -> Delivered {
         match &self.elsewhere {
             None => self.take(frames, delivery),
             Some(_) => self.deliver_from(MessageSource::Route, frames, delivery),
@@ -398,7 +398,7 @@ impl Session {
         &mut self,
         source: MessageSource,
         frames: &mut Frames<'_>,
-        delivery: Delivery<'_>,
+        delivery: DeliveryOptions<'_>,
     ) -> Delivered {
         let qos = frames.application().qos.min(delivery.qos);
         match self.intercept(source, frames, qos, &delivery) {
@@ -407,13 +407,13 @@ impl Session {
         }
     }
 
-    fn take(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>) -> Delivered {
+    fn take(&mut self, frames: &mut Frames<'_>, delivery: DeliveryOptions<'_>) -> Delivered {
         if self.sends_each && delivery.identifiers.len() > 1 {
             return self.take_each(frames, delivery);
         }
         let application = frames.application();
         let qos = application.qos.min(delivery.qos);
-        let Delivery { retain, identifiers, token, .. } = delivery;
+        let DeliveryOptions { retain, identifiers, token, .. } = delivery;
         let writable = self.outbox.len() <= self.limits.max_outbox_bytes;
         let Some(negotiated) = self.negotiated else {
             return match qos {
@@ -486,7 +486,7 @@ impl Session {
         &mut self.outbox
     }
 
-    /// Appends a packet that the broker sends by itself. [`Sent`] does not count it. Returns `false` if nothing is
+    /// Appends a packet that the broker sends by itself. [`SentPacketCounts`] does not count it. Returns `false` if nothing is
     /// sent: the client is not connected, its version has no such packet, or the packet exceeds its limits
     /// [MQTT-3.1.2-24].
     #[inline(always)]
@@ -564,20 +564,20 @@ impl Session {
     }
 
     /// Returns the packets that were sent since the last call.
-    pub fn take_sent(&mut self) -> Sent {
+    pub fn take_sent(&mut self) -> SentPacketCounts {
         std::mem::take(&mut self.sent)
     }
 
     /// Frees the identifier of a refused message [MQTT-4.3.3-9]. That must not wait for the PUBREC: if the connection
     /// ends before it, the repeated message would count as received.
     #[inline(always)]
-    fn free_if_refused(&mut self, owed: Owed) {
+    fn free_if_refused(&mut self, owed: OwedAck) {
         if owed.qos == QoS::ExactlyOnce && owed.reason.is_error() {
             self.unreleased.remove(&owed.packet_id);
         }
     }
 
-    fn send_owed(&mut self, owed: Owed) {
+    fn send_owed(&mut self, owed: OwedAck) {
         match owed.qos {
             QoS::ExactlyOnce => self.send_pubrec(owed.packet_id, owed.reason),
             _ => {
@@ -606,12 +606,12 @@ impl Session {
         self.send(&packet(Ack { packet_id, reason, properties: Properties::NONE }))
     }
 
-    fn enqueue(&mut self, frames: &mut Frames<'_>, qos: QoS, delivery: Delivery<'_>) -> Delivered {
+    fn enqueue(&mut self, frames: &mut Frames<'_>, qos: QoS, delivery: DeliveryOptions<'_>) -> Delivered {
         let message = frames.message().clone();
         let queued = QueuedMessage::new(message, qos, delivery.retain, delivery.identifiers);
         let queued = queued.with_token(delivery.token);
         let limits = &self.limits;
-        let is_full = |queue: &Queue| {
+        let is_full = |queue: &SessionQueue| {
             queue.len() >= limits.max_queued_messages
                 || queue.bytes() + queued.size() > limits.max_queued_bytes
         };

@@ -21,12 +21,12 @@ const TOPIC_LEN_MIN: usize = 4;
 #[derive(Debug)]
 pub struct OutboundAliases {
     /// Alias n is slot n - 1. The slots are created with the first message.
-    slots: Vec<Slot>,
+    slots: Vec<AliasSlot>,
     maximum: u16,
 }
 
 #[derive(Clone, Debug, Default)]
-struct Slot {
+struct AliasSlot {
     topic: Box<str>,
     /// The hash of the last other topic for this slot, if it came after the slot's own topic.
     candidate: Option<u64>,
@@ -81,7 +81,7 @@ impl OutboundAliases {
             return Naming::Name;
         }
         if self.slots.is_empty() {
-            self.slots = vec![Slot::default(); self.maximum.into()];
+            self.slots = vec![AliasSlot::default(); self.maximum.into()];
         }
         let at = (hash % u64::from(self.maximum)) as u16;
         let slot = &mut self.slots[usize::from(at)];

@@ -3,16 +3,16 @@
 use std::num::NonZeroU32;
 
 use super::frames::Frames;
-use super::{Delivered, Delivery, Session};
+use super::{Delivered, DeliveryOptions, Session};
 use crate::message::QueuedMessage;
 
 impl Session {
     /// Sends or queues the copies. Returns the result of the last one.
     #[cold]
-    pub(super) fn take_each(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>) -> Delivered {
-        distinct(delivery.identifiers)
-            .into_iter()
-            .fold(Delivered::Known, |_, it| self.take(frames, Delivery { identifiers: &[it], ..delivery }))
+    pub(super) fn take_each(&mut self, frames: &mut Frames<'_>, delivery: DeliveryOptions<'_>) -> Delivered {
+        distinct(delivery.identifiers).into_iter().fold(Delivered::Known, |_, it| {
+            self.take(frames, DeliveryOptions { identifiers: &[it], ..delivery })
+        })
     }
 
     /// Queues a message, or its copies, whatever the limits say.

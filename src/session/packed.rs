@@ -6,10 +6,10 @@ use serde::{Deserialize, Serialize};
 
 use super::frames::Frames;
 use super::image::MessageProgress;
-use super::queue::Queue;
-use super::saved::SavedMessages;
-use super::window::Window;
-use super::{Delivery, Sent, Session, SessionLimits};
+use super::queue::SessionQueue;
+use super::saved::SavedSessionState;
+use super::window::InFlightWindow;
+use super::{DeliveryOptions, SentPacketCounts, Session, SessionLimits};
 use crate::backlog::{Backlog, Blocks, PackedBacklog};
 use crate::message::QueuedMessage;
 
@@ -32,7 +32,7 @@ pub struct PackedProgress {
 
 impl Session {
     /// Returns whether [`Session::pack`] would lose nothing: the session is only a short queue, which is stored.
-    pub fn may_pack(&self, saved: &SavedMessages) -> bool {
+    pub fn may_pack(&self, saved: &SavedSessionState) -> bool {
         let Session {
             negotiated: None,
             aliases: None,
@@ -62,7 +62,7 @@ impl Session {
             && unreleased.is_empty()
             && in_doubt.is_empty()
             && window.len() == 0
-            && *sent == Sent::default()
+            && *sent == SentPacketCounts::default()
             && queue.may_pack()
             && queue.iter().all(|queued| queued.token.is_none())
             && saved.describes(queue)
@@ -70,7 +70,7 @@ impl Session {
     }
 
     /// Packs a session for which [`Session::may_pack`] holds.
-    pub fn pack(mut self, saved: SavedMessages, blocks: &Arc<Blocks>) -> (PackedProgress, PackedQueue) {
+    pub fn pack(mut self, saved: SavedSessionState, blocks: &Arc<Blocks>) -> (PackedProgress, PackedQueue) {
         let progress = PackedProgress {
             ids: self.window.ids(),
             numbered: self.numbered,
@@ -83,15 +83,16 @@ impl Session {
     }
 
     /// Returns the session with the messages that its queue has taken meanwhile, and the state of its stored copy.
-    pub fn unpack(progress: PackedProgress, queue: PackedQueue) -> (Session, SavedMessages) {
+    pub fn unpack(progress: PackedProgress, queue: PackedQueue) -> (Session, SavedSessionState) {
         let PackedProgress { ids, numbered, saved, has_notes } = progress;
-        let mut session = Session { window: Window::with_ids(ids), numbered, ..Session::new(queue.limits) };
+        let mut session =
+            Session { window: InFlightWindow::with_ids(ids), numbered, ..Session::new(queue.limits) };
         let new = queue.backlog.map(|packed| {
             let (backlog, new) = packed.unpack();
-            *session.queue.allocate() = Queue::stored(backlog);
+            *session.queue.allocate() = SessionQueue::stored(backlog);
             new
         });
-        let saved = SavedMessages::of_queue(saved, &session.queue);
+        let saved = SavedSessionState::of_queue(saved, &session.queue);
         if has_notes {
             session.note_publishes();
         }
@@ -103,7 +104,7 @@ impl Session {
 impl PackedProgress {
     /// Returns the stored progress, and whether packet identifiers are still to be left out.
     pub fn stored(&self) -> Option<(&MessageProgress, bool)> {
-        Some((self.saved.0.as_ref()?, Window::with_ids(self.ids).leaps()))
+        Some((self.saved.0.as_ref()?, InFlightWindow::with_ids(self.ids).leaps()))
     }
 }
 
@@ -127,7 +128,12 @@ impl PackedQueue {
 
     /// Queues a QoS 1 or 2 message of no shared subscription. Returns `false` if the whole session has to decide on it,
     /// because the queue is long or full.
-    pub fn push(&mut self, frames: &mut Frames<'_>, delivery: Delivery<'_>, blocks: &Arc<Blocks>) -> bool {
+    pub fn push(
+        &mut self,
+        frames: &mut Frames<'_>,
+        delivery: DeliveryOptions<'_>,
+        blocks: &Arc<Blocks>,
+    ) -> bool {
         let qos = frames.application().qos.min(delivery.qos);
         let queued = QueuedMessage::new(frames.message().clone(), qos, delivery.retain, delivery.identifiers);
         let backlog =

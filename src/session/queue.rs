@@ -16,7 +16,7 @@ const PURGE_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A first-in, first-out queue. The session limits its size.
 #[derive(Debug, Default)]
-pub struct Queue {
+pub struct SessionQueue {
     pub(super) backlog: Backlog<QueuedMessage>,
     /// Set while the client is connected and has runs.
     pub(super) fetcher: Option<Fetcher>,
@@ -27,8 +27,8 @@ pub struct Queue {
     notes_removed: bool,
 }
 
-impl Empty for Queue {
-    const EMPTY: &'static Queue = &Queue {
+impl Empty for SessionQueue {
+    const EMPTY: &'static SessionQueue = &SessionQueue {
         backlog: Backlog::new(),
         fetcher: None,
         purged_at: None,
@@ -37,7 +37,7 @@ impl Empty for Queue {
     };
 }
 
-impl Deref for Queue {
+impl Deref for SessionQueue {
     type Target = Backlog<QueuedMessage>;
 
     #[inline]
@@ -46,18 +46,18 @@ impl Deref for Queue {
     }
 }
 
-impl FromIterator<QueuedMessage> for Queue {
-    fn from_iter<I: IntoIterator<Item = QueuedMessage>>(messages: I) -> Queue {
-        let mut queue = Queue::stored(Backlog::new());
+impl FromIterator<QueuedMessage> for SessionQueue {
+    fn from_iter<I: IntoIterator<Item = QueuedMessage>>(messages: I) -> SessionQueue {
+        let mut queue = SessionQueue::stored(Backlog::new());
         messages.into_iter().for_each(|message| queue.push(message));
         queue
     }
 }
 
-impl Queue {
+impl SessionQueue {
     /// Creates the queue of a session whose stored copy has these messages.
-    pub fn stored(backlog: Backlog<QueuedMessage>) -> Queue {
-        Queue { backlog, notes_removed: true, ..Queue::default() }
+    pub fn stored(backlog: Backlog<QueuedMessage>) -> SessionQueue {
+        SessionQueue { backlog, notes_removed: true, ..SessionQueue::default() }
     }
 
     /// Appends a message.

@@ -6,7 +6,7 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use super::frames::Frames;
-use super::{Delivered, Delivery, Session};
+use super::{Delivered, DeliveryOptions, Session};
 use crate::backlog::PublishSet;
 use crate::codec::packet::QoS;
 use crate::custody::{ArrivalVerdict, ReleasedPart, SessionPart, SessionPositions};
@@ -67,7 +67,7 @@ impl Session {
         source: MessageSource,
         frames: &mut Frames<'_>,
         qos: QoS,
-        delivery: &Delivery<'_>,
+        delivery: &DeliveryOptions<'_>,
     ) -> Option<Delivered> {
         // A message for a group came to this session alone, so the session cannot have had it through another
         // subscription.

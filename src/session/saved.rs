@@ -10,10 +10,10 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::Session;
-use super::ack_ring::Slot;
+use super::ack_ring::AckSlot;
 use super::image::{MessageImage, MessageProgress};
-use super::queue::Queue;
-use super::window::Window;
+use super::queue::SessionQueue;
+use super::window::InFlightWindow;
 use crate::backlog::{Run, RunChanges, SavedRuns};
 use crate::codec::packet::{PacketId, QoS};
 use crate::message::{DeliveryToken, Message, QueuedMessage};
@@ -31,7 +31,7 @@ pub struct SavedQueued {
 
 /// The state of a session's copy on disk.
 #[derive(Debug, Default)]
-pub struct SavedMessages {
+pub struct SavedSessionState {
     progress: Option<MessageProgress>,
     /// The highest number that was written.
     last: u64,
@@ -44,7 +44,7 @@ pub struct SavedMessages {
 
 /// The changes that bring the copy on disk up to date.
 #[derive(Debug, Default)]
-pub struct Difference {
+pub struct SessionDiff {
     /// The new progress. `None` if it has not changed.
     pub progress: Option<MessageProgress>,
     /// Messages that are not on disk yet, by number.
@@ -58,7 +58,7 @@ pub struct Difference {
 impl MessageProgress {
     /// Returns the packet identifier with which a session continues from here.
     pub fn next_id(&self) -> PacketId {
-        Window::id_after(self.first, self.window.len())
+        InFlightWindow::id_after(self.first, self.window.len())
     }
 
     /// Returns the numbers of the messages in flight.
@@ -89,10 +89,10 @@ impl SavedQueued {
     }
 }
 
-impl SavedMessages {
+impl SavedSessionState {
     /// Describes an image that was read from the disk.
-    pub fn of(image: &MessageImage) -> SavedMessages {
-        SavedMessages {
+    pub fn of(image: &MessageImage) -> SavedSessionState {
+        SavedSessionState {
             progress: Some(image.progress.clone()),
             last: image.last(),
             singles: image.messages.keys().copied().collect(),
@@ -102,21 +102,24 @@ impl SavedMessages {
     }
 
     /// Returns whether the stored messages are those of this queue.
-    pub(super) fn describes(&self, queue: &Queue) -> bool {
+    pub(super) fn describes(&self, queue: &SessionQueue) -> bool {
         self.replaced.is_empty()
             && self.singles.iter().copied().eq(queue.iter().map(|queued| queued.saved))
             && self.runs().eq(queue.runs())
     }
 
-    /// Returns the part that does not follow from a queue which it [describes](SavedMessages::describes).
+    /// Returns the part that does not follow from a queue which it [describes](SavedSessionState::describes).
     pub(super) fn into_progress(self) -> (Option<MessageProgress>, u64) {
         (self.progress, self.last)
     }
 
-    /// Reverses [`SavedMessages::into_progress`].
-    pub(super) fn of_queue((progress, last): (Option<MessageProgress>, u64), queue: &Queue) -> SavedMessages {
+    /// Reverses [`SavedSessionState::into_progress`].
+    pub(super) fn of_queue(
+        (progress, last): (Option<MessageProgress>, u64),
+        queue: &SessionQueue,
+    ) -> SavedSessionState {
         let singles = queue.iter().map(|queued| queued.saved).collect();
-        SavedMessages { progress, last, singles, replaced: Vec::new(), runs: SavedRuns::of(queue.runs()) }
+        SavedSessionState { progress, last, singles, replaced: Vec::new(), runs: SavedRuns::of(queue.runs()) }
     }
 
     /// Returns the progress that was last written.
@@ -145,9 +148,9 @@ impl SavedMessages {
 impl Session {
     /// Returns everything that the disk has of the session, for another node that has nothing of it. Call this after
     /// [`Session::save`] and under the same lock.
-    pub fn saved(&self, saved: &SavedMessages) -> Difference {
+    pub fn saved(&self, saved: &SavedSessionState) -> SessionDiff {
         let kept = self.stored_singly().filter(|queued| queued.saved > 0 && !queued.is_leased());
-        Difference {
+        SessionDiff {
             progress: saved.progress.clone(),
             added: kept.map(|queued| (queued.saved, queued.clone())).collect(),
             removed: Vec::new(),
@@ -177,7 +180,7 @@ impl Session {
     }
 
     /// Compares the session with its copy on disk. Returns the difference, and treats it as written.
-    pub fn save(&mut self, saved: &mut SavedMessages) -> Difference {
+    pub fn save(&mut self, saved: &mut SavedSessionState) -> SessionDiff {
         self.number_messages();
         self.has_sent_exactly_once = false;
         self.save_numbered(saved)
@@ -185,12 +188,12 @@ impl Session {
 
     /// Like [`Session::save`], as if the messages without a number had not arrived yet. Check
     /// [`Session::may_save_without_new`] before.
-    pub fn save_numbered(&mut self, saved: &mut SavedMessages) -> Difference {
+    pub fn save_numbered(&mut self, saved: &mut SavedSessionState) -> SessionDiff {
         let last = std::mem::replace(&mut saved.last, self.numbered);
         let mut progress = self.progress(|queued| queued.saved, self.queue_from().unwrap_or(saved.last + 1));
         let numbered = progress.window.iter().take_while(|entry| entry.published() != Some(&0)).count();
         progress.window.truncate(numbered);
-        let mut removed = self.queue.if_allocated().map(Queue::take_removed).unwrap_or_default();
+        let mut removed = self.queue.if_allocated().map(SessionQueue::take_removed).unwrap_or_default();
         let is_changed = saved.progress.as_ref() != Some(&progress);
         if is_changed {
             // Numbers rise from the front of the window to the end of the queue.
@@ -211,7 +214,7 @@ impl Session {
         let added: Vec<_> =
             added.filter(|it| !it.is_leased()).map(|queued| (queued.saved, queued.clone())).collect();
         saved.singles.extend(added.iter().map(|(number, _)| number));
-        Difference {
+        SessionDiff {
             progress: is_changed.then_some(progress),
             added,
             removed,
@@ -220,7 +223,7 @@ impl Session {
     }
 
     /// Returns the messages of shared subscriptions that have come since the last call, for a session that is not stored.
-    pub fn new_shared(&mut self, saved: &mut SavedMessages) -> impl Iterator<Item = &mut QueuedMessage> {
+    pub fn new_shared(&mut self, saved: &mut SavedSessionState) -> impl Iterator<Item = &mut QueuedMessage> {
         let last = std::mem::replace(&mut saved.last, self.number_messages());
         let waiting = self.queue.if_allocated().into_iter().flat_map(move |queue| queue.after_mut(last));
         self.window
@@ -267,7 +270,7 @@ impl Session {
     }
 
     /// Notes that a QoS 2 publish is stored for the nodes that it waits for. So its packet identifier is stored, too.
-    pub fn note_publish_stored(&mut self, slot: Slot) {
+    pub fn note_publish_stored(&mut self, slot: AckSlot) {
         self.acks.allocate().note_stored(slot);
     }
 

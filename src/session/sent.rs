@@ -3,7 +3,7 @@
 /// Number of packets that were added to the outbox, by type. They are counted while the session is locked anyway. The
 /// next task that writes the outbox takes the numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Sent {
+pub struct SentPacketCounts {
     /// Messages, including repeated ones.
     pub publish: u32,
     /// Acknowledgements of QoS 1 publishes.
@@ -16,9 +16,9 @@ pub struct Sent {
     pub pubcomp: u32,
 }
 
-impl Sent {
+impl SentPacketCounts {
     /// Adds the numbers of another session.
-    pub fn add(&mut self, other: Sent) {
+    pub fn add(&mut self, other: SentPacketCounts) {
         self.publish += other.publish;
         self.puback += other.puback;
         self.pubrec += other.pubrec;

@@ -16,7 +16,7 @@ use crate::message::PublishId;
 
 /// The state of a session that has been on other nodes. Most sessions have none.
 #[derive(Debug, Default)]
-pub(super) struct Elsewhere {
+pub(super) struct MovedSessionState {
     pub positions: SessionPositions,
     /// The publishes that the session has had. They are noted while they may come a second time.
     seen: Option<SeenPublishes>,
@@ -24,7 +24,7 @@ pub(super) struct Elsewhere {
     unreleased: BTreeSet<PacketId>,
 }
 
-impl Elsewhere {
+impl MovedSessionState {
     pub fn has_only_names(&self) -> bool {
         self.positions.is_empty() && self.unreleased.is_empty()
     }

@@ -25,11 +25,11 @@ pub struct Rank {
 
 /// The messages that a holding has had, and its rank.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Version {
+pub struct SessionVersion {
     /// The rank.
     pub rank: Rank,
     /// The lines of its own messages, oldest first.
-    all_series: Vec<Line>,
+    all_series: Vec<NumberSeries>,
     /// Whether further messages continue the last line.
     is_open: bool,
     /// The lines of holdings that were merged into it.
@@ -48,11 +48,11 @@ pub struct Dot {
 }
 
 /// A line is known by its last message.
-type Line = Dot;
+type NumberSeries = Dot;
 
-impl Version {
+impl SessionVersion {
     /// The version of a holding that has had nothing.
-    pub const NONE: Version = Version {
+    pub const NONE: SessionVersion = SessionVersion {
         rank: Rank { connected: 0, changes: 0 },
         all_series: Vec::new(),
         is_open: false,
@@ -62,8 +62,8 @@ impl Version {
     };
 
     /// Returns the version of this holding if it may lack messages that its client has not got. Any twin outranks it.
-    pub fn damaged(self) -> Version {
-        Version {
+    pub fn damaged(self) -> SessionVersion {
+        SessionVersion {
             rank: Rank { changes: 0, ..self.rank },
             merged: Vec::new(),
             // Messages after the last one of a stored version count, too, until the holding forks.
@@ -96,7 +96,7 @@ impl Version {
             series.number = last;
             return false;
         }
-        self.all_series.push(Line { series: name(), number: last });
+        self.all_series.push(NumberSeries { series: name(), number: last });
         self.all_series.drain(..self.all_series.len().saturating_sub(SERIES_MAX));
         self.is_open = true;
         true
@@ -133,7 +133,7 @@ impl Version {
     }
 
     /// Returns whether the holding has had all messages that `other` has numbered from `first` to `last`.
-    pub fn has_had_all(&self, other: &Version, first: u64, last: u64) -> bool {
+    pub fn has_had_all(&self, other: &SessionVersion, first: u64, last: u64) -> bool {
         other
             .dot(first)
             .zip(other.dot(last))
@@ -141,12 +141,12 @@ impl Version {
     }
 
     /// Returns whether the holding has had all that `other` had when its last message had this number.
-    pub fn includes(&self, other: &Version, last: u64) -> bool {
+    pub fn includes(&self, other: &SessionVersion, last: u64) -> bool {
         other.dot(last).iter().chain(&other.merged).all(|dot| self.has_had(*dot))
     }
 
     /// Notes that the holding has had all that `other` has had.
-    pub fn merge(&mut self, other: &Version) {
+    pub fn merge(&mut self, other: &SessionVersion) {
         for series in other.merged.iter().chain(&other.all_series) {
             if !self.has_had(*series) {
                 self.merged.retain(|own| own.series != series.series);
@@ -161,7 +161,7 @@ impl Version {
 mod tests {
     use super::*;
 
-    fn continued(from: &Version, series: u64, last: u64) -> Version {
+    fn continued(from: &SessionVersion, series: u64, last: u64) -> SessionVersion {
         let mut version = from.clone();
         version.fork();
         version.advance(last, || series);
@@ -170,10 +170,10 @@ mod tests {
 
     #[test]
     fn twins_have_had_only_what_came_before_their_fork() {
-        let copy = continued(&Version::NONE, 1, 3);
+        let copy = continued(&SessionVersion::NONE, 1, 3);
         let (mut owner, mut twin) = (copy.clone(), continued(&copy, 2, 6));
         assert!(!owner.advance(5, || 9), "the owner continues its line");
-        let had = |by: &Version, of: &Version| -> Vec<u64> {
+        let had = |by: &SessionVersion, of: &SessionVersion| -> Vec<u64> {
             (1..=of.last()).filter(|number| by.has_had(of.dot(*number).expect("a dot"))).collect()
         };
         assert_eq!((had(&twin, &owner), had(&owner, &twin)), (vec![1, 2, 3], vec![1, 2, 3]));
@@ -185,7 +185,7 @@ mod tests {
 
     #[test]
     fn a_restart_without_new_messages_adds_no_line_and_old_lines_are_forgotten() {
-        let first = continued(&Version::NONE, 1, 1);
+        let first = continued(&SessionVersion::NONE, 1, 1);
         assert_eq!(continued(&first, 2, 1).all_series, first.all_series);
         let last =
             (2..=SERIES_MAX as u64).fold(first.clone(), |last, series| continued(&last, series, series));
@@ -195,7 +195,7 @@ mod tests {
 
     #[test]
     fn a_damaged_holding_has_not_had_what_was_stored_after_its_version() {
-        let (mut copy, mut stored) = (Version::NONE, Version::NONE);
+        let (mut copy, mut stored) = (SessionVersion::NONE, SessionVersion::NONE);
         copy.advance(9, || 1);
         stored.advance(2, || 1);
         let mut damaged = stored.damaged();

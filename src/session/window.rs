@@ -63,13 +63,13 @@ impl InFlight {
 /// The messages in flight to one client. The methods that take or return an entry are inlined, so that the entry is not
 /// copied through the stack.
 #[derive(Debug)]
-pub struct Window {
+pub struct InFlightWindow {
     ring: VecDeque<InFlight>,
     /// The packet identifier of the first entry. If the ring is empty, that of the next message.
     first: u16,
     in_flight: usize,
     bytes: usize,
-    /// The number of identifiers that are still to be left out, see [`Window::leap`].
+    /// The number of identifiers that are still to be left out, see [`InFlightWindow::leap`].
     leap: u16,
     /// The identifier to which the last leap has led, or 0.
     leapt_to: u16,
@@ -77,9 +77,17 @@ pub struct Window {
     ended: u32,
 }
 
-impl Default for Window {
+impl Default for InFlightWindow {
     fn default() -> Self {
-        Window { ring: VecDeque::new(), first: 1, in_flight: 0, bytes: 0, leap: 0, leapt_to: 0, ended: 0 }
+        InFlightWindow {
+            ring: VecDeque::new(),
+            first: 1,
+            in_flight: 0,
+            bytes: 0,
+            leap: 0,
+            leapt_to: 0,
+            ended: 0,
+        }
     }
 }
 
@@ -94,15 +102,15 @@ const _: () = assert!(LEAP - LEAP_SPREAD >= crate::custody::id_reserve::RESERVED
 /// The highest packet identifier. The lowest is 1.
 const IDS: u32 = u16::MAX as u32;
 
-impl Window {
+impl InFlightWindow {
     /// Returns all that an empty window knows of packet identifiers.
     pub fn ids(&self) -> [u16; 3] {
         [self.next_id().get(), self.leap, self.leapt_to]
     }
 
-    /// Returns the empty window with these [identifiers](Window::ids).
-    pub fn with_ids([first, leap, leapt_to]: [u16; 3]) -> Window {
-        Window { first, leap, leapt_to, ..Window::default() }
+    /// Returns the empty window with these [identifiers](InFlightWindow::ids).
+    pub fn with_ids([first, leap, leapt_to]: [u16; 3]) -> InFlightWindow {
+        InFlightWindow { first, leap, leapt_to, ..InFlightWindow::default() }
     }
 
     /// Returns the number of messages that are not completely acknowledged.
@@ -152,7 +160,7 @@ impl Window {
         self.leap > 0
     }
 
-    /// Adds a message and returns its packet identifier. Check [`Window::has_room`] before.
+    /// Adds a message and returns its packet identifier. Check [`InFlightWindow::has_room`] before.
     #[inline(always)]
     pub fn push(&mut self, message: QueuedMessage) -> PacketId {
         if self.leap > 0 {
@@ -178,7 +186,7 @@ impl Window {
         self.ring.get(self.place(id)).filter(|entry| !matches!(entry, InFlight::Done))
     }
 
-    /// Like [`Window::get`], for changing the entry.
+    /// Like [`InFlightWindow::get`], for changing the entry.
     pub fn get_mut(&mut self, id: PacketId) -> Option<&mut InFlight> {
         let at = self.place(id);
         self.ring.get_mut(at).filter(|entry| !matches!(entry, InFlight::Done))
@@ -246,13 +254,13 @@ impl Window {
 
     /// Creates a window with these entries, beginning with the packet identifier `first`. Returns `None` if there are
     /// too many.
-    pub fn restore(first: PacketId, mut entries: Vec<InFlight>) -> Option<Window> {
+    pub fn restore(first: PacketId, mut entries: Vec<InFlight>) -> Option<InFlightWindow> {
         if entries.len() > RING_MAX {
             return None;
         }
         let done = entries.iter().take_while(|entry| matches!(entry, InFlight::Done)).count();
-        let first = Window::id_after(first, done).get();
-        let mut window = Window { first, ..Window::default() };
+        let first = InFlightWindow::id_after(first, done).get();
+        let mut window = InFlightWindow { first, ..InFlightWindow::default() };
         for entry in entries.drain(done..) {
             window.bytes += entry.size();
             window.in_flight += usize::from(!matches!(entry, InFlight::Done));
@@ -276,7 +284,7 @@ impl Window {
     }
 
     fn id_at(&self, at: usize) -> PacketId {
-        Window::id_after(PacketId::new(self.first).unwrap_or(PacketId::MIN), at)
+        InFlightWindow::id_after(PacketId::new(self.first).unwrap_or(PacketId::MIN), at)
     }
 
     /// Returns the packet identifier that is `at` places after `first`.
@@ -312,7 +320,7 @@ mod tests {
 
     #[test]
     fn repeated_leaps_lead_to_new_identifiers() {
-        let (mut window, message) = (Window::default(), message());
+        let (mut window, message) = (InFlightWindow::default(), message());
         let ids: Vec<u32> = std::iter::repeat_with(|| {
             window.leap();
             let id = window.push(message.clone());
@@ -352,7 +360,7 @@ mod tests {
         #[test]
         fn a_window_behaves_like_a_map(first in prop_oneof![1u16..100, 65_400..=u16::MAX], steps in steps()) {
             const MAXIMUM: usize = 20;
-            let mut window = Window { first, ..Window::default() };
+            let mut window = InFlightWindow { first, ..InFlightWindow::default() };
             let mut model: BTreeMap<PacketId, (usize, bool)> = BTreeMap::new();
             let message = message();
             for (time, step) in steps.into_iter().enumerate() {

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-use super::credentials::{Credentials, Secret, SecretGate, literal_secrets, references_in};
+use super::credentials::{Secret, SecretGate, SinkCredentials, literal_secrets, references_in};
 use super::keys::{SinkTable, kind_of};
 use super::targets::TargetConfig;
 use crate::cluster::sites::SiteGreeting;
@@ -29,7 +29,7 @@ pub struct SinkConfig {
     pub(super) dead_letters: Option<String>,
     /// Whether requests go through the proxy that the environment names.
     pub(super) uses_proxy: bool,
-    pub(super) credentials: Credentials,
+    pub(super) credentials: SinkCredentials,
     pub(super) target: TargetConfig,
     /// The key that names the target.
     #[serde(skip)]
@@ -111,7 +111,7 @@ impl SinkConfig {
         })
     }
 
-    fn credentials(table: &SinkTable) -> Result<Credentials, String> {
+    fn credentials(table: &SinkTable) -> Result<SinkCredentials, String> {
         let server = &table.server;
         let identity = match (server.tls_certificate_file.clone(), server.tls_key_file.clone()) {
             (Some(certificate), Some(key)) => Some((certificate, key)),
@@ -123,7 +123,7 @@ impl SinkConfig {
             return Err("username goes together with password_file or password_env".to_owned());
         }
         let texts = table.http.http.iter().chain(table.headers.headers.iter().flat_map(BTreeMap::values));
-        Ok(Credentials {
+        Ok(SinkCredentials {
             references: texts.flat_map(|text| references_in(text)).collect(),
             gate: None,
             username: server.username.clone(),

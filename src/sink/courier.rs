@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
 use super::delivery::{BATCH_BYTES, Sink};
-use super::writing::{Attempt, Away, Blame, Failure, Purpose};
+use super::writing::{Blame, TargetUnavailable, WriteAttempt, WriteFailure, WritePurpose};
 use super::{SinkConfig, Sinks};
 use crate::broker::StoredRow;
 use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat, Unanswered};
@@ -32,13 +32,13 @@ pub(super) const TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) struct WriteRows {
     sink: String,
     rows: Vec<ByteBuf>,
-    purpose: Purpose,
+    purpose: WritePurpose,
     #[serde(skip)]
     patience: Duration,
 }
 
 impl InterNodeRequest for WriteRows {
-    type Response = Option<Answer>;
+    type Response = Option<CourierAnswer>;
     const FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
     const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
     const CLASS: RequestClass = RequestClass::Rows;
@@ -48,12 +48,12 @@ impl InterNodeRequest for WriteRows {
     }
 }
 
-/// An [`Attempt`] as it is sent.
+/// An [`WriteAttempt`] as it is sent.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Answer {
+pub(super) struct CourierAnswer {
     done: usize,
     refused: Vec<(usize, Sensitive)>,
-    away: Option<Away>,
+    away: Option<TargetUnavailable>,
     skipped: usize,
     is_rehearsal: bool,
     blame: Blame,
@@ -79,20 +79,22 @@ impl Courier {
         sink: &Sink,
         config: Option<&SinkConfig>,
         rows: &[StoredRow],
-        purpose: Purpose,
-    ) -> Attempt {
+        purpose: WritePurpose,
+    ) -> WriteAttempt {
         let context = &sink.cluster.context;
         let site = config.and_then(SinkConfig::site).unwrap_or(context.site().name());
         let mut peers = context.peers();
         peers.retain(|peer| peer.is_reached() && &*context.site_of(peer.name()) == site);
         let unknown = || {
-            Away::because(
+            TargetUnavailable::because(
                 "the sink is not configured: bring it back into the configuration, or run `rumormq sinks --discard`",
             )
         };
         let Some(peer) = self.turn.checked_rem(peers.len()).map(|at| &peers[at]) else {
             return config
-                .map_or_else(unknown, |_| Away::because(format!("no node of the site {site} can be reached")))
+                .map_or_else(unknown, |_| {
+                    TargetUnavailable::because(format!("no node of the site {site} can be reached"))
+                })
                 .into();
         };
         let request = WriteRows {
@@ -103,13 +105,16 @@ impl Courier {
         };
         let (length, began) = (request.rows.iter().map(|row| row.len()).sum::<usize>(), clock::now());
         let answer = sink.cluster.requests.ask_one(&request, peer.name().as_str()).await;
-        let read = |answer: Answer| answer.into_attempt(request.rows.len()).ok_or(Unanswered::Malformed);
+        let read =
+            |answer: CourierAnswer| answer.into_attempt(request.rows.len()).ok_or(Unanswered::Malformed);
         let mut attempt =
             match answer.unwrap_or(Err(Unanswered::NoWay)).and_then(|it| it.map(read).transpose()) {
                 Ok(Some(attempt)) => attempt,
                 Ok(None) if config.is_none() => unknown().into(),
-                Ok(None) => Away::because("it does not run this sink: give it the same [[sink]]").into(),
-                Err(unanswered) => Away::because(unanswered).into(),
+                Ok(None) => {
+                    TargetUnavailable::because("it does not run this sink: give it the same [[sink]]").into()
+                }
+                Err(unanswered) => TargetUnavailable::because(unanswered).into(),
             };
         let pace = PACE + 2 * context.round_trip();
         match &mut attempt.failure {
@@ -135,34 +140,34 @@ impl Courier {
 pub(super) async fn answer(
     WriteRows { sink, rows, purpose, .. }: WriteRows,
     sinks: Arc<Sinks>,
-) -> Option<Answer> {
+) -> Option<CourierAnswer> {
     let rows: Vec<Row> = rows.into_iter().take(ROWS_MAX).map_while(|row| Row::decode(&row)).collect();
     let sink = sinks.find(&sink)?;
     let config = sink.own_target()?;
-    Some(Answer::of(match rows.is_empty() {
-        true => Away::because("it cannot read the rows: upgrade it").into(),
+    Some(CourierAnswer::of(match rows.is_empty() {
+        true => TargetUnavailable::because("it cannot read the rows: upgrade it").into(),
         false => sink.attempt(config, &rows, purpose).await,
     }))
 }
 
-impl Answer {
-    fn of(Attempt { done, mut refused, skipped, is_rehearsal, failure }: Attempt) -> Answer {
+impl CourierAnswer {
+    fn of(WriteAttempt { done, mut refused, skipped, is_rehearsal, failure }: WriteAttempt) -> CourierAnswer {
         for (_, reason) in &mut refused {
             let whole = reason.reveal();
             *reason = Sensitive::new(&whole[..whole.floor_char_boundary(REASON_MAX)]);
         }
         let (blame, among) = failure.as_ref().map(|it| (it.blame, it.among)).unwrap_or_default();
-        Answer { done, refused, away: failure.map(|it| it.away), skipped, is_rehearsal, blame, among }
+        CourierAnswer { done, refused, away: failure.map(|it| it.away), skipped, is_rehearsal, blame, among }
     }
 
     /// Returns the result for so many rows, or `None` if the answer does not fit them.
-    fn into_attempt(self, rows: usize) -> Option<Attempt> {
-        let Answer { done, refused, away, skipped, is_rehearsal, blame, among } = self;
-        let failure = away.map(|away| Failure { away, blame, among: among.max(1) });
+    fn into_attempt(self, rows: usize) -> Option<WriteAttempt> {
+        let CourierAnswer { done, refused, away, skipped, is_rehearsal, blame, among } = self;
+        let failure = away.map(|away| WriteFailure { away, blame, among: among.max(1) });
         let fits = failure.as_ref().map_or(0, |it| it.among) <= rows.checked_sub(done)?
             && skipped <= done.checked_sub(refused.len())?
             && refused.iter().all(|(index, _)| *index < done);
-        fits.then_some(Attempt { done, refused, skipped, is_rehearsal, failure })
+        fits.then_some(WriteAttempt { done, refused, skipped, is_rehearsal, failure })
     }
 }
 
@@ -170,21 +175,27 @@ impl Answer {
 mod tests {
     use super::*;
 
-    fn attempt() -> Attempt {
-        let failure = Some(Failure::of(Blame::Data, 2, "no"));
-        Attempt { done: 3, refused: vec![(1, Sensitive::new("x"))], skipped: 1, is_rehearsal: true, failure }
+    fn attempt() -> WriteAttempt {
+        let failure = Some(WriteFailure::of(Blame::Data, 2, "no"));
+        WriteAttempt {
+            done: 3,
+            refused: vec![(1, Sensitive::new("x"))],
+            skipped: 1,
+            is_rehearsal: true,
+            failure,
+        }
     }
 
     #[test]
     fn an_answer_has_the_bytes_of_the_release_before() {
         let released = [1, 3, 1, 1, 1, b'x', 1, 2, b'n', b'o', 0, 0, 1, 1, Blame::Data as u8, 2];
-        assert_eq!(postcard::to_stdvec(&Some(Answer::of(attempt()))).unwrap(), released);
+        assert_eq!(postcard::to_stdvec(&Some(CourierAnswer::of(attempt()))).unwrap(), released);
     }
 
     #[test]
     fn an_answer_about_more_rows_than_were_sent_is_none() {
         assert_eq!(
-            [5, 4, 2].map(|rows| Answer::of(attempt()).into_attempt(rows)),
+            [5, 4, 2].map(|rows| CourierAnswer::of(attempt()).into_attempt(rows)),
             [Some(attempt()), None, None]
         );
     }

@@ -43,10 +43,10 @@ pub struct SinkActed {
     pub letters: Vec<Value>,
 }
 
-pub(super) type Order = (SinkAction, oneshot::Sender<SinkActed>);
+pub(super) type DeadLetterCommand = (SinkAction, oneshot::Sender<SinkActed>);
 
 /// Publishes the dead letters of a sink, and carries out the orders for them, for ever.
-pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<Order>) {
+pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCommand>) {
     let mut unpublished = 0;
     loop {
         let pause =

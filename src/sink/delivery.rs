@@ -8,10 +8,10 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
 use super::courier::{self, Courier};
-use super::dead_letters::Order;
-use super::inquiry::{Inquiry, Request, Ruling, Timing};
-use super::targets::Connection;
-use super::writing::{Attempt, Blame, Purpose};
+use super::dead_letters::DeadLetterCommand;
+use super::inquiry::{AttemptEffects, Inquiry, RowSelection, Timing};
+use super::targets::TargetConnection;
+use super::writing::{Blame, WriteAttempt, WritePurpose};
 use super::{REVIEW_EVERY, SinkConfig};
 use crate::backlog::{BacklogSize, Exit, LossReason};
 use crate::broker::{Broker, StoredRow};
@@ -35,13 +35,13 @@ pub(super) struct Sink {
     pub cluster: Arc<Cluster>,
     /// `None` while rows wait for a sink that is not configured here.
     pub config: watch::Sender<Option<Arc<SinkConfig>>>,
-    pub orders: mpsc::Sender<Order>,
+    pub orders: mpsc::Sender<DeadLetterCommand>,
     connection: tokio::sync::Mutex<Option<OpenConnection>>,
     status: Mutex<SinkStatus>,
 }
 
 struct OpenConnection {
-    connection: Connection,
+    connection: TargetConnection,
     /// The configuration for which it was opened, and the time.
     config: Arc<SinkConfig>,
     opened: Instant,
@@ -77,7 +77,7 @@ impl Sink {
         keys: SinkKeys,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
-    ) -> (Arc<Sink>, mpsc::Receiver<Order>) {
+    ) -> (Arc<Sink>, mpsc::Receiver<DeadLetterCommand>) {
         let ((orders, receiver), config) = (mpsc::channel(ORDERS_MAX), watch::Sender::new(None));
         let (connection, status) = Default::default();
         (Arc::new(Sink { keys, broker, cluster, config, orders, connection, status }), receiver)
@@ -104,11 +104,16 @@ impl Sink {
     }
 
     /// Sends rows of this node or another one to the target.
-    pub async fn attempt(&self, config: Arc<SinkConfig>, rows: &[Row], purpose: Purpose) -> Attempt {
+    pub async fn attempt(
+        &self,
+        config: Arc<SinkConfig>,
+        rows: &[Row],
+        purpose: WritePurpose,
+    ) -> WriteAttempt {
         let mut slot = self.connection.lock().await;
         let mut open = match slot.take().filter(|open| Arc::ptr_eq(&open.config, &config)) {
             Some(open) => open,
-            None => match Connection::open(&config, &self.broker).await {
+            None => match TargetConnection::open(&config, &self.broker).await {
                 Ok(connection) => OpenConnection { connection, config, opened: clock::now() },
                 Err(away) => return away.into(),
             },
@@ -133,17 +138,17 @@ impl Sink {
     }
 
     /// Reads the rows of a request, within the limits of a batch.
-    async fn read(&self, request: Request, batch_rows: usize, bytes: usize) -> Vec<StoredRow> {
+    async fn read(&self, request: RowSelection, batch_rows: usize, bytes: usize) -> Vec<StoredRow> {
         let (from, count) = match request {
-            Request::Oldest(count) => (0, count.min(batch_rows)),
-            Request::After(place) => (place + 1, 1),
-            Request::Newest => (self.broker.rules.newest_row_place(&self.keys.rows), 1),
+            RowSelection::Oldest(count) => (0, count.min(batch_rows)),
+            RowSelection::After(place) => (place + 1, 1),
+            RowSelection::Newest => (self.broker.rules.newest_row_place(&self.keys.rows), 1),
         };
         self.broker.rules.rows_from(&self.keys.rows, from, count, bytes).await
     }
 
     /// Removes the rows that are done, after the refused ones have become dead letters.
-    fn settle(&self, stored: &[StoredRow], ruling: &Ruling) {
+    fn settle(&self, stored: &[StoredRow], ruling: &AttemptEffects) {
         let done = &stored[..ruling.done];
         for (index, reason) in &ruling.refused {
             if let Some(row) = Row::decode(&done[*index].1) {
@@ -191,21 +196,23 @@ pub(super) async fn run(sink: Arc<Sink>) {
         let bytes = if target.is_some() { BATCH_BYTES } else { courier.batch_bytes };
         let stored = sink.read(request, batch_rows, bytes).await;
         let ruling = match (purpose, stored.first()) {
-            (Purpose::Write, None) => {
+            (WritePurpose::Write, None) => {
                 let patience = if waiting.messages > 0 { SHORT_PAUSES.first } else { REVIEW_EVERY };
                 let _ = timeout(patience, begun.changed()).await;
                 continue;
             }
-            (Purpose::Write, Some((place, _))) if let Some(ruling) = inquiry.handle_oldest(*place) => ruling,
-            (Purpose::Evidence, None) => inquiry.handle_no_row(waiting.messages, clock::now()),
+            (WritePurpose::Write, Some((place, _))) if let Some(ruling) = inquiry.handle_oldest(*place) => {
+                ruling
+            }
+            (WritePurpose::Evidence, None) => inquiry.handle_no_row(waiting.messages, clock::now()),
             _ => {
                 let began = clock::now();
                 let attempt = match (target, purpose) {
                     (None, _) => courier.send(&sink, config.as_deref(), &stored, purpose).await,
-                    (Some(config), Purpose::Write) => {
+                    (Some(config), WritePurpose::Write) => {
                         sink.attempt(config, &sink.decode(&sink.keys.rows, &stored), purpose).await
                     }
-                    (Some(config), Purpose::Evidence) => {
+                    (Some(config), WritePurpose::Evidence) => {
                         sink.attempt(config, Row::decode(&stored[0].1).as_slice(), purpose).await
                     }
                 };
@@ -230,7 +237,7 @@ struct ProblemLog {
 }
 
 impl ProblemLog {
-    fn note(&mut self, sink: &str, ruling: &Ruling) {
+    fn note(&mut self, sink: &str, ruling: &AttemptEffects) {
         if let Some(reason) = &ruling.waiting_for
             && self.away.admit(clock::now()).is_some()
         {

@@ -53,10 +53,10 @@ pub struct Sinks {
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
     /// Each sink with its tasks; `None` when the node stops.
-    running: Mutex<Option<BTreeMap<String, Running>>>,
+    running: Mutex<Option<BTreeMap<String, RunningSink>>>,
 }
 
-type Running = (Arc<Sink>, JoinSet<()>);
+type RunningSink = (Arc<Sink>, JoinSet<()>);
 
 impl Sinks {
     /// Creates the sinks of a node, which has none yet. The future serves them for as long as they exist.
@@ -126,7 +126,7 @@ impl Sinks {
         Some(self.running.lock().as_ref()?.get(name)?.0.clone())
     }
 
-    fn start(&self, running: &mut BTreeMap<String, Running>, name: &str) {
+    fn start(&self, running: &mut BTreeMap<String, RunningSink>, name: &str) {
         let Some(keys) = SinkKeys::of(name).filter(|_| !running.contains_key(name)) else { return };
         let (sink, orders) = Sink::new(keys, self.broker.clone(), self.cluster.clone());
         let mut tasks = JoinSet::new();
@@ -160,7 +160,7 @@ pub fn check_files(config: &SinkConfig) -> Result<(), String> {
 
 /// Connects to the target of a sink, and asks it what can be asked without writing a row.
 pub async fn try_target(config: &SinkConfig) -> Result<(), String> {
-    targets::Connection::try_out(config)
+    targets::TargetConnection::try_out(config)
         .await
         .map_err(|away| format!("sink {}: {}", config.name, away.reason.reveal()))
 }

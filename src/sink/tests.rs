@@ -4,7 +4,9 @@ use serde_json::json;
 
 use super::SinkConfig;
 use super::targets::TargetConfig;
-use super::writing::{Attempt, Blame, Failure, Purpose, Sent, Target, attempt};
+use super::writing::{
+    Blame, SinkTarget, TargetConfirmation, WriteAttempt, WriteFailure, WritePurpose, attempt,
+};
 use crate::rules::{Row, RowId, RowOrigin, RuleFailure, Value};
 
 fn config(table: serde_json::Value) -> Result<SinkConfig, String> {
@@ -28,7 +30,7 @@ struct Picky {
     written: Vec<i128>,
 }
 
-impl Target for Picky {
+impl SinkTarget for Picky {
     type Item = i128;
 
     fn encode(&mut self, row: &Row) -> Result<i128, RuleFailure> {
@@ -38,21 +40,21 @@ impl Target for Picky {
         }
     }
 
-    async fn send(&mut self, items: &[i128], _: Purpose) -> Result<Sent, Failure> {
+    async fn send(&mut self, items: &[i128], _: WritePurpose) -> Result<TargetConfirmation, WriteFailure> {
         let items = &items[..items.len().min(10)];
         if items.iter().any(|number| number % 25 == 0) {
-            return Err(Failure::of(Blame::Data, items.len(), format!("request {}: round", items[0])));
+            return Err(WriteFailure::of(Blame::Data, items.len(), format!("request {}: round", items[0])));
         }
         self.written.extend(items);
-        Ok(Sent::all(items.len()))
+        Ok(TargetConfirmation::all(items.len()))
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn an_attempt_ends_with_the_first_failure_and_counts_in_rows() {
     let (rows, mut target): (Vec<_>, _) = ((1..50).map(|n| row(json!({"n": n}))).collect(), Picky::default());
-    let Attempt { done, refused, failure, .. } =
-        attempt(&mut target, &rows, Purpose::Write, Duration::MAX).await;
+    let WriteAttempt { done, refused, failure, .. } =
+        attempt(&mut target, &rows, WritePurpose::Write, Duration::MAX).await;
     assert_eq!(target.written, (1..=22).filter(|n| n % 10 != 3).collect::<Vec<_>>());
     assert_eq!((done, refused.iter().map(|it| it.0).collect::<Vec<_>>()), (23, vec![2, 12, 22]));
     assert_eq!(failure.map(|it| (it.blame, it.among)), Some((Blame::Data, 11)));
@@ -62,7 +64,7 @@ async fn an_attempt_ends_with_the_first_failure_and_counts_in_rows() {
 async fn a_dead_letter_that_fails_as_before_needs_no_evidence() {
     for (reason, blame) in [("request 7: round", Blame::Row), ("too long", Blame::Data)] {
         let letter = Row { reason: Some(reason.to_owned()), ..row(json!({"n": 25})) };
-        let result = attempt(&mut Picky::default(), &[letter], Purpose::Write, Duration::MAX).await;
+        let result = attempt(&mut Picky::default(), &[letter], WritePurpose::Write, Duration::MAX).await;
         assert_eq!(result.failure.map(|it| it.blame), Some(blame));
     }
 }
@@ -70,7 +72,7 @@ async fn a_dead_letter_that_fails_as_before_needs_no_evidence() {
 #[test]
 fn failures_are_alike_if_only_numbers_paths_and_remarks_differ() {
     let failure =
-        Failure::of(Blame::Data, 1, r#"status 400: {"trace":"a1f","error":"no route /d/x (pump)"}"#);
+        WriteFailure::of(Blame::Data, 1, r#"status 400: {"trace":"a1f","error":"no route /d/x (pump)"}"#);
     assert!(failure.is_like(r#"status 400: {"trace":"7be","error":"no route /d/y (fan)"}"#));
     assert!(!failure.is_like(r#"status 400: {"trace":"a1f","error":"no value /d/x (pump)"}"#));
 }

@@ -13,7 +13,7 @@ use crate::thin::ThinSort;
 const REPORT_AFTER: Duration = Duration::from_secs(1);
 
 /// A connection to a target.
-pub(super) trait Target: Send {
+pub(super) trait SinkTarget: Send {
     /// A row in the target's form.
     type Item: Send + Sync;
 
@@ -27,13 +27,13 @@ pub(super) trait Target: Send {
     fn send(
         &mut self,
         items: &[Self::Item],
-        purpose: Purpose,
-    ) -> impl Future<Output = Result<Sent, Failure>> + Send;
+        purpose: WritePurpose,
+    ) -> impl Future<Output = Result<TargetConfirmation, WriteFailure>> + Send;
 }
 
 /// The reason why rows are sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum Purpose {
+pub(super) enum WritePurpose {
     /// It is their turn.
     Write,
     /// They show whether the target takes other rows than one that fails. A target that rehearses does not keep them.
@@ -42,7 +42,7 @@ pub(super) enum Purpose {
 
 /// A target's confirmation of the first items of a request.
 #[derive(Debug, Default)]
-pub(super) struct Sent {
+pub(super) struct TargetConfirmation {
     /// The number of items that it concerns.
     pub count: usize,
     /// The number of those that have changed nothing, because the target has them or newer ones.
@@ -53,8 +53,8 @@ pub(super) struct Sent {
 
 /// A request that has failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Failure {
-    pub away: Away,
+pub(super) struct WriteFailure {
+    pub away: TargetUnavailable,
     pub blame: Blame,
     /// The number of items or rows in the request.
     pub among: usize,
@@ -80,7 +80,7 @@ pub(super) enum Blame {
 
 /// The reason why rows wait.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Away {
+pub(super) struct TargetUnavailable {
     pub reason: Sensitive,
     /// The pause that the target asks for.
     pub retry_after: Duration,
@@ -88,7 +88,7 @@ pub(super) struct Away {
 
 /// The result of an attempt.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Attempt {
+pub(super) struct WriteAttempt {
     /// The number of rows at its beginning that are written, skipped or refused.
     pub done: usize,
     /// The indexes of the refused ones, with the reasons.
@@ -98,19 +98,19 @@ pub(super) struct Attempt {
     /// Whether the target has not kept the rows, because they were sent as evidence.
     pub is_rehearsal: bool,
     /// The failure of the rows that follow.
-    pub failure: Option<Failure>,
+    pub failure: Option<WriteFailure>,
 }
 
 /// Writes rows in their order, until a request fails. Each request may take `timeout`.
-pub(super) async fn attempt<T: Target>(
+pub(super) async fn attempt<T: SinkTarget>(
     target: &mut T,
     rows: &[Row],
-    purpose: Purpose,
+    purpose: WritePurpose,
     timeout: Duration,
-) -> Attempt {
-    let is_rehearsal = T::REHEARSES && purpose == Purpose::Evidence;
+) -> WriteAttempt {
+    let is_rehearsal = T::REHEARSES && purpose == WritePurpose::Evidence;
     let (mut items, mut indexes, mut result) =
-        (Vec::new(), Vec::new(), Attempt { is_rehearsal, ..Attempt::default() });
+        (Vec::new(), Vec::new(), WriteAttempt { is_rehearsal, ..WriteAttempt::default() });
     for (index, row) in rows.iter().enumerate() {
         match target.encode(row) {
             Ok(item) => {
@@ -123,10 +123,15 @@ pub(super) async fn attempt<T: Target>(
     let (began, mut next) = (clock::now(), 0);
     while next < items.len() && result.failure.is_none() && (next == 0 || clock::since(began) < REPORT_AFTER)
     {
-        let late =
-            |_| Err(Failure::of(Blame::NoAnswer, items.len() - next, Away::late(timeout).reason.reveal()));
+        let late = |_| {
+            Err(WriteFailure::of(
+                Blame::NoAnswer,
+                items.len() - next,
+                TargetUnavailable::late(timeout).reason.reveal(),
+            ))
+        };
         match tokio::time::timeout(timeout, target.send(&items[next..], purpose)).await.unwrap_or_else(late) {
-            Ok(Sent { count, skipped, refused }) => {
+            Ok(TargetConfirmation { count, skipped, refused }) => {
                 result.refused.extend(refused.into_iter().map(|(at, reason)| (indexes[next + at], reason)));
                 (next, result.skipped) = (next + count, result.skipped + skipped);
             }
@@ -147,22 +152,22 @@ pub(super) async fn attempt<T: Target>(
     result
 }
 
-impl Attempt {
+impl WriteAttempt {
     /// Returns whether the target has confirmed a row.
     pub fn has_passed(&self) -> bool {
         self.done > self.refused.len()
     }
 }
 
-impl Sent {
-    pub fn all(count: usize) -> Sent {
-        Sent { count, ..Sent::default() }
+impl TargetConfirmation {
+    pub fn all(count: usize) -> TargetConfirmation {
+        TargetConfirmation { count, ..TargetConfirmation::default() }
     }
 }
 
-impl Failure {
-    pub fn of(blame: Blame, among: usize, reason: impl ToString) -> Failure {
-        Failure { away: Away::because(reason), blame, among }
+impl WriteFailure {
+    pub fn of(blame: Blame, among: usize, reason: impl ToString) -> WriteFailure {
+        WriteFailure { away: TargetUnavailable::because(reason), blame, among }
     }
 
     /// Returns whether another failure has the same reason. Words with digits or slashes and remarks in parentheses do not count,
@@ -180,24 +185,27 @@ impl Failure {
     }
 }
 
-impl Away {
-    pub fn because(reason: impl ToString) -> Away {
-        Away { reason: Sensitive::new(reason), retry_after: Duration::ZERO }
+impl TargetUnavailable {
+    pub fn because(reason: impl ToString) -> TargetUnavailable {
+        TargetUnavailable { reason: Sensitive::new(reason), retry_after: Duration::ZERO }
     }
 
-    pub fn late(timeout: Duration) -> Away {
-        Away::because(format!("the target has not answered within {} s (timeout_secs)", timeout.as_secs()))
-    }
-}
-
-impl From<Away> for Failure {
-    fn from(away: Away) -> Failure {
-        Failure { away, blame: Blame::Target, among: 1 }
+    pub fn late(timeout: Duration) -> TargetUnavailable {
+        TargetUnavailable::because(format!(
+            "the target has not answered within {} s (timeout_secs)",
+            timeout.as_secs()
+        ))
     }
 }
 
-impl From<Away> for Attempt {
-    fn from(away: Away) -> Attempt {
-        Attempt { failure: Some(away.into()), ..Attempt::default() }
+impl From<TargetUnavailable> for WriteFailure {
+    fn from(away: TargetUnavailable) -> WriteFailure {
+        WriteFailure { away, blame: Blame::Target, among: 1 }
+    }
+}
+
+impl From<TargetUnavailable> for WriteAttempt {
+    fn from(away: TargetUnavailable) -> WriteAttempt {
+        WriteAttempt { failure: Some(away.into()), ..WriteAttempt::default() }
     }
 }

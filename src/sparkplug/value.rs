@@ -20,7 +20,7 @@ const DATE_TIME_ARRAY: u32 = 34;
 const CUT_SHORT: &str = "an array is truncated";
 
 /// A value, which is read while it is written.
-pub(super) enum Value<'a> {
+pub(super) enum SparkplugValue<'a> {
     Signed(i64),
     Unsigned(u64),
     Float(f32),
@@ -40,7 +40,7 @@ pub(super) enum Value<'a> {
 
 /// A message of the schema that has a value.
 pub(super) trait Valued: Serialize {
-    fn value(&self) -> Option<Value<'_>>;
+    fn value(&self) -> Option<SparkplugValue<'_>>;
 }
 
 /// A message with its value.
@@ -49,7 +49,7 @@ struct WithValue<'a, T> {
     #[serde(flatten)]
     message: &'a T,
     #[serde(skip_serializing_if = "Option::is_none")]
-    value: Option<Value<'a>>,
+    value: Option<SparkplugValue<'a>>,
 }
 
 /// Writes messages, each with its value.
@@ -93,36 +93,36 @@ macro_rules! scalar {
     ($message:expr, $datatype:expr) => {{
         let it = $message;
         (it.long_value.or(it.int_value.map(u64::from)).map(|bits| integer(bits, $datatype)))
-            .or(it.float_value.map(Value::Float))
-            .or(it.double_value.map(Value::Double))
-            .or(it.boolean_value.map(Value::Boolean))
-            .or(it.string_value.as_deref().map(Value::Text))
+            .or(it.float_value.map(SparkplugValue::Float))
+            .or(it.double_value.map(SparkplugValue::Double))
+            .or(it.boolean_value.map(SparkplugValue::Boolean))
+            .or(it.string_value.as_deref().map(SparkplugValue::Text))
     }};
 }
 
 impl Valued for Metric {
-    fn value(&self) -> Option<Value<'_>> {
+    fn value(&self) -> Option<SparkplugValue<'_>> {
         let bytes = self.bytes_value.as_deref().and_then(|bytes| match self.datatype? {
-            BYTES | FILE => Some(Value::Bytes(bytes)),
-            datatype @ INT8_ARRAY..=DATE_TIME_ARRAY => Some(Value::Array(datatype, bytes)),
+            BYTES | FILE => Some(SparkplugValue::Bytes(bytes)),
+            datatype @ INT8_ARRAY..=DATE_TIME_ARRAY => Some(SparkplugValue::Array(datatype, bytes)),
             _ => None,
         });
         scalar!(self, self.datatype)
             .or(bytes)
-            .or(self.dataset_value.as_deref().map(Value::DataSet))
-            .or(self.template_value.as_ref().map(|template| Value::Members(&template.metrics)))
+            .or(self.dataset_value.as_deref().map(SparkplugValue::DataSet))
+            .or(self.template_value.as_ref().map(|template| SparkplugValue::Members(&template.metrics)))
             .filter(|_| self.is_null != Some(true))
     }
 }
 
 impl Valued for PropertyValue {
-    fn value(&self) -> Option<Value<'_>> {
+    fn value(&self) -> Option<SparkplugValue<'_>> {
         scalar!(self, self.r#type).filter(|_| self.is_null != Some(true))
     }
 }
 
 impl Valued for Parameter {
-    fn value(&self) -> Option<Value<'_>> {
+    fn value(&self) -> Option<SparkplugValue<'_>> {
         scalar!(self, self.r#type)
     }
 }
@@ -133,32 +133,34 @@ fn cells<'a>(set: &'a DataSet, row: &'a DataSetRow) -> impl Iterator<Item = With
 }
 
 /// Signed numbers travel as unsigned ones.
-fn integer(bits: u64, datatype: Option<u32>) -> Value<'static> {
+fn integer(bits: u64, datatype: Option<u32>) -> SparkplugValue<'static> {
     match datatype {
-        Some(INT8) => Value::Signed((bits as i8).into()),
-        Some(INT16) => Value::Signed((bits as i16).into()),
-        Some(INT32) => Value::Signed((bits as i32).into()),
-        Some(INT64 | DATE_TIME) => Value::Signed(bits as i64),
-        _ => Value::Unsigned(bits),
+        Some(INT8) => SparkplugValue::Signed((bits as i8).into()),
+        Some(INT16) => SparkplugValue::Signed((bits as i16).into()),
+        Some(INT32) => SparkplugValue::Signed((bits as i32).into()),
+        Some(INT64 | DATE_TIME) => SparkplugValue::Signed(bits as i64),
+        _ => SparkplugValue::Unsigned(bits),
     }
 }
 
-impl Serialize for Value<'_> {
+impl Serialize for SparkplugValue<'_> {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         match *self {
-            Value::Signed(it) => it.serialize(to),
-            Value::Unsigned(it) => it.serialize(to),
-            Value::Float(it) => it.serialize(to),
-            Value::Double(it) => it.serialize(to),
-            Value::Boolean(it) => it.serialize(to),
-            Value::Text(it) => it.serialize(to),
-            Value::Bytes(it) => BASE64_STANDARD.encode(it).serialize(to),
-            Value::Array(datatype, bytes) => array(datatype, bytes, to),
-            Value::DataSet(set) => to.collect_seq(set.rows.iter().map(|row| Value::Row(set, row))),
-            Value::Row(set, row) => {
+            SparkplugValue::Signed(it) => it.serialize(to),
+            SparkplugValue::Unsigned(it) => it.serialize(to),
+            SparkplugValue::Float(it) => it.serialize(to),
+            SparkplugValue::Double(it) => it.serialize(to),
+            SparkplugValue::Boolean(it) => it.serialize(to),
+            SparkplugValue::Text(it) => it.serialize(to),
+            SparkplugValue::Bytes(it) => BASE64_STANDARD.encode(it).serialize(to),
+            SparkplugValue::Array(datatype, bytes) => array(datatype, bytes, to),
+            SparkplugValue::DataSet(set) => {
+                to.collect_seq(set.rows.iter().map(|row| SparkplugValue::Row(set, row)))
+            }
+            SparkplugValue::Row(set, row) => {
                 to.collect_map(set.columns.iter().zip(cells(set, row).map(|cell| cell.value)))
             }
-            Value::Members(members) => {
+            SparkplugValue::Members(members) => {
                 to.collect_map(members.iter().filter_map(|it| Some((it.name.as_ref()?, it.value()))))
             }
         }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::block_index::{BlockIndex, BlockPosition, POSITIONS};
 use super::disk::Disk;
-use super::engine::Room;
-use super::log::Log;
+use super::engine::FreeSpace;
+use super::log::SegmentLog;
 use super::names::{BLOCKS, DAMAGED, FREED, number_of, numbered};
 use super::{Damage, StoreError};
 use crate::machine::files::File;
@@ -18,7 +18,7 @@ const SEGMENT_BYTES: u64 = 4 << 20;
 pub(super) struct BlockSegments {
     disk: Disk,
     pub index: Arc<BlockIndex>,
-    segments: BTreeMap<u32, Segment>,
+    segments: BTreeMap<u32, BlockSegment>,
     /// The segment that takes blocks. Each start begins a new one.
     open: Option<OpenSegment>,
     last_number: u32,
@@ -29,7 +29,7 @@ pub(super) struct BlockSegments {
 }
 
 #[derive(Default)]
-struct Segment {
+struct BlockSegment {
     len: u64,
     live: u64,
     ids: BTreeSet<u64>,
@@ -45,11 +45,16 @@ struct OpenSegment {
 
 impl BlockSegments {
     /// Takes the positions from the log and the sizes of the files, and adds to `damage`. It changes no file.
-    pub fn read(disk: Disk, log: &mut Log, damage: &mut Vec<Damage>) -> Result<BlockSegments, StoreError> {
+    pub fn read(
+        disk: Disk,
+        log: &mut SegmentLog,
+        damage: &mut Vec<Damage>,
+    ) -> Result<BlockSegments, StoreError> {
         let (mut segments, mut freed) = (BTreeMap::new(), BTreeSet::new());
         for name in disk.names()? {
             if let Some(number) = number_of(&name, BLOCKS) {
-                segments.insert(number, Segment { len: disk.size_of(&name)?, ..Segment::default() });
+                segments
+                    .insert(number, BlockSegment { len: disk.size_of(&name)?, ..BlockSegment::default() });
             }
             freed.extend(number_of(&name, FREED));
         }
@@ -94,7 +99,7 @@ impl BlockSegments {
             none => {
                 self.last_number += 1;
                 let name = numbered(self.last_number, BLOCKS);
-                self.segments.insert(self.last_number, Segment::default());
+                self.segments.insert(self.last_number, BlockSegment::default());
                 let file = self.disk.files().open(&name).map_err(self.disk.failed("create", &name))?;
                 self.disk.sync_names().map_err(self.disk.failed("create", &name))?;
                 none.insert(OpenSegment { number: self.last_number, file, end: 0, is_synced: true })
@@ -199,14 +204,14 @@ impl BlockSegments {
     }
 
     /// Returns the blocks of the sparsest segment, if moving them is worth the writes.
-    pub fn sparsest(&self, room: Room) -> Option<&BTreeSet<u64>> {
+    pub fn sparsest(&self, room: FreeSpace) -> Option<&BTreeSet<u64>> {
         let max_live_percent = match room {
-            Room::Scarce => 80,
-            Room::Plenty if self.is_wasteful() => 66,
+            FreeSpace::Scarce => 80,
+            FreeSpace::Plenty if self.is_wasteful() => 66,
             // A backlog that is being delivered empties its segments without help.
-            Room::Plenty => 25,
+            FreeSpace::Plenty => 25,
         };
-        let percent = |segment: &Segment| segment.live * 100 / segment.len;
+        let percent = |segment: &BlockSegment| segment.live * 100 / segment.len;
         let candidates =
             self.segments.values().filter(|it| !it.ids.is_empty() && it.len >= it.live + (64 << 10));
         let sparsest = candidates.min_by_key(|segment| percent(segment))?;

@@ -5,36 +5,36 @@ use std::collections::btree_map::Entry;
 
 use bytes::Bytes;
 
-use super::Key;
+use super::StoreKey;
 
 /// A named group of keys in a state file. The name has at most 255 bytes, and does not begin with `#`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Table(pub &'static str);
+pub struct StoreTable(pub &'static str);
 
 /// Changes that reach the disk together or not at all. If a key changes several times, the last change counts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Changes {
+pub struct StoreChanges {
     /// The new values by key, so that neighbours are written together. `None` removes the key. No table is empty.
-    tables: BTreeMap<Table, Values>,
+    tables: BTreeMap<StoreTable, TableChanges>,
     /// The new blocks by id. `None` removes the block.
     blocks: BTreeMap<u64, Option<Bytes>>,
 }
 
-type Values = BTreeMap<Key, Option<Vec<u8>>>;
+type TableChanges = BTreeMap<StoreKey, Option<Vec<u8>>>;
 
-impl Changes {
+impl StoreChanges {
     /// Gives the key a value.
-    pub fn put(&mut self, table: Table, key: &[u8], value: Vec<u8>) {
+    pub fn put(&mut self, table: StoreTable, key: &[u8], value: Vec<u8>) {
         self.set(table, key, Some(value));
     }
 
     /// Removes the key, if it is there.
-    pub fn remove(&mut self, table: Table, key: &[u8]) {
+    pub fn remove(&mut self, table: StoreTable, key: &[u8]) {
         self.set(table, key, None);
     }
 
     /// Gives the key a value, or removes it.
-    pub fn set(&mut self, table: Table, key: &[u8], value: Option<Vec<u8>>) {
+    pub fn set(&mut self, table: StoreTable, key: &[u8], value: Option<Vec<u8>>) {
         self.tables.entry(table).or_default().insert(key.into(), value);
     }
 
@@ -60,12 +60,12 @@ impl Changes {
     }
 
     /// Returns whether a table has changes.
-    pub fn has(&self, table: Table) -> bool {
+    pub fn has(&self, table: StoreTable) -> bool {
         self.tables.contains_key(&table)
     }
 
     /// Adds later changes.
-    pub fn append(&mut self, later: Changes) {
+    pub fn append(&mut self, later: StoreChanges) {
         for (table, values) in later.tables {
             match self.tables.entry(table) {
                 Entry::Vacant(free) => _ = free.insert(values),
@@ -81,7 +81,7 @@ impl Changes {
     }
 
     /// Returns the changes of keys, table by table.
-    pub fn iter(&self) -> impl Iterator<Item = (Table, &[u8], Option<&[u8]>)> {
+    pub fn iter(&self) -> impl Iterator<Item = (StoreTable, &[u8], Option<&[u8]>)> {
         self.tables
             .iter()
             .flat_map(|(table, values)| values.iter().map(|(key, value)| (*table, &**key, value.as_deref())))

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::data_dir::IDENTITY;
 use super::disk::{Disk, Sync};
 use super::engine::Engine;
-use super::format::Layout;
+use super::format::DataDirLayout;
 use super::identity::{FORMAT, StoredIdentity, Unreadable};
 use super::names::{STATE, is_segment};
 use super::{Damage, DataDir, StoreError};
@@ -67,13 +67,13 @@ fn check_identity(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> 
 }
 
 fn check_state(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> {
-    match Layout::find(disk, &mut checked.damage)? {
-        Layout::Nothing => Ok(()),
-        Layout::Old(file) => file.for_each(|_, _, _| {
+    match DataDirLayout::find(disk, &mut checked.damage)? {
+        DataDirLayout::Nothing => Ok(()),
+        DataDirLayout::Old(file) => file.for_each(|_, _, _| {
             checked.entries += 1;
             Ok(())
         }),
-        Layout::Current | Layout::Unmarked => check_segments(disk, checked),
+        DataDirLayout::Current | DataDirLayout::Unmarked => check_segments(disk, checked),
     }
 }
 

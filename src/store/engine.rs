@@ -5,9 +5,9 @@
 use super::block_index::{BlockPosition, POSITIONS};
 use super::block_segments::BlockSegments;
 use super::disk::{Disk, Sync, is_full};
-use super::log::{Batch, Kind, Log};
+use super::log::{LogBatch, LogEntryKind, SegmentLog};
 use super::reserve::RESERVE_BYTES;
-use super::{Changes, Damage, StoreError};
+use super::{Damage, StoreChanges, StoreError};
 
 /// The most steps of compaction that one write takes to make room on a full volume.
 const RESCUE_STEPS: usize = 16;
@@ -16,7 +16,7 @@ const COMPACTION_BYTES: u64 = 1280 << 10;
 
 /// The room on the volume. It decides how much dead space is worth a compaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Room {
+pub(super) enum FreeSpace {
     Plenty,
     /// A write has just failed for lack of room.
     Scarce,
@@ -25,7 +25,7 @@ pub(super) enum Room {
 /// The writing side of a state file.
 pub(super) struct Engine {
     disk: Disk,
-    pub log: Log,
+    pub log: SegmentLog,
     pub blocks: BlockSegments,
 }
 
@@ -35,7 +35,7 @@ type Moves = Vec<(u64, Option<BlockPosition>)>;
 impl Engine {
     /// Reads the state, and adds what it finds to `damage`. It changes no file.
     pub fn read(disk: Disk, damage: &mut Vec<Damage>) -> Result<Engine, StoreError> {
-        let mut log = Log::read(disk.clone())?;
+        let mut log = SegmentLog::read(disk.clone())?;
         let blocks = BlockSegments::read(disk.clone(), &mut log, damage)?;
         Ok(Engine { disk, log, blocks })
     }
@@ -58,7 +58,7 @@ impl Engine {
     fn mend(&mut self) -> Result<(), StoreError> {
         self.log.sync_extent()?;
         self.log.remove_obsolete()?;
-        self.commit(&Changes::default(), Sync::Yes)?;
+        self.commit(&StoreChanges::default(), Sync::Yes)?;
         while self.log.has_damaged_segments() {
             self.log.compact()?;
         }
@@ -71,7 +71,7 @@ impl Engine {
     }
 
     /// Makes all of the changes or none, except that a full volume does not keep blocks from being removed.
-    pub fn write(&mut self, changes: &Changes, sync: Sync) -> Result<(), StoreError> {
+    pub fn write(&mut self, changes: &StoreChanges, sync: Sync) -> Result<(), StoreError> {
         self.refill_reserve();
         let written = match self.commit(changes, sync) {
             Err(error) if lacks_room(&error) => self.write_to_full_volume(changes),
@@ -86,7 +86,7 @@ impl Engine {
     }
 
     /// See [`StateFile::write_into_reserve`](super::StateFile::write_into_reserve).
-    pub fn write_into_reserve(&mut self, changes: &Changes) -> Result<(), StoreError> {
+    pub fn write_into_reserve(&mut self, changes: &StoreChanges) -> Result<(), StoreError> {
         // The next start writes a few small files.
         let spare = self.disk.dir.reserve.size().saturating_sub(256 << 10);
         self.with_reserve(spare, |it| it.commit(changes, Sync::Yes))
@@ -94,14 +94,14 @@ impl Engine {
 
     /// Returns whether [`Engine::tidy`] has work.
     pub fn wants_tidy(&self) -> bool {
-        self.has_dead_space(Room::Plenty)
+        self.has_dead_space(FreeSpace::Plenty)
     }
 
     /// Takes one step of compaction.
     pub fn tidy(&mut self) -> Result<(), StoreError> {
-        let tidied = match self.compact(Room::Plenty) {
+        let tidied = match self.compact(FreeSpace::Plenty) {
             Err(error) if lacks_room(&error) => {
-                self.with_reserve(RESERVE_BYTES, |it| it.compact(Room::Plenty))
+                self.with_reserve(RESERVE_BYTES, |it| it.compact(FreeSpace::Plenty))
             }
             tidied => tidied,
         };
@@ -109,7 +109,7 @@ impl Engine {
         tidied
     }
 
-    fn write_to_full_volume(&mut self, changes: &Changes) -> Result<(), StoreError> {
+    fn write_to_full_volume(&mut self, changes: &StoreChanges) -> Result<(), StoreError> {
         let (added, removed) = self.weigh(changes);
         self.log.settle()?;
         changes
@@ -117,10 +117,10 @@ impl Engine {
             .filter(|(_, bytes)| bytes.is_none())
             .for_each(|(id, _)| self.blocks.give_up(id));
         self.blocks.remove_empty();
-        if self.has_dead_space(Room::Scarce) {
+        if self.has_dead_space(FreeSpace::Scarce) {
             // The write below tells whether this has made enough room.
             let _ = self.with_reserve(RESERVE_BYTES, |it| {
-                (0..RESCUE_STEPS).try_for_each(|_| it.compact(Room::Scarce))
+                (0..RESCUE_STEPS).try_for_each(|_| it.compact(FreeSpace::Scarce))
             });
         }
         self.refill_reserve();
@@ -141,9 +141,9 @@ impl Engine {
     }
 
     /// Returns the live bytes that the changes add, and those that they remove or replace.
-    fn weigh(&self, changes: &Changes) -> (u64, u64) {
+    fn weigh(&self, changes: &StoreChanges) -> (u64, u64) {
         let keys = changes.iter().map(|(table, key, value)| {
-            let new = value.map_or(0, |value| Batch::entry_len(table.0.as_bytes(), key, value));
+            let new = value.map_or(0, |value| LogBatch::entry_len(table.0.as_bytes(), key, value));
             (new, self.log.len_of(table.0.as_bytes(), key))
         });
         let blocks = changes.block_changes().map(|(id, bytes)| {
@@ -154,40 +154,40 @@ impl Engine {
     }
 
     /// Compacts in proportion to a write, so that dead space stays bounded without calls of `tidy`.
-    fn keep_up(&mut self, changes: &Changes) -> Result<(), StoreError> {
+    fn keep_up(&mut self, changes: &StoreChanges) -> Result<(), StoreError> {
         let written = changes.iter().map(|(table, key, value)| {
-            Batch::entry_len(table.0.as_bytes(), key, value.unwrap_or_default()) as u64
+            LogBatch::entry_len(table.0.as_bytes(), key, value.unwrap_or_default()) as u64
         });
         let mut budget = 4 * written.sum::<u64>() + 1;
-        while budget > 0 && self.log.wants_compaction(Room::Plenty) {
+        while budget > 0 && self.log.wants_compaction(FreeSpace::Plenty) {
             budget = budget.saturating_sub(self.log.compact()?.max(1));
         }
         let appended: usize = changes.block_changes().filter_map(|(_, bytes)| Some(bytes?.len())).sum();
         for _ in 0..appended.div_ceil(1 << 20) {
             if self.blocks.is_wasteful() {
-                self.compact_blocks(Room::Plenty)?;
+                self.compact_blocks(FreeSpace::Plenty)?;
             }
         }
         Ok(())
     }
 
-    fn has_dead_space(&self, room: Room) -> bool {
+    fn has_dead_space(&self, room: FreeSpace) -> bool {
         self.blocks.sparsest(room).is_some() || self.log.wants_compaction(room)
     }
 
-    fn compact(&mut self, room: Room) -> Result<(), StoreError> {
+    fn compact(&mut self, room: FreeSpace) -> Result<(), StoreError> {
         if self.log.wants_compaction(room) { self.log.compact().map(drop) } else { self.compact_blocks(room) }
     }
 
     /// Moves the blocks of the sparsest segment. A damaged block keeps its checksum, so that its reader is told.
-    fn compact_blocks(&mut self, room: Room) -> Result<(), StoreError> {
+    fn compact_blocks(&mut self, room: FreeSpace) -> Result<(), StoreError> {
         let Some(ids) = self.blocks.sparsest(room) else { return Ok(()) };
         let old: Vec<_> = ids.iter().filter_map(|id| Some((*id, self.blocks.index.get(*id)?))).collect();
         if old.first().is_some_and(|(_, position)| position.segment == self.blocks.last_number()) {
             self.blocks.close();
         }
         let disk = self.disk.clone();
-        self.transact(&Changes::default(), Sync::Yes, |blocks| {
+        self.transact(&StoreChanges::default(), Sync::Yes, |blocks| {
             let copy = |(id, position): (u64, BlockPosition)| {
                 let bytes = position.read(&disk)?.unwrap_or_else(|| vec![0; position.len as usize]);
                 Ok((id, Some(blocks.append(&bytes, position.checksum)?)))
@@ -196,7 +196,7 @@ impl Engine {
         })
     }
 
-    fn commit(&mut self, changes: &Changes, sync: Sync) -> Result<(), StoreError> {
+    fn commit(&mut self, changes: &StoreChanges, sync: Sync) -> Result<(), StoreError> {
         self.transact(changes, sync, |blocks| {
             let mut append = |bytes: &bytes::Bytes| blocks.append(bytes, crc32fast::hash(bytes));
             changes.block_changes().map(|(id, bytes)| Ok((id, bytes.map(&mut append).transpose()?))).collect()
@@ -206,7 +206,7 @@ impl Engine {
     /// Appends blocks, and then one batch with their positions and the changes of keys.
     fn transact(
         &mut self,
-        changes: &Changes,
+        changes: &StoreChanges,
         sync: Sync,
         append: impl FnOnce(&mut BlockSegments) -> Result<Moves, StoreError>,
     ) -> Result<(), StoreError> {
@@ -238,11 +238,13 @@ impl Engine {
         logged.map(drop)
     }
 
-    fn batch(&self, changes: &Changes, moves: &Moves) -> Batch {
-        let mut batch = Batch::default();
+    fn batch(&self, changes: &StoreChanges, moves: &Moves) -> LogBatch {
+        let mut batch = LogBatch::default();
         let mut set = |table: &[u8], key: &[u8], value: Option<&[u8]>| match value {
-            Some(value) => batch.push(Kind::Put, table, key, value),
-            None if self.log.len_of(table, key).is_some() => batch.push(Kind::Remove, table, key, &[]),
+            Some(value) => batch.push(LogEntryKind::Put, table, key, value),
+            None if self.log.len_of(table, key).is_some() => {
+                batch.push(LogEntryKind::Remove, table, key, &[])
+            }
             None => {}
         };
         for (id, position) in self.blocks.unlogged.iter().map(|id| (*id, None)).chain(moves.iter().copied()) {

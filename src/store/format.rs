@@ -4,7 +4,7 @@
 //! interrupts, the next start finds either all of the state or the reason to begin again.
 
 use super::disk::{Disk, Sync};
-use super::log::{Batch, Kind, Log};
+use super::log::{LogBatch, LogEntryKind, SegmentLog};
 use super::names::{DAMAGED, EXTENT, MENDED, ORPHANED, RESERVE, STATE, UNFINISHED, is_segment};
 use super::redb_file::{FORMAT, RedbFile, write_format};
 use super::{Damage, StoreError};
@@ -13,7 +13,7 @@ use super::{Damage, StoreError};
 const BATCH_BYTES: usize = 960 << 10;
 
 /// The state that a data directory holds.
-pub(super) enum Layout {
+pub(super) enum DataDirLayout {
     /// No state.
     Nothing,
     /// A file of format 1.
@@ -24,22 +24,22 @@ pub(super) enum Layout {
     Unmarked,
 }
 
-impl Layout {
+impl DataDirLayout {
     /// Looks at the directory, and adds what it finds to `damage`. It changes no file.
-    pub fn find(disk: &Disk, damage: &mut Vec<Damage>) -> Result<Layout, StoreError> {
+    pub fn find(disk: &Disk, damage: &mut Vec<Damage>) -> Result<DataDirLayout, StoreError> {
         let names = disk.names()?;
         let has_segments = has_finished_segments(&names);
         let layout = match names.iter().any(|name| name == STATE).then(|| RedbFile::open(disk)) {
-            None => Layout::Nothing,
-            Some(Ok(file)) if file.format == FORMAT => return Ok(Layout::Current),
-            Some(Ok(file)) => Layout::Old(file),
+            None => DataDirLayout::Nothing,
+            Some(Ok(file)) if file.format == FORMAT => return Ok(DataDirLayout::Current),
+            Some(Ok(file)) => DataDirLayout::Old(file),
             Some(Err(StoreError::Damaged { reason, .. })) if has_segments => {
                 damage.push(disk.damage(
                     STATE,
                     0,
                     format!("the file is unreadable ({reason}); nothing is lost"),
                 ));
-                return Ok(Layout::Unmarked);
+                return Ok(DataDirLayout::Unmarked);
             }
             Some(Err(error)) => return Err(error),
         };
@@ -51,14 +51,14 @@ impl Layout {
         Ok(layout)
     }
 
-    /// Makes the layout [`Layout::Current`]. It syncs in any case, because the old state is gone afterwards.
+    /// Makes the layout [`DataDirLayout::Current`]. It syncs in any case, because the old state is gone afterwards.
     pub fn make_current(self, disk: &Disk) -> Result<(), StoreError> {
         let disk = &Disk { sync: Sync::Yes, ..disk.clone() };
         match self {
-            Layout::Nothing => create(disk, None),
-            Layout::Old(file) => create(disk, Some(file)),
-            Layout::Current => Ok(()),
-            Layout::Unmarked => {
+            DataDirLayout::Nothing => create(disk, None),
+            DataDirLayout::Old(file) => create(disk, Some(file)),
+            DataDirLayout::Current => Ok(()),
+            DataDirLayout::Unmarked => {
                 // The segments can be used without it, and the next start tries again.
                 let _ = mend(disk);
                 Ok(())
@@ -95,11 +95,11 @@ fn create(disk: &Disk, old: Option<RedbFile>) -> Result<(), StoreError> {
 }
 
 fn fill(disk: &Disk, old: Option<RedbFile>) -> Result<(), StoreError> {
-    let (mut log, mut batch) = (Log::create(disk.clone())?, Batch::default());
+    let (mut log, mut batch) = (SegmentLog::create(disk.clone())?, LogBatch::default());
     let Some(old) = old else { return Ok(()) };
     tracing::info!(path = %disk.path(STATE).display(), "the node's state is converted to format {FORMAT}");
     old.for_each(|table, key, value| {
-        batch.push(Kind::Put, table.as_bytes(), key, value);
+        batch.push(LogEntryKind::Put, table.as_bytes(), key, value);
         if batch.len() < BATCH_BYTES { Ok(()) } else { log.append(std::mem::take(&mut batch), Sync::Yes) }
     })?;
     log.append(batch, Sync::Yes)?;

@@ -8,59 +8,60 @@ const SHORT_MAX: usize = 32;
 
 /// A key. It has the order of its bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Key(Form);
+pub struct StoreKey(KeyStorage);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Form {
+enum KeyStorage {
     /// The bytes, followed by zeros, and their number.
     Short([u8; SHORT_MAX], u8),
     Long(Box<[u8]>),
 }
 
-impl Key {
+impl StoreKey {
     /// Returns the key that consists of two parts.
     #[inline]
-    pub fn joined(first: &[u8], second: &[u8]) -> Key {
+    pub fn joined(first: &[u8], second: &[u8]) -> StoreKey {
         let len = first.len() + second.len();
         if len > SHORT_MAX {
-            return Key(Form::Long([first, second].concat().into()));
+            return StoreKey(KeyStorage::Long([first, second].concat().into()));
         }
         let mut bytes = [0; SHORT_MAX];
         bytes[..first.len()].copy_from_slice(first);
         bytes[first.len()..len].copy_from_slice(second);
-        Key(Form::Short(bytes, len as u8))
+        StoreKey(KeyStorage::Short(bytes, len as u8))
     }
 }
 
-impl From<&[u8]> for Key {
+impl From<&[u8]> for StoreKey {
     #[inline]
-    fn from(bytes: &[u8]) -> Key {
-        Key::joined(bytes, &[])
+    fn from(bytes: &[u8]) -> StoreKey {
+        StoreKey::joined(bytes, &[])
     }
 }
 
-impl Deref for Key {
+impl Deref for StoreKey {
     type Target = [u8];
 
     #[inline]
     fn deref(&self) -> &[u8] {
         match &self.0 {
-            Form::Short(bytes, len) => &bytes[..usize::from(*len)],
-            Form::Long(bytes) => bytes,
+            KeyStorage::Short(bytes, len) => &bytes[..usize::from(*len)],
+            KeyStorage::Long(bytes) => bytes,
         }
     }
 }
 
-impl Borrow<[u8]> for Key {
+impl Borrow<[u8]> for StoreKey {
     fn borrow(&self) -> &[u8] {
         self
     }
 }
 
-impl Ord for Key {
+impl Ord for StoreKey {
     #[inline]
-    fn cmp(&self, other: &Key) -> Ordering {
-        let (Form::Short(own, own_len), Form::Short(theirs, their_len)) = (&self.0, &other.0) else {
+    fn cmp(&self, other: &StoreKey) -> Ordering {
+        let (KeyStorage::Short(own, own_len), KeyStorage::Short(theirs, their_len)) = (&self.0, &other.0)
+        else {
             return (**self).cmp(other);
         };
         for (own, theirs) in own.as_chunks().0.iter().zip(theirs.as_chunks().0) {
@@ -73,9 +74,9 @@ impl Ord for Key {
     }
 }
 
-impl PartialOrd for Key {
+impl PartialOrd for StoreKey {
     #[inline]
-    fn partial_cmp(&self, other: &Key) -> Option<Ordering> {
+    fn partial_cmp(&self, other: &StoreKey) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
@@ -91,7 +92,7 @@ mod tests {
         for (one, other) in all.iter().flat_map(|one| all.iter().map(move |other| (one, other))) {
             let (head, tail) = one.split_at(one.len() / 2);
             assert_eq!(
-                Key::joined(head, tail).cmp(&Key::from(&other[..])),
+                StoreKey::joined(head, tail).cmp(&StoreKey::from(&other[..])),
                 one.cmp(other),
                 "{one:?} {other:?}"
             );

@@ -2,7 +2,7 @@
 //!
 //! A [`DataDir`] belongs to one process at a time. Its small files are replaced as a whole, and the new file reaches
 //! the disk before the old one goes. So after any crash the node finds either the old or the new one. The [`StateFile`]
-//! takes [`Changes`], each of which is in it completely or not at all. Every stored byte has a checksum. Unreadable files
+//! takes [`StoreChanges`], each of which is in it completely or not at all. Every stored byte has a checksum. Unreadable files
 //! are never deleted. Calls block, so make them on threads that may block. This module knows nothing of clusters,
 //! sessions or messages.
 
@@ -34,7 +34,7 @@ mod tests;
 use std::io;
 use std::path::PathBuf;
 
-pub use changes::{Changes, Table};
+pub use changes::{StoreChanges, StoreTable};
 pub use check::{Checked, check};
 pub use damage::Damage;
 pub use data_dir::{DataDir, FoundIdentity};
@@ -42,7 +42,7 @@ pub use disk::Sync;
 pub use fsync::Fsync;
 pub(crate) use identity::FORMAT as IDENTITY_FORMAT;
 pub use identity::{KnownPeer, LastRun, MemberHints, StoredIdentity};
-pub use key::Key;
+pub use key::StoreKey;
 pub use membership::{COOKIE_FILE, NONCE_FILE, StoredMembership};
 pub use packed_map::{PackedEntry, PackedMap};
 pub(crate) use redb_file::FORMAT as STATE_FORMAT;

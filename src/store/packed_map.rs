@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound::{Included, Unbounded};
 use std::ops::Range;
 
-use super::Key;
+use super::StoreKey;
 
 /// The most bytes of a page with several entries. A look-up reads half of them.
 const PAGE_MAX: usize = 2048;
@@ -16,7 +16,7 @@ const STEP: usize = 128;
 #[derive(Debug, Default)]
 pub struct PackedMap {
     /// No page is empty. Its keys are at least the one that it has here, and below that of the next page.
-    pages: BTreeMap<Key, Vec<u8>>,
+    pages: BTreeMap<StoreKey, Vec<u8>>,
     len: usize,
 }
 
@@ -44,15 +44,16 @@ impl PackedMap {
 
     /// Returns the value of a key.
     pub fn get(&self, key: &[u8]) -> Option<&[u8]> {
-        let (_, page) = self.pages.range(..=Key::from(key)).next_back()?;
+        let (_, page) = self.pages.range(..=StoreKey::from(key)).next_back()?;
         Some(find(page, key).1?.value)
     }
 
     /// Returns the entries from this key on, in order.
     pub fn from(&self, key: &[u8]) -> impl Iterator<Item = PackedEntry<'_>> + use<'_> {
-        let first = self.pages.range(..=Key::from(key)).next_back();
+        let first = self.pages.range(..=StoreKey::from(key)).next_back();
         let mut skipped = first.map_or(0, |(_, page)| find(page, key).0.start);
-        let pages = self.pages.range::<Key, _>((first.map_or(Unbounded, |(it, _)| Included(it)), Unbounded));
+        let pages =
+            self.pages.range::<StoreKey, _>((first.map_or(Unbounded, |(it, _)| Included(it)), Unbounded));
         pages
             .flat_map(move |(_, page)| entries(&page[std::mem::take(&mut skipped)..]))
             .map(|(_, entry)| entry)
@@ -62,7 +63,7 @@ impl PackedMap {
     pub fn insert(&mut self, key: &[u8], value: &[u8], flags: impl FnOnce(Option<u8>) -> u8) {
         let page = match self.page_mut(key) {
             Some((_, page)) => page,
-            None => self.pages.entry(Key::from(&[][..])).or_default(),
+            None => self.pages.entry(StoreKey::from(&[][..])).or_default(),
         };
         let (place, former) = find(page, key);
         let (mut head, is_new) = ([0; 21], former.is_none());
@@ -106,8 +107,8 @@ impl PackedMap {
         removed
     }
 
-    fn page_mut(&mut self, key: &[u8]) -> Option<(&Key, &mut Vec<u8>)> {
-        self.pages.range_mut(..=Key::from(key)).next_back()
+    fn page_mut(&mut self, key: &[u8]) -> Option<(&StoreKey, &mut Vec<u8>)> {
+        self.pages.range_mut(..=StoreKey::from(key)).next_back()
     }
 }
 
@@ -171,10 +172,10 @@ fn replace(page: &mut Vec<u8>, place: Range<usize>, parts: &[&[u8]]) {
 }
 
 /// Halves a page until no part is too large.
-fn split(page: &mut Vec<u8>, further: &mut Vec<(Key, Vec<u8>)>) {
+fn split(page: &mut Vec<u8>, further: &mut Vec<(StoreKey, Vec<u8>)>) {
     while page.len() > PAGE_MAX {
         let middle = entries(page).skip(1).min_by_key(|(place, _)| place.start.abs_diff(page.len() / 2));
-        let Some((at, key)) = middle.map(|(place, entry)| (place.start, Key::from(entry.key))) else {
+        let Some((at, key)) = middle.map(|(place, entry)| (place.start, StoreKey::from(entry.key))) else {
             return;
         };
         let mut upper = page.split_off(at);

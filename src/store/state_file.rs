@@ -18,9 +18,9 @@ use parking_lot::Mutex;
 use super::block_index::BlockIndex;
 use super::disk::{Disk, Sync};
 use super::engine::Engine;
-use super::format::{self, Layout};
+use super::format::{self, DataDirLayout};
 use super::names::STATE;
-use super::{Changes, Damage, DataDir, StoreError, Table};
+use super::{Damage, DataDir, StoreChanges, StoreError, StoreTable};
 
 /// The state that a node keeps. `write`, `tidy` and `for_each` exclude each other. No other method waits for them.
 pub struct StateFile {
@@ -45,7 +45,7 @@ impl StateFile {
     /// A file of format 1 is damaged, the state is of a later version, or the system refuses access.
     pub fn open(dir: Arc<DataDir>, sync: Sync) -> Result<StateFile, StoreError> {
         let (disk, mut damage) = (Disk { dir, sync }, Vec::new());
-        Layout::find(&disk, &mut damage)?.make_current(&disk)?;
+        DataDirLayout::find(&disk, &mut damage)?.make_current(&disk)?;
         let engine = Engine::read(disk.clone(), &mut damage)?;
         let state = StateFile {
             path: disk.path(STATE),
@@ -82,7 +82,7 @@ impl StateFile {
     ///
     /// # Errors
     /// A file cannot be read.
-    pub fn for_each(&self, table: Table, visit: impl FnMut(&[u8], &[u8])) -> Result<(), StoreError> {
+    pub fn for_each(&self, table: StoreTable, visit: impl FnMut(&[u8], &[u8])) -> Result<(), StoreError> {
         self.with_engine(|engine| engine.log.for_each(table.0.as_bytes(), visit))
     }
 
@@ -104,7 +104,7 @@ impl StateFile {
     ///
     /// # Errors
     /// The disk is full or fails. Changes that remove at least twice what they add may use the reserve.
-    pub fn write(&self, changes: &Changes) -> Result<(), StoreError> {
+    pub fn write(&self, changes: &StoreChanges) -> Result<(), StoreError> {
         self.with_engine(|engine| engine.write(changes, Sync::Yes))
     }
 
@@ -113,7 +113,7 @@ impl StateFile {
     ///
     /// # Errors
     /// See [`StateFile::write`].
-    pub fn write_unsynced(&self, changes: &Changes) -> Result<(), StoreError> {
+    pub fn write_unsynced(&self, changes: &StoreChanges) -> Result<(), StoreError> {
         self.with_engine(|engine| engine.write(changes, Sync::No))
     }
 
@@ -131,7 +131,7 @@ impl StateFile {
     ///
     /// # Errors
     /// The disk fails, or they do not fit.
-    pub fn write_into_reserve(&self, changes: &Changes) -> Result<(), StoreError> {
+    pub fn write_into_reserve(&self, changes: &StoreChanges) -> Result<(), StoreError> {
         self.with_engine(|engine| engine.write_into_reserve(changes))
     }
 

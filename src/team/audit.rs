@@ -17,9 +17,9 @@ const KEPT: (usize, usize) = (10_000, 1000);
 
 /// The entries of all nodes, by their kinds and identifiers. No other lock is taken under this one.
 #[derive(Debug, Default)]
-pub struct AuditLog(RwLock<BTreeMap<AuditKind, Entries>>);
+pub struct AuditLog(RwLock<BTreeMap<AuditKind, AuditEntries>>);
 
-type Entries = BTreeMap<String, (AuditEntry, Stamp)>;
+type AuditEntries = BTreeMap<String, (AuditEntry, Stamp)>;
 
 /// One request of an operator.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -8,7 +8,7 @@ pub const LOGIN_LASTS_MS: u64 = 12 * 3600 * 1000;
 
 /// The content of a login.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Login {
+pub struct OperatorLogin {
     /// The name of the operator.
     pub name: String,
     /// When the login ends, in milliseconds since 1970.
@@ -17,7 +17,7 @@ pub struct Login {
     pub id: u64,
 }
 
-impl Login {
+impl OperatorLogin {
     /// Returns the login as a text that is signed with this key.
     pub(super) fn signed(&self, key: &str) -> String {
         let content = format!("{}~{}~{:x}", self.name, self.expires_ms, self.id);
@@ -26,12 +26,15 @@ impl Login {
     }
 
     /// Returns the login in a text, if it is signed with the key that `key_of` returns for its operator.
-    pub(super) fn verified<'a>(text: &str, key_of: impl FnOnce(&str) -> Option<&'a str>) -> Option<Login> {
+    pub(super) fn verified<'a>(
+        text: &str,
+        key_of: impl FnOnce(&str) -> Option<&'a str>,
+    ) -> Option<OperatorLogin> {
         let (content, signature) = text.rsplit_once('~')?;
         let [name, expires_ms, id] = content.split('~').collect::<Vec<_>>()[..] else { return None };
         let key = hmac::Key::new(hmac::HMAC_SHA256, key_of(name)?.as_bytes());
         hmac::verify(&key, content.as_bytes(), &BASE64_URL_SAFE_NO_PAD.decode(signature).ok()?).ok()?;
         let (expires_ms, id) = (expires_ms.parse().ok()?, u64::from_str_radix(id, 16).ok()?);
-        Some(Login { name: name.to_owned(), expires_ms, id })
+        Some(OperatorLogin { name: name.to_owned(), expires_ms, id })
     }
 }

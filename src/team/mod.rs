@@ -23,7 +23,7 @@ mod throttle;
 use rumormq_gossip::Stamp;
 
 pub use audit::{AuditEntry, AuditFilter, AuditKind, AuditLog, AuditResult};
-pub use login::{LOGIN_LASTS_MS, Login};
+pub use login::{LOGIN_LASTS_MS, OperatorLogin};
 pub use operators::{Operator, OperatorRefused, Operators};
 pub use role::{GuestAccess, OperatorRights, Right, Role};
 pub use sign_on::{RoleMapping, SignOn};

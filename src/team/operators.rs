@@ -9,7 +9,7 @@ use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
-use super::{LOGIN_LASTS_MS, Login, OperatorRights, TeamEntry, entry};
+use super::{LOGIN_LASTS_MS, OperatorLogin, OperatorRights, TeamEntry, entry};
 use crate::access::password::file::{PasswordFile, User};
 use crate::access::token_text::{digest, new_secret};
 use crate::sensitive::Sensitive;
@@ -74,7 +74,7 @@ pub enum OperatorRefused {
 /// All names in it are [`escaped`].
 #[derive(Default)]
 struct Register {
-    records: BTreeMap<String, (Record, Stamp)>,
+    records: BTreeMap<String, (OperatorRecord, Stamp)>,
     passwords: BTreeMap<String, Password>,
     /// The name and the identifier of each removal.
     removals: BTreeSet<(String, String)>,
@@ -82,7 +82,7 @@ struct Register {
 }
 
 #[derive(Clone, Serialize, Deserialize)]
-struct Record {
+struct OperatorRecord {
     id: String,
     #[serde(flatten)]
     rights: OperatorRights,
@@ -105,7 +105,7 @@ struct Password {
 #[derive(Serialize, Deserialize)]
 struct BackedUp {
     #[serde(flatten)]
-    record: Record,
+    record: OperatorRecord,
     verifier: Option<String>,
 }
 
@@ -153,9 +153,9 @@ impl Operators {
     }
 
     /// Returns the operator of a login that has not ended.
-    pub fn with_login(&self, text: &str, now_ms: u64) -> Option<(Operator, Login)> {
+    pub fn with_login(&self, text: &str, now_ms: u64) -> Option<(Operator, OperatorLogin)> {
         let register = self.0.read();
-        let login = Login::verified(text, |name| Some(&register.password(name)?.login_key))?;
+        let login = OperatorLogin::verified(text, |name| Some(&register.password(name)?.login_key))?;
         let is_open = now_ms < login.expires_ms && !register.logouts.contains(&login.id);
         Some((register.operator(&login.name).filter(|_| is_open)?, login))
     }
@@ -171,7 +171,7 @@ impl Operators {
             Some(decoy) => format!("(decoy):{}", decoy.verifier),
             None => String::new(),
         };
-        let login = Login { name: name.to_owned(), expires_ms: now_ms + LOGIN_LASTS_MS, id };
+        let login = OperatorLogin { name: name.to_owned(), expires_ms: now_ms + LOGIN_LASTS_MS, id };
         (
             PasswordFile::parse(&file).unwrap_or_default(),
             own.map(|password| login.signed(&password.login_key)),
@@ -198,7 +198,7 @@ impl Operators {
         let name = escaped(name);
         let token = format!("{TOKEN}{name}.{}", secret()?);
         let (id, token_digest) = (new_id()?, digest(token.as_bytes()));
-        let record = Record { id, rights, token_digest, added_ms: now_ms, after: BTreeSet::new() };
+        let record = OperatorRecord { id, rights, token_digest, added_ms: now_ms, after: BTreeSet::new() };
         Ok((token, self.0.read().entries(&name, record, verifier)?))
     }
 
@@ -230,7 +230,7 @@ impl Operators {
     }
 
     /// Returns the entry that ends a login.
-    pub fn log_out(login: &Login) -> TeamEntry {
+    pub fn log_out(login: &OperatorLogin) -> TeamEntry {
         entry(format!("{LOGOUT}{:x}", login.id), &login.expires_ms)
     }
 
@@ -289,7 +289,7 @@ impl Register {
     }
 
     /// Returns the record of a name, unless it is void.
-    fn record(&self, name: &str) -> Option<&Record> {
+    fn record(&self, name: &str) -> Option<&OperatorRecord> {
         let (record, _) = self.records.get(name)?;
         self.removals_of(name).all(|removal| record.after.contains(removal)).then_some(record)
     }
@@ -300,7 +300,7 @@ impl Register {
     }
 
     fn operator(&self, name: &str) -> Option<Operator> {
-        let Record { id, rights, added_ms, .. } = self.record(name)?.clone();
+        let OperatorRecord { id, rights, added_ms, .. } = self.record(name)?.clone();
         Some(Operator {
             name: unescaped(name),
             id,
@@ -313,7 +313,7 @@ impl Register {
     fn entries(
         &self,
         name: &str,
-        record: Record,
+        record: OperatorRecord,
         verifier: Option<String>,
     ) -> Result<Vec<TeamEntry>, OperatorRefused> {
         if name.is_empty() || escaped(&unescaped(name)) != name {
@@ -324,8 +324,10 @@ impl Register {
         }
         let password =
             verifier.map(|verifier| password_entry(name, record.id.clone(), verifier)).transpose()?;
-        let record =
-            Record { after: self.removals_of(name).chain(&record.after).cloned().collect(), ..record };
+        let record = OperatorRecord {
+            after: self.removals_of(name).chain(&record.after).cloned().collect(),
+            ..record
+        };
         Ok(password.into_iter().chain([entry(format!("{OPERATOR}{name}"), &record)]).collect())
     }
 }

@@ -7,7 +7,7 @@ use std::str::FromStr;
 use ipnet::IpNet;
 
 use super::{OperatorRights, Operators, Role};
-use crate::access::jwt::Groups;
+use crate::access::jwt::ClaimedGroups;
 use crate::access::jwt::JwtCheck;
 
 /// The word that grants payloads, in place of a role.
@@ -50,13 +50,13 @@ impl SignOn {
     }
 
     /// Returns the groups in the lines of the role header. A whole line that has a role of its own is one group.
-    pub fn groups_in<'a>(&self, lines: impl Iterator<Item = &'a str>) -> Groups {
+    pub fn groups_in<'a>(&self, lines: impl Iterator<Item = &'a str>) -> ClaimedGroups {
         let separators = self.role_separator.map_or([',', '|'], |it| [it; 2]);
         let groups = Vec::from_iter(lines.flat_map(|line| {
             let most = if self.roles.iter().any(|it| it.group == line) { 1 } else { usize::MAX };
             line.splitn(most, separators).map(|group| group.trim().to_owned())
         }));
-        if groups.is_empty() { Groups::Missing } else { Groups::Listed(groups) }
+        if groups.is_empty() { ClaimedGroups::Missing } else { ClaimedGroups::Listed(groups) }
     }
 
     /// Returns the rights of a person who has signed on. If no groups are asked for, these are the rights of the

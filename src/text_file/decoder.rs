@@ -28,18 +28,18 @@ enum Encoding {
 }
 
 /// Reads UTF-8 or UTF-16 with any line ends, and gives text whose lines end with `\n`.
-pub(super) struct Decoder<R> {
+pub(super) struct TextFileDecoder<R> {
     source: R,
     bytes_read: usize,
     /// `None` until two bytes have arrived.
     encoding: Option<Encoding>,
     /// The bytes that are not converted yet: between pieces, the beginning of a character.
     pending: Vec<u8>,
-    position: Position,
+    position: TextPosition,
 }
 
 /// The end of the text so far.
-struct Position {
+struct TextPosition {
     /// Counted from 1.
     line: usize,
     is_line_start: bool,
@@ -47,10 +47,10 @@ struct Position {
     follows_return: bool,
 }
 
-impl<R: Read> Decoder<R> {
-    pub fn new(source: R) -> Decoder<R> {
-        let position = Position { line: 1, is_line_start: true, follows_return: false };
-        Decoder { source, bytes_read: 0, encoding: None, pending: Vec::new(), position }
+impl<R: Read> TextFileDecoder<R> {
+    pub fn new(source: R) -> TextFileDecoder<R> {
+        let position = TextPosition { line: 1, is_line_start: true, follows_return: false };
+        TextFileDecoder { source, bytes_read: 0, encoding: None, pending: Vec::new(), position }
     }
 
     /// Returns the number of bytes that the source has given.
@@ -106,7 +106,7 @@ impl Encoding {
 fn append_utf_8(
     bytes: &[u8],
     has_more: bool,
-    position: &mut Position,
+    position: &mut TextPosition,
     text: &mut String,
 ) -> Result<usize, NotText> {
     let error = match str::from_utf8(bytes) {
@@ -132,7 +132,7 @@ fn append_utf_16(
     bytes: &[u8],
     order: fn([u8; 2]) -> u16,
     has_more: bool,
-    position: &mut Position,
+    position: &mut TextPosition,
     text: &mut String,
 ) -> Result<usize, NotText> {
     let mut units: Vec<u16> = bytes.as_chunks().0.iter().map(|pair| order(*pair)).collect();
@@ -145,7 +145,7 @@ fn append_utf_16(
     if is_broken { Err(NotText::BrokenUtf16 { line: position.line }) } else { Ok(2 * units.len()) }
 }
 
-impl Position {
+impl TextPosition {
     /// Appends text with `\n` as the end of lines. Drops byte-order marks at the start of any line, because joined files
     /// have several.
     fn append(&mut self, piece: &str, text: &mut String) -> Result<(), NotText> {

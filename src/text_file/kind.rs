@@ -7,19 +7,19 @@ use std::io;
 
 /// A kind of file or line, with its limits. `docs/reference/limits.md` lists them.
 #[derive(Clone, Copy, Debug)]
-pub struct Kind {
+pub struct TextFileKind {
     /// The name in messages.
     name: &'static str,
     /// Most bytes.
     max_len: usize,
     /// Most bytes of a line. Messages quote parts of lines.
     max_line_len: usize,
-    entries: Option<Entries>,
+    entries: Option<EntryLimit>,
 }
 
 /// A limit for the parts of a text that each take memory.
 #[derive(Clone, Copy, Debug)]
-struct Entries {
+struct EntryLimit {
     /// The name in messages.
     name: &'static str,
     /// The characters that begin or end an entry.
@@ -29,53 +29,56 @@ struct Entries {
 
 const MIB: usize = 1 << 20;
 
-impl Kind {
+impl TextFileKind {
     /// Most lines of a password file.
     pub const MAX_USERS: usize = 3_000_000;
 
     /// A configuration file.
-    pub const CONFIGURATION: Kind = Kind::new("a configuration file", 4 * MIB);
+    pub const CONFIGURATION: TextFileKind = TextFileKind::new("a configuration file", 4 * MIB);
     /// A file with cookies, a token or one password.
-    pub const SECRET: Kind = Kind::new("a file with a secret", MIB);
+    pub const SECRET: TextFileKind = TextFileKind::new("a file with a secret", MIB);
     /// A file with the keys that tokens are checked with.
-    pub const TOKEN_KEYS: Kind = Kind::new("a file with keys for JWTs", MIB);
+    pub const TOKEN_KEYS: TextFileKind = TextFileKind::new("a file with keys for JWTs", MIB);
     /// A file with certificates or a private key.
-    pub const CERTIFICATES: Kind = Kind::new("a file with certificates or a key", 16 * MIB);
+    pub const CERTIFICATES: TextFileKind = TextFileKind::new("a file with certificates or a key", 16 * MIB);
     /// A file with certificate revocation lists.
-    pub const REVOCATION_LISTS: Kind = Kind::new("a file with revocation lists", 64 * MIB);
+    pub const REVOCATION_LISTS: TextFileKind = TextFileKind::new("a file with revocation lists", 64 * MIB);
     /// A password file.
-    pub const PASSWORDS: Kind =
-        Kind::new("a file with users", 384 * MIB).with_short_lines().with("lines", "\n", Kind::MAX_USERS);
+    pub const PASSWORDS: TextFileKind = TextFileKind::new("a file with users", 384 * MIB)
+        .with_short_lines()
+        .with("lines", "\n", TextFileKind::MAX_USERS);
     /// An ACL file.
-    pub const ACL: Kind = Kind::new("an ACL file", 128 * MIB).with_short_lines().with(
+    pub const ACL: TextFileKind = TextFileKind::new("an ACL file", 128 * MIB).with_short_lines().with(
         "lines and topic levels",
         "\n/",
         10_000_000,
     );
     /// A file of EMQX whose content is not known yet. JSON may have all users on one line.
-    pub const EMQX: Kind = Kind::new("a file of EMQX", Kind::PASSWORDS.max_len);
+    pub const EMQX: TextFileKind = TextFileKind::new("a file of EMQX", TextFileKind::PASSWORDS.max_len);
     /// EMQX's `acl.conf`.
-    pub const EMQX_RULES: Kind = Kind::new("EMQX's access rules", 32 * MIB).with("terms", ",{[", 3_000_000);
+    pub const EMQX_RULES: TextFileKind =
+        TextFileKind::new("EMQX's access rules", 32 * MIB).with("terms", ",{[", 3_000_000);
     /// The users and roles of Mosquitto's plug-in.
-    pub const DYNAMIC_SECURITY: Kind =
-        Kind::new("a file of dynamic security", 128 * MIB).with("objects", "{", 3_000_000);
+    pub const DYNAMIC_SECURITY: TextFileKind =
+        TextFileKind::new("a file of dynamic security", 128 * MIB).with("objects", "{", 3_000_000);
     /// A page of a backup. It has at least one session, which may be large.
-    pub const BACKUP_PAGE: Kind = Kind::new("a page of a backup", 512 * MIB).with("values", ",", 10_000_000);
+    pub const BACKUP_PAGE: TextFileKind =
+        TextFileKind::new("a page of a backup", 512 * MIB).with("values", ",", 10_000_000);
     /// A password or a command on standard input, or the first line of a backup.
-    pub const LINE: Kind = Kind::new("such a line", MIB);
+    pub const LINE: TextFileKind = TextFileKind::new("such a line", MIB);
     /// The payload of a message.
-    pub const PAYLOAD: Kind = Kind::new("a payload", 16 * MIB);
+    pub const PAYLOAD: TextFileKind = TextFileKind::new("a payload", 16 * MIB);
 
-    const fn new(name: &'static str, max_len: usize) -> Kind {
-        Kind { name, max_len, max_line_len: usize::MAX, entries: None }
+    const fn new(name: &'static str, max_len: usize) -> TextFileKind {
+        TextFileKind { name, max_len, max_line_len: usize::MAX, entries: None }
     }
 
-    const fn with_short_lines(self) -> Kind {
-        Kind { max_line_len: MIB, ..self }
+    const fn with_short_lines(self) -> TextFileKind {
+        TextFileKind { max_line_len: MIB, ..self }
     }
 
-    const fn with(self, name: &'static str, signs: &'static str, max: usize) -> Kind {
-        Kind { entries: Some(Entries { name, signs, max }), ..self }
+    const fn with(self, name: &'static str, signs: &'static str, max: usize) -> TextFileKind {
+        TextFileKind { entries: Some(EntryLimit { name, signs, max }), ..self }
     }
 
     /// Returns the most bytes that are read.
@@ -89,7 +92,7 @@ impl Kind {
     /// The content exceeds a limit.
     pub fn check(self, content: &str) -> io::Result<()> {
         self.check_len(content.len())?;
-        Ok(Meter::new(self).add(content)?)
+        Ok(TextLimitMeter::new(self).add(content)?)
     }
 
     pub(super) fn check_len(self, len: usize) -> Result<(), Excess> {
@@ -122,22 +125,22 @@ impl From<Excess> for io::Error {
 }
 
 /// Counts the lines and entries of a text that arrives in pieces.
-pub(super) struct Meter {
-    kind: Kind,
+pub(super) struct TextLimitMeter {
+    kind: TextFileKind,
     entries: usize,
     /// The last line, counted from 1, and its bytes so far.
     line: usize,
     line_len: usize,
 }
 
-impl Meter {
-    pub fn new(kind: Kind) -> Meter {
-        Meter { kind, entries: 0, line: 1, line_len: 0 }
+impl TextLimitMeter {
+    pub fn new(kind: TextFileKind) -> TextLimitMeter {
+        TextLimitMeter { kind, entries: 0, line: 1, line_len: 0 }
     }
 
     /// Counts the next piece. Returns the limit that the text exceeds with it.
     pub fn add(&mut self, piece: &str) -> Result<(), Excess> {
-        if let Some(Entries { name, signs, max }) = self.kind.entries {
+        if let Some(EntryLimit { name, signs, max }) = self.kind.entries {
             self.entries += signs.chars().map(|sign| piece.matches(sign).count()).sum::<usize>();
             if self.entries > max {
                 return Err(self.kind.excess(None, max, name));

@@ -2,12 +2,12 @@
 
 use std::io::{self, Read};
 
-use super::decoder::Decoder;
-use super::kind::{Excess, Kind, Meter};
+use super::decoder::TextFileDecoder;
+use super::kind::{Excess, TextFileKind, TextLimitMeter};
 
 /// The lines of a text, converted as by [`read`](super::read). Limits apply to each line.
-pub struct Lines<R> {
-    decoder: Decoder<R>,
+pub struct TextLines<R> {
+    decoder: TextFileDecoder<R>,
     /// The last piece of text, and the number of its bytes that belong to lines before.
     piece: String,
     taken: usize,
@@ -16,10 +16,16 @@ pub struct Lines<R> {
     number: usize,
 }
 
-impl<R: Read> Lines<R> {
+impl<R: Read> TextLines<R> {
     /// Reads from a file or a stream.
-    pub fn new(source: R) -> Lines<R> {
-        Lines { decoder: Decoder::new(source), piece: String::new(), taken: 0, has_more: Ok(true), number: 0 }
+    pub fn new(source: R) -> TextLines<R> {
+        TextLines {
+            decoder: TextFileDecoder::new(source),
+            piece: String::new(),
+            taken: 0,
+            has_more: Ok(true),
+            number: 0,
+        }
     }
 
     /// Returns the number of the line that was returned last, counted from 1.
@@ -31,8 +37,8 @@ impl<R: Read> Lines<R> {
     ///
     /// # Errors
     /// If the system refuses to read, if the line exceeds a limit of `kind`, or if it has another encoding.
-    pub fn next_line(&mut self, kind: Kind) -> io::Result<Option<String>> {
-        let (mut line, mut meter) = (String::new(), Meter::new(kind));
+    pub fn next_line(&mut self, kind: TextFileKind) -> io::Result<Option<String>> {
+        let (mut line, mut meter) = (String::new(), TextLimitMeter::new(kind));
         loop {
             let rest = &self.piece[self.taken..];
             let end = rest.find('\n');

@@ -1,5 +1,5 @@
 //! Reads the files that people give. The result does not depend on the editor and system that saved them, and each
-//! [`Kind`] of file has limits. Reading ends at a limit, so an endless pipe or device is refused like a long file.
+//! [`TextFileKind`] of file has limits. Reading ends at a limit, so an endless pipe or device is refused like a long file.
 
 mod decoder;
 mod expectation;
@@ -12,11 +12,11 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-use decoder::Decoder;
+use decoder::TextFileDecoder;
 pub use expectation::without_rust_type;
-pub use kind::Kind;
-use kind::Meter;
-pub use lines::Lines;
+pub use kind::TextFileKind;
+use kind::TextLimitMeter;
+pub use lines::TextLines;
 
 /// Reads a text file. It drops byte-order marks, converts UTF-16, and ends every line with `\n`, even if the file has
 /// `\r\n` or `\r`.
@@ -24,10 +24,10 @@ pub use lines::Lines;
 /// # Errors
 /// If the system refuses to read the file, if it exceeds a limit of its kind, or if it has another encoding. The error
 /// names the line but not the file.
-pub fn read(path: &Path, kind: Kind) -> io::Result<String> {
+pub fn read(path: &Path, kind: TextFileKind) -> io::Result<String> {
     let (file, len) = open(path, kind)?;
-    let mut decoder = Decoder::new(file);
-    let mut meter = Meter::new(kind);
+    let mut decoder = TextFileDecoder::new(file);
+    let mut meter = TextLimitMeter::new(kind);
     let mut text = String::with_capacity(len);
     loop {
         let known = text.len();
@@ -46,7 +46,7 @@ pub fn read(path: &Path, kind: Kind) -> io::Result<String> {
 ///
 /// # Errors
 /// If the system refuses to read the file, or if it exceeds a limit of its kind.
-pub fn read_bytes(path: &Path, kind: Kind) -> io::Result<Vec<u8>> {
+pub fn read_bytes(path: &Path, kind: TextFileKind) -> io::Result<Vec<u8>> {
     let (file, len) = open(path, kind)?;
     let mut bytes = Vec::with_capacity(len);
     file.take(kind.max_len() as u64 + 1).read_to_end(&mut bytes)?;
@@ -59,14 +59,14 @@ pub fn read_bytes(path: &Path, kind: Kind) -> io::Result<Vec<u8>> {
 /// # Errors
 /// Those of [`read_bytes`].
 pub fn read_first_line(path: &Path) -> io::Result<Vec<u8>> {
-    let mut content = read_bytes(path, Kind::SECRET)?;
+    let mut content = read_bytes(path, TextFileKind::SECRET)?;
     let end = content.iter().position(|byte| b"\r\n".contains(byte));
     content.truncate(end.unwrap_or(content.len()));
     Ok(content)
 }
 
 /// Returns the file and its length. Pipes and devices do not tell their length, and give 0.
-fn open(path: &Path, kind: Kind) -> io::Result<(File, usize)> {
+fn open(path: &Path, kind: TextFileKind) -> io::Result<(File, usize)> {
     let file = File::open(path)?;
     let len = usize::try_from(file.metadata()?.len()).unwrap_or(usize::MAX);
     kind.check_len(len)?;
@@ -75,7 +75,7 @@ fn open(path: &Path, kind: Kind) -> io::Result<(File, usize)> {
 
 /// Converts all bytes of a source to text.
 fn decode(source: impl Read) -> io::Result<String> {
-    let (mut decoder, mut text) = (Decoder::new(source), String::new());
+    let (mut decoder, mut text) = (TextFileDecoder::new(source), String::new());
     while decoder.append_to(&mut text)? {}
     Ok(text)
 }

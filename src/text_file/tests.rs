@@ -35,8 +35,8 @@ impl Drop for Scratch {
 }
 
 fn all_lines(source: impl Read) -> Vec<String> {
-    let mut lines = Lines::new(source);
-    std::iter::from_fn(|| lines.next_line(Kind::LINE).expect("text")).collect()
+    let mut lines = TextLines::new(source);
+    std::iter::from_fn(|| lines.next_line(TextFileKind::LINE).expect("text")).collect()
 }
 
 #[test]
@@ -84,28 +84,34 @@ fn undecodable_bytes_are_explained_with_their_line_and_stay_a_secret() {
         (&odd, "line 2 is not valid UTF-16"),
     ] {
         let file = Scratch::new("undecodable", bytes);
-        let reason = read(&file.0, Kind::CONFIGURATION).expect_err(expected);
+        let reason = read(&file.0, TextFileKind::CONFIGURATION).expect_err(expected);
         assert!(reason.to_string().starts_with(expected), "{reason}, not {expected}");
-        assert_eq!(read_bytes(&file.0, Kind::SECRET).expect("any bytes"), bytes);
+        assert_eq!(read_bytes(&file.0, TextFileKind::SECRET).expect("any bytes"), bytes);
     }
 }
 
 #[test]
 fn the_lines_before_an_error_are_read() {
-    let mut lines = Lines::new(&b"a\nb\0"[..]);
-    assert_eq!(lines.next_line(Kind::LINE).expect("text").as_deref(), Some("a"));
-    assert!(lines.next_line(Kind::LINE).expect_err("no text").to_string().starts_with("line 2 has a zero"));
+    let mut lines = TextLines::new(&b"a\nb\0"[..]);
+    assert_eq!(lines.next_line(TextFileKind::LINE).expect("text").as_deref(), Some("a"));
+    assert!(
+        lines
+            .next_line(TextFileKind::LINE)
+            .expect_err("no text")
+            .to_string()
+            .starts_with("line 2 has a zero")
+    );
 }
 
 #[test]
 fn a_file_is_read_up_to_its_limit_and_no_further() {
     let full = Scratch::new("full", &vec![b'a'; 1 << 20]);
-    assert_eq!(read(&full.0, Kind::SECRET).expect("it fits").len(), 1 << 20);
-    assert_eq!(read_bytes(&full.0, Kind::SECRET).expect("it fits").len(), 1 << 20);
+    assert_eq!(read(&full.0, TextFileKind::SECRET).expect("it fits").len(), 1 << 20);
+    assert_eq!(read_bytes(&full.0, TextFileKind::SECRET).expect("it fits").len(), 1 << 20);
     let long = Scratch::new("long", &vec![b'a'; (1 << 20) + 1]);
     let expected = "it has more than 1 MiB, the limit for a file with a secret";
-    assert_eq!(read(&long.0, Kind::SECRET).expect_err("too long").to_string(), expected);
-    assert_eq!(read_bytes(&long.0, Kind::SECRET).expect_err("too long").to_string(), expected);
+    assert_eq!(read(&long.0, TextFileKind::SECRET).expect_err("too long").to_string(), expected);
+    assert_eq!(read_bytes(&long.0, TextFileKind::SECRET).expect_err("too long").to_string(), expected);
     assert_eq!(read_first_line(Path::new("/dev/zero")).expect_err("endless").to_string(), expected);
 }
 
@@ -113,10 +119,10 @@ fn a_file_is_read_up_to_its_limit_and_no_further() {
 fn entries_and_lines_have_limits() {
     let error = |content: &[u8]| {
         let file = Scratch::new("entries", content);
-        read(&file.0, Kind::ACL).expect_err("beyond a limit").to_string()
+        read(&file.0, TextFileKind::ACL).expect_err("beyond a limit").to_string()
     };
     let line = format!("topic {}\n", "/".repeat(99_999));
-    assert!(Kind::ACL.check(&line.repeat(100)).is_ok());
+    assert!(TextFileKind::ACL.check(&line.repeat(100)).is_ok());
     assert_eq!(
         error(line.repeat(101).as_bytes()),
         "it has more than 10000000 lines and topic levels, the limit for an ACL file"
@@ -127,8 +133,8 @@ fn entries_and_lines_have_limits() {
 
 #[test]
 fn an_endless_line_is_refused() {
-    let mut lines = Lines::new(b"first\n".chain(io::repeat(b'a')));
-    assert_eq!(lines.next_line(Kind::LINE).expect("a line").as_deref(), Some("first"));
-    let error = lines.next_line(Kind::LINE).expect_err("endless").to_string();
+    let mut lines = TextLines::new(b"first\n".chain(io::repeat(b'a')));
+    assert_eq!(lines.next_line(TextFileKind::LINE).expect("a line").as_deref(), Some("first"));
+    let error = lines.next_line(TextFileKind::LINE).expect_err("endless").to_string();
     assert_eq!(error, "line 2 has more than 1 MiB, the limit for such a line");
 }

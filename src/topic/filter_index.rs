@@ -20,14 +20,14 @@ pub(crate) use super::level_tree::NodeId;
 /// search tries each variable level, so its time grows with the number of different ones at the same position.
 pub(crate) struct FilterIndex<V> {
     hasher: LevelHasher,
-    tree: LevelTree<Node<V>>,
+    tree: LevelTree<FilterIndexNode<V>>,
     #[cfg(test)]
     looks: AtomicUsize,
 }
 
 /// The data of a filter's beginning. [`ROOT`] stands for no node.
 #[derive(Default)]
-struct Node<V> {
+struct FilterIndexNode<V> {
     /// The children whose level is a wildcard.
     single_level: NodeId,
     multi_level: NodeId,
@@ -47,7 +47,7 @@ pub(crate) struct TooWide;
 
 /// A remaining part of a search, with the index of the level that is to match there.
 #[derive(Clone, Copy)]
-enum Step {
+enum FilterSearchStep {
     /// The children of a node.
     Below(NodeId, usize),
     /// A child and its next siblings.
@@ -182,7 +182,8 @@ impl<V: Default> FilterIndex<V> {
         mut accept: impl FnMut(&V) -> Option<R>,
     ) -> Result<Option<R>, TooWide> {
         let levels: SmallVec<[Level<'_>; 16]> = levels.collect();
-        let mut steps: SmallVec<[Step; 16]> = roots.iter().map(|&root| Step::Below(root, 0)).collect();
+        let mut steps: SmallVec<[FilterSearchStep; 16]> =
+            roots.iter().map(|&root| FilterSearchStep::Below(root, 0)).collect();
         let mut looks = 0;
         while let Some(step) = steps.pop() {
             self.count_look();
@@ -191,8 +192,8 @@ impl<V: Default> FilterIndex<V> {
                 return Err(TooWide);
             }
             let (id, depth) = match step {
-                Step::Below(id, depth) => (id, depth),
-                Step::Children(id, depth) => {
+                FilterSearchStep::Below(id, depth) => (id, depth),
+                FilterSearchStep::Children(id, depth) => {
                     push_children(&mut steps, self.tree[id].next, depth);
                     let is_first = roots.contains(&self.tree.parent(id));
                     if !self.is_matched_by_wildcard(id, is_first, fill) {
@@ -219,7 +220,7 @@ impl<V: Default> FilterIndex<V> {
                     let hash = self.hasher.level(text);
                     let children = self.tree.child(id, text, hash).into_iter();
                     let children = children.chain(self.variables(id, text, is_first, fill));
-                    steps.extend(children.map(|child| Step::Below(child, below)));
+                    steps.extend(children.map(|child| FilterSearchStep::Below(child, below)));
                 }
                 Level::SingleLevel | Level::MultiLevel => {
                     if level == Level::MultiLevel {
@@ -234,7 +235,7 @@ impl<V: Default> FilterIndex<V> {
                 }
             }
             if wildcards && node.single_level != ROOT {
-                steps.push(Step::Below(node.single_level, below));
+                steps.push(FilterSearchStep::Below(node.single_level, below));
             }
         }
         Ok(None)
@@ -287,9 +288,9 @@ impl<V: Default> FilterIndex<V> {
     }
 }
 
-fn push_children(steps: &mut SmallVec<[Step; 16]>, first: NodeId, depth: usize) {
+fn push_children(steps: &mut SmallVec<[FilterSearchStep; 16]>, first: NodeId, depth: usize) {
     if first != ROOT {
-        steps.push(Step::Children(first, depth));
+        steps.push(FilterSearchStep::Children(first, depth));
     }
 }
 

@@ -16,7 +16,7 @@ pub(crate) const ROOT: NodeId = 0;
 
 /// The tree. `N` is the content of a node.
 pub(crate) struct LevelTree<N> {
-    nodes: Vec<Node<N>>,
+    nodes: Vec<LevelNode<N>>,
     /// Maps a parent and a level to the child. The keys are read from the child itself.
     edges: HashTable<Edge>,
     /// Freed nodes, linked by `parent`; [`ROOT`] ends the list.
@@ -24,7 +24,7 @@ pub(crate) struct LevelTree<N> {
     free_count: usize,
 }
 
-struct Node<N> {
+struct LevelNode<N> {
     parent: NodeId,
     /// Number of edges to children.
     edges: u32,
@@ -40,7 +40,7 @@ struct Edge {
 
 impl<N: Default> Default for LevelTree<N> {
     fn default() -> Self {
-        let root = Node { parent: ROOT, edges: 0, level: SmolStr::default(), content: N::default() };
+        let root = LevelNode { parent: ROOT, edges: 0, level: SmolStr::default(), content: N::default() };
         LevelTree { nodes: vec![root], edges: HashTable::new(), free: ROOT, free_count: 0 }
     }
 }
@@ -99,7 +99,7 @@ impl<N: Default> LevelTree<N> {
 
     /// Adds a node without an edge. The content of its parent must refer to it. `level` appears in its path.
     pub(crate) fn add_unlinked(&mut self, parent: NodeId, level: &str) -> NodeId {
-        let node = Node { parent, edges: 0, level: level.into(), content: N::default() };
+        let node = LevelNode { parent, edges: 0, level: level.into(), content: N::default() };
         if self.free == ROOT {
             self.nodes.push(node);
             return (self.nodes.len() - 1) as NodeId;
@@ -120,7 +120,7 @@ impl<N: Default> LevelTree<N> {
             self.nodes[parent as usize].edges -= 1;
         }
         self.nodes[id as usize] =
-            Node { parent: self.free, edges: 0, level: SmolStr::default(), content: N::default() };
+            LevelNode { parent: self.free, edges: 0, level: SmolStr::default(), content: N::default() };
         self.free = id;
         self.free_count += 1;
     }

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use rumormq::admin::view::MemberState;
 use rumormq::codec::packet::{Packet, PacketId, QoS};
 use rumormq::config::Config;
-use rumormq::emulation::{NetworkProfile, SentBytes};
+use rumormq::emulation::{EthernetBytes, NetworkProfile};
 use rustix::time::{ClockId, clock_gettime};
 
 use crate::isolation::{isolate, isolated, run_if_isolated, text, this_test};
@@ -64,7 +64,7 @@ fn check_idle(network: NetworkProfile, limit: u64) {
         script.nodes.world.network().take_sent();
         script.nodes.world.run(1000 * SECONDS);
         let sent = script.nodes.world.network().take_sent();
-        let mean = |of: fn(&SentBytes) -> u64| {
+        let mean = |of: fn(&EthernetBytes) -> u64| {
             sent.values().map(of).sum::<u64>() / SECONDS / u64::from(network.nodes)
         };
         let (datagrams, streams) = (mean(|it| it.datagrams), mean(|it| it.streams));

@@ -39,7 +39,7 @@ const SYN_ACK: u8 = 1;
 const ACK: u8 = 2;
 
 /// The ids that chitchat knows, and the rules by which it learns of others.
-pub(super) struct Admission {
+pub(super) struct MemberAdmission {
     cluster: String,
     known: HashSet<ChitchatId>,
     names: HashMap<Arc<str>, usize>,
@@ -56,9 +56,9 @@ pub(super) struct Admitted<'a> {
     pub refused: usize,
 }
 
-impl Admission {
-    pub(super) fn new(cluster: String) -> Admission {
-        Admission {
+impl MemberAdmission {
+    pub(super) fn new(cluster: String) -> MemberAdmission {
+        MemberAdmission {
             cluster,
             known: HashSet::new(),
             names: HashMap::new(),
@@ -75,7 +75,7 @@ impl Admission {
         self.excluded.push_back(member);
     }
 
-    /// Reverses [`Admission::exclude`], because the member may be running.
+    /// Reverses [`MemberAdmission::exclude`], because the member may be running.
     pub(super) fn readmit(&mut self, member: MemberId) {
         self.excluded.retain(|other| *other != member);
     }
@@ -128,7 +128,7 @@ impl Admission {
     fn vet_digest<'a>(
         &mut self,
         message: &'a [u8],
-        entries: &[Entry<'a>],
+        entries: &[DigestEntry<'a>],
         rest: &[u8],
         from: Option<SocketAddr>,
     ) -> Admitted<'a> {
@@ -137,7 +137,8 @@ impl Admission {
         let sender =
             at_sender.max_by_key(|it| it.id.generation_id).and_then(|it| generation::incarnation_id(&it.id));
         sender.into_iter().for_each(|sender| self.readmit(MemberId::of(&sender)));
-        let mut kept: Vec<&Entry> = entries.iter().filter(|entry| !self.is_excluded(&entry.id)).collect();
+        let mut kept: Vec<&DigestEntry> =
+            entries.iter().filter(|entry| !self.is_excluded(&entry.id)).collect();
         let wanted = kept.len();
         kept.retain(|entry| self.lets_in(&entry.id));
         let refused = wanted - kept.len();
@@ -174,7 +175,7 @@ impl Admission {
     }
 }
 
-struct Entry<'a> {
+struct DigestEntry<'a> {
     id: ChitchatId,
     bytes: &'a [u8],
 }
@@ -184,7 +185,7 @@ fn entry_len(id: &ChitchatId) -> usize {
 }
 
 /// Splits the body of a message into the entries of its digest and the rest.
-fn digest(body: &[u8]) -> Result<(Vec<Entry<'_>>, &[u8]), Rejection> {
+fn digest(body: &[u8]) -> Result<(Vec<DigestEntry<'_>>, &[u8]), Rejection> {
     let (count, mut rest) = body.split_first_chunk::<2>().ok_or(Rejection::Malformed)?;
     let mut entries = Vec::new();
     for _ in 0..u16::from_le_bytes(*count) {
@@ -192,7 +193,7 @@ fn digest(body: &[u8]) -> Result<(Vec<Entry<'_>>, &[u8]), Rejection> {
         let id = ChitchatId::deserialize(&mut rest).map_err(|_| Rejection::Malformed)?;
         rest = rest.get(NODE_DIGEST_LEN..).ok_or(Rejection::Malformed)?;
         let bytes = before.get(..before.len() - rest.len()).unwrap_or_default();
-        entries.push(Entry { id, bytes });
+        entries.push(DigestEntry { id, bytes });
     }
     Ok((entries, rest))
 }
@@ -243,8 +244,8 @@ mod tests {
         numbers.map(|number| id(&format!("n{number}@h"), 1)).collect()
     }
 
-    fn admission() -> Admission {
-        Admission::new("c".into())
+    fn admission() -> MemberAdmission {
+        MemberAdmission::new("c".into())
     }
 
     #[test]

@@ -8,22 +8,22 @@ use std::time::{Duration, Instant};
 
 use ::chitchat::{ChitchatMessage, Deserializable, Serializable};
 
-use super::admission::{Admission, MAX_MEMBERS, is_empty_ack};
+use super::admission::{MAX_MEMBERS, MemberAdmission, is_empty_ack};
 use super::counters::GossipCounters;
 use super::fragment::{Fragmenter, Reassembly};
-use super::message::{EXCHANGE_MARK, Message, Notice};
+use super::message::{EXCHANGE_MARK, MembershipMessage, Notice};
 use crate::IncarnationId;
 use crate::seal::{ClusterKeys, ClusterTag, Opener, Rejection, Sealer};
 
 /// Least time between two log messages about refused members, or about datagrams that are refused for one reason.
 const COMPLAINT_INTERVAL: Duration = Duration::from_secs(60);
 
-pub(super) struct Codec {
+pub(super) struct DatagramCodec {
     sealer: Sealer,
     opener: Opener,
     fragmenter: Fragmenter,
     reassembly: Reassembly,
-    pub(super) admission: Admission,
+    pub(super) admission: MemberAdmission,
     counters: Arc<GossipCounters>,
     message: Vec<u8>,
     datagram: Vec<u8>,
@@ -33,24 +33,24 @@ pub(super) struct Codec {
     rejections_logged: [Option<Instant>; Rejection::ALL.len()],
 }
 
-impl Codec {
+impl DatagramCodec {
     /// Creates a codec. `boot` must be random.
     pub(super) fn new(
         cluster: &str,
         keys: Option<&ClusterKeys>,
         boot: [u8; 16],
         counters: Arc<GossipCounters>,
-    ) -> Codec {
+    ) -> DatagramCodec {
         let tag = keys.map_or_else(|| ClusterTag::new(cluster), ClusterKeys::tag);
         let keys = keys.map(ClusterKeys::datagram_keys).unwrap_or_default();
         let [i0, i1, i2, i3, ..] = boot;
-        Codec {
+        DatagramCodec {
             sealer: Sealer::new(tag, keys.first(), boot),
             opener: Opener::new(tag, &keys),
             // A random start keeps pieces from before a restart of this node apart from new ones.
             fragmenter: Fragmenter::new(u32::from_le_bytes([i0, i1, i2, i3])),
             reassembly: Reassembly::new(),
-            admission: Admission::new(cluster.to_owned()),
+            admission: MemberAdmission::new(cluster.to_owned()),
             counters,
             message: Vec::new(),
             datagram: Vec::new(),
@@ -69,11 +69,11 @@ impl Codec {
     }
 
     /// Writes a message to the buffer. Returns whether it needs to be sent.
-    fn serialize(&mut self, message: &Message) -> bool {
+    fn serialize(&mut self, message: &MembershipMessage) -> bool {
         self.message.clear();
         match message {
-            Message::Notice(notice) => postcard::to_io(notice, &mut self.message).is_ok(),
-            Message::Exchange(message) => {
+            MembershipMessage::Notice(notice) => postcard::to_io(notice, &mut self.message).is_ok(),
+            MembershipMessage::Exchange(message) => {
                 message.serialize(&mut self.message);
                 // Most exchanges end like this. The peer does not wait for the message, and would wake for nothing.
                 !is_empty_ack(&self.message)
@@ -82,18 +82,23 @@ impl Codec {
     }
 
     /// Encodes a message for a link, which protects it. Returns `None` if it need not be sent.
-    pub(super) fn pack(&mut self, message: &Message) -> Option<&[u8]> {
+    pub(super) fn pack(&mut self, message: &MembershipMessage) -> Option<&[u8]> {
         self.serialize(message).then(|| self.fragmenter.pack(&self.message))
     }
 
-    /// Reverses [`Codec::pack`]. A refused message is counted.
-    pub(super) fn unpack(&mut self, from: &IncarnationId, packed: &[u8], now: Instant) -> Option<Message> {
+    /// Reverses [`DatagramCodec::pack`]. A refused message is counted.
+    pub(super) fn unpack(
+        &mut self,
+        from: &IncarnationId,
+        packed: &[u8],
+        now: Instant,
+    ) -> Option<MembershipMessage> {
         let read = self.reassembly.unpack(packed).and_then(|message| self.read(&message, from, None, now));
         read.inspect_err(|rejection| self.reject(*rejection, from, now)).ok()?
     }
 
     /// Encodes a message, and gives its datagrams to `send`.
-    pub(super) fn encode(&mut self, message: &Message, mut send: impl FnMut(&[u8])) {
+    pub(super) fn encode(&mut self, message: &MembershipMessage, mut send: impl FnMut(&[u8])) {
         if !self.serialize(message) {
             return;
         }
@@ -111,7 +116,12 @@ impl Codec {
     }
 
     /// Returns the message that a datagram completes, if any. Refused datagrams are counted.
-    pub(super) fn decode(&mut self, from: SocketAddr, datagram: &[u8], now: Instant) -> Option<Message> {
+    pub(super) fn decode(
+        &mut self,
+        from: SocketAddr,
+        datagram: &[u8],
+        now: Instant,
+    ) -> Option<MembershipMessage> {
         self.counters.received(datagram.len());
         self.try_decode(from, datagram, now)
             .inspect_err(|rejection| self.reject(*rejection, &from, now))
@@ -137,7 +147,7 @@ impl Codec {
         from: SocketAddr,
         datagram: &[u8],
         now: Instant,
-    ) -> Result<Option<Message>, Rejection> {
+    ) -> Result<Option<MembershipMessage>, Rejection> {
         let piece = self.opener.open(datagram)?;
         let Some(message) = self.reassembly.accept(from, &piece, now)? else { return Ok(None) };
         self.read(&message, &from, Some(from), now)
@@ -150,7 +160,7 @@ impl Codec {
         from: &dyn Display,
         address: Option<SocketAddr>,
         now: Instant,
-    ) -> Result<Option<Message>, Rejection> {
+    ) -> Result<Option<MembershipMessage>, Rejection> {
         if message.first() != Some(&EXCHANGE_MARK) {
             let Ok((notice, [])) = postcard::take_from_bytes(message) else {
                 return Err(Rejection::Malformed);
@@ -159,7 +169,7 @@ impl Codec {
                 self.complain(from, 1, now);
                 return Ok(None);
             }
-            return Ok(Some(Message::Notice(notice)));
+            return Ok(Some(MembershipMessage::Notice(notice)));
         }
         let admitted = self.admission.vet(message, address)?;
         let message =
@@ -168,7 +178,7 @@ impl Codec {
         if refused > 0 {
             self.complain(from, refused, now);
         }
-        Ok(Some(Message::Exchange(message)))
+        Ok(Some(MembershipMessage::Exchange(message)))
     }
 
     fn complain(&mut self, from: &dyn Display, refused: usize, now: Instant) {
@@ -198,7 +208,7 @@ fn may_log(last: &mut Option<Instant>, now: Instant) -> bool {
 /// it.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let mut codec = Codec::new("fuzz", None, [0; 16], Arc::default());
+    let mut codec = DatagramCodec::new("fuzz", None, [0; 16], Arc::default());
     let from = SocketAddr::from(([127, 0, 0, 1], 1));
     for piece in data.split_inclusive(|byte| *byte == u8::MAX) {
         let mut datagram = Vec::new();
@@ -210,13 +220,13 @@ pub(crate) fn fuzz(data: &[u8]) {
 /// Gives notices to a detector with the members 1 to 5. Each has two bytes before it: the time since the last one, and its length.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz_probes(mut data: &[u8]) {
-    use crate::probe::{Detector, MemberId, Summary, Way, WayKind};
+    use crate::probe::{Detector, MemberConnection, MemberId, StateHashes, WayKind};
 
-    let (mut codec, mut now) = (Codec::new("fuzz", None, [0; 16], Arc::default()), Instant::now());
+    let (mut codec, mut now) = (DatagramCodec::new("fuzz", None, [0; 16], Arc::default()), Instant::now());
     let mut detector = Detector::new(MemberId::default(), Duration::from_millis(1800), now);
     for (id, kind) in (1..).zip([None, None, Some(WayKind::Link), Some(WayKind::Detour), Some(WayKind::Path)])
     {
-        let way = kind.map(|kind| Way { id, kind, is_relay: false, round_trip: Duration::ZERO });
+        let way = kind.map(|kind| MemberConnection { id, kind, is_relay: false, round_trip: Duration::ZERO });
         detector.handle_member(MemberId::from_number(id), now);
         detector.handle_way(MemberId::from_number(id), way, now);
     }
@@ -230,8 +240,10 @@ pub(crate) fn fuzz_probes(mut data: &[u8]) {
             detector.handle_timeout(now);
         }
         (now, data) = (until, rest);
-        if let Ok(Some(Message::Notice(Notice::Probe(packet)))) = codec.read(notice, &"fuzz", None, now) {
-            detector.handle_packet(packet, wait % 2 == 0, &Summary::default, now);
+        if let Ok(Some(MembershipMessage::Notice(Notice::Probe(packet)))) =
+            codec.read(notice, &"fuzz", None, now)
+        {
+            detector.handle_packet(packet, wait % 2 == 0, &StateHashes::default, now);
         }
         while detector.poll_transmit().is_some() || detector.poll_event().is_some() {}
     }

@@ -15,15 +15,15 @@ use super::config::MembershipConfig;
 use super::exchanges::{Exchanges, Partner};
 use super::generation::generation;
 use super::heartbeats::Heartbeats;
-use super::links::{LinkNews, Links};
-use super::membership::Shared;
-use super::message::{Message, Notice};
+use super::links::{ApplicationLinks, LinkNews};
+use super::membership::MembershipShared;
+use super::message::{MembershipMessage, Notice};
 use super::observer::{Observation, Observer};
-use super::pushes::{Push, Pushes};
+use super::pushes::{DueKeyPush, KeyPushes};
 use super::seeds::Seeds;
-use super::session::{self, Died, Session};
+use super::session::{self, ChitchatFailed, ChitchatSession};
 use crate::IncarnationId;
-use crate::probe::{DetectorEvent, Health, Hop, MemberId, Summary, Trickle, Way, WayKind};
+use crate::probe::{DetectorEvent, Health, Hop, MemberConnection, MemberId, StateHashes, Trickle, WayKind};
 use crate::seal::MAX_DATAGRAM_LEN;
 
 /// Pause after the socket failed to receive, so that a lasting failure does not cause a busy loop.
@@ -35,22 +35,22 @@ const INTERVALS_AT_STOP: u32 = 2;
 /// Changes of keys within this time after a push go together.
 const COALESCE: Duration = Duration::from_millis(5);
 
-pub(super) struct Driver {
+pub(super) struct MembershipDriver {
     config: MembershipConfig,
     me: MemberId,
-    shared: Arc<Shared>,
-    links: Arc<dyn Links>,
-    members: BTreeMap<MemberId, Known>,
-    ways: BTreeMap<MemberId, (IncarnationId, Way)>,
+    shared: Arc<MembershipShared>,
+    links: Arc<dyn ApplicationLinks>,
+    members: BTreeMap<MemberId, KnownMember>,
+    ways: BTreeMap<MemberId, (IncarnationId, MemberConnection)>,
     observer: Observer,
     observations: mpsc::Sender<Observation>,
-    pushes: Pushes,
+    pushes: KeyPushes,
     exchanges: Exchanges,
     heartbeats: Heartbeats,
     seeds: Seeds,
     /// The version of this node's keys.
     version: u64,
-    /// [`Summary::members`] of this node.
+    /// [`StateHashes::members`] of this node.
     hash: u32,
     /// Whether keys, members, ways or verdicts have changed since the last review.
     is_stale: bool,
@@ -58,7 +58,7 @@ pub(super) struct Driver {
     is_blocked: bool,
 }
 
-struct Known {
+struct KnownMember {
     incarnation_id: IncarnationId,
     address: SocketAddr,
     /// The comparisons of the two hashes in its summaries.
@@ -75,20 +75,20 @@ pub(super) fn now() -> Instant {
     tokio::time::Instant::now().into_std()
 }
 
-impl Driver {
+impl MembershipDriver {
     pub fn new(
         config: MembershipConfig,
-        shared: Arc<Shared>,
-        links: Arc<dyn Links>,
+        shared: Arc<MembershipShared>,
+        links: Arc<dyn ApplicationLinks>,
         seeds: Seeds,
         observations: mpsc::Sender<Observation>,
-    ) -> Driver {
-        Driver {
+    ) -> MembershipDriver {
+        MembershipDriver {
             me: MemberId::of(&config.me),
             members: BTreeMap::new(),
             ways: BTreeMap::new(),
             observer: Observer::new(config.me.clone(), config.forget_after, now()),
-            pushes: Pushes::default(),
+            pushes: KeyPushes::default(),
             exchanges: Exchanges::default(),
             heartbeats: Heartbeats::new(&config, now()),
             version: 0,
@@ -109,8 +109,8 @@ impl Driver {
         for restart in 0.. {
             let MembershipConfig { me, advertise, cluster, .. } = &self.config;
             let id = ChitchatId::new(me.name.as_str(), generation(me.incarnation, restart), *advertise);
-            if let Ok(session) = Session::start(id, cluster, former.take()).await {
-                self.pushes = Pushes::default();
+            if let Ok(session) = ChitchatSession::start(id, cluster, former.take()).await {
+                self.pushes = KeyPushes::default();
                 self.shared.keys_changed.store(true, Ordering::Release);
                 if self.run_session(former.insert(session), &mut inputs).await.is_ok() {
                     return;
@@ -127,7 +127,11 @@ impl Driver {
     }
 
     /// Returns `Ok` only when the node stops.
-    async fn run_session(&mut self, session: &mut Session, inputs: &mut Inputs) -> Result<(), Died> {
+    async fn run_session(
+        &mut self,
+        session: &mut ChitchatSession,
+        inputs: &mut Inputs,
+    ) -> Result<(), ChitchatFailed> {
         let (socket, observations) = (self.config.socket.clone(), self.observations.clone());
         let (mut buffer, mut ends) = (vec![0; MAX_DATAGRAM_LEN + 1], None);
         let mut timer = std::pin::pin!(tokio::time::sleep(Duration::ZERO));
@@ -145,7 +149,7 @@ impl Driver {
                     ends = Some(now() + self.config.gossip_interval * if asked { INTERVALS_AT_STOP } else { 0 });
                 }
                 output = session.next_output() => match output? {
-                    Some((to, message)) => self.send(to.into(), None, &Message::Exchange(message)),
+                    Some((to, message)) => self.send(to.into(), None, &MembershipMessage::Exchange(message)),
                     None => self.is_stale = true,
                 },
                 Some((from, bytes)) = inputs.messages.recv() => {
@@ -186,7 +190,7 @@ impl Driver {
         timeouts.into_iter().flatten().min()
     }
 
-    async fn do_due_work(&mut self, session: &Session, now: Instant) -> Result<(), Died> {
+    async fn do_due_work(&mut self, session: &ChitchatSession, now: Instant) -> Result<(), ChitchatFailed> {
         if self.shared.ways_changed.swap(false, Ordering::AcqRel) {
             self.read_ways(now);
         }
@@ -205,9 +209,11 @@ impl Driver {
         }
         // The keys go before the first probe, so that its receiver knows the sender.
         let pause = self.shared.detector().conditions().pause();
-        for Push { to, after, way } in self.pushes.poll_pushes(self.version, COALESCE + pause / 2, now) {
+        for DueKeyPush { to, after, way } in self.pushes.poll_pushes(self.version, COALESCE + pause / 2, now)
+        {
             let keys = session.with(|it| session::own_keys(it, after, way != Some(WayKind::Link))).await?;
-            self.partner(to).inspect(|to| self.send(*to, None, &Message::Notice(Notice::Keys(keys))));
+            self.partner(to)
+                .inspect(|to| self.send(*to, None, &MembershipMessage::Notice(Notice::Keys(keys))));
         }
         self.exchanges.poll_partner(pause, now).inspect(|partner| session.gossip((*partner).into()));
         self.seeds.poll_targets(&self.shared.heard, pause, now).into_iter().for_each(|to| session.gossip(to));
@@ -225,41 +231,41 @@ impl Driver {
     /// Handles a message, unless the codec has refused it. The application names the `sender` of one that it has carried.
     async fn handle_message(
         &mut self,
-        session: &Session,
+        session: &ChitchatSession,
         from: Partner,
         sender: Option<&IncarnationId>,
-        message: Option<Message>,
-    ) -> Result<(), Died> {
+        message: Option<MembershipMessage>,
+    ) -> Result<(), ChitchatFailed> {
         match message {
             None => {}
-            Some(Message::Exchange(message)) => {
+            Some(MembershipMessage::Exchange(message)) => {
                 self.exchanges.handle_begun(from);
                 session.handle_message(from.into(), message);
             }
-            Some(Message::Notice(Notice::Probe(packet))) => {
+            Some(MembershipMessage::Notice(Notice::Probe(packet))) => {
                 packet.living().for_each(|id| self.shared.codec().admission.readmit(id));
-                let summary = || Summary { members: self.hash, application: self.links.summary() };
+                let summary = || StateHashes { members: self.hash, application: self.links.summary() };
                 self.shared.detector().handle_packet(packet, sender.is_none(), &summary, now());
                 self.follow_detector(Some((from, sender)), now());
             }
-            Some(Message::Notice(Notice::Keys(push))) => {
+            Some(MembershipMessage::Notice(Notice::Keys(push))) => {
                 let (generation, after, wants_receipt) = (push.generation, push.after, push.wants_receipt);
                 let version = session.with(|chitchat| session::merge_keys(chitchat, push)).await?;
                 if wants_receipt || version < after {
                     self.send(
                         from,
                         sender,
-                        &Message::Notice(Notice::Receipt { from: self.me, generation, version }),
+                        &MembershipMessage::Notice(Notice::Receipt { from: self.me, generation, version }),
                     );
                 }
                 self.is_stale = true;
             }
-            Some(Message::Notice(Notice::Receipt { from, generation, version }))
+            Some(MembershipMessage::Notice(Notice::Receipt { from, generation, version }))
                 if generation == session.id().generation_id =>
             {
                 self.pushes.handle_receipt(from, version);
             }
-            Some(Message::Notice(Notice::Receipt { .. })) => {}
+            Some(MembershipMessage::Notice(Notice::Receipt { .. })) => {}
         }
         Ok(())
     }
@@ -289,14 +295,16 @@ impl Driver {
                 Hop::Way(id) => Some((Partner::Way(id), None)),
                 Hop::Back => back,
             };
-            to.inspect(|(to, receiver)| self.send(*to, *receiver, &Message::Notice(Notice::Probe(packet))));
+            to.inspect(|(to, receiver)| {
+                self.send(*to, *receiver, &MembershipMessage::Notice(Notice::Probe(packet)))
+            });
         }
     }
 
     /// Compares a member's summary with that of this node, and repairs a difference that lasts.
-    fn compare(&mut self, id: MemberId, theirs: Summary, now: Instant) {
+    fn compare(&mut self, id: MemberId, theirs: StateHashes, now: Instant) {
         let application = theirs.application ^ self.links.summary();
-        let Some(Known { trickles, .. }) = self.members.get_mut(&id) else { return };
+        let Some(KnownMember { trickles, .. }) = self.members.get_mut(&id) else { return };
         let mut detector = self.shared.detector();
         let grace = detector.period() / 2 + 2 * detector.conditions().pause();
         let members_differ = trickles[0].handle_difference(theirs.members ^ self.hash, grace, now);
@@ -338,7 +346,7 @@ impl Driver {
     }
 
     /// Never waits and never fails. A datagram that the socket does not accept at once is lost, as on any network.
-    fn send(&self, to: Partner, receiver: Option<&IncarnationId>, message: &Message) {
+    fn send(&self, to: Partner, receiver: Option<&IncarnationId>, message: &MembershipMessage) {
         let (mut codec, counters) = (self.shared.codec(), &self.shared.counters);
         match to {
             Partner::Way(id) => {

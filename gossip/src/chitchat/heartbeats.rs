@@ -19,12 +19,12 @@ pub(super) struct Heartbeats {
     interval: Duration,
     initial_interval: Duration,
     phi: f64,
-    members: BTreeMap<MemberId, Pulse>,
+    members: BTreeMap<MemberId, HeartbeatRecord>,
     rounds: usize,
     next_round: Instant,
 }
 
-struct Pulse {
+struct HeartbeatRecord {
     /// The generation and the number of the last heartbeat, and its time.
     last: ((u64, u64), Instant),
     mean_interval: Duration,
@@ -42,7 +42,11 @@ impl Heartbeats {
         if self.poll_timeout().is_none() {
             self.next_round = now;
         }
-        let new = Pulse { last: (beat, now), mean_interval: self.initial_interval, health: Health::Unknown };
+        let new = HeartbeatRecord {
+            last: (beat, now),
+            mean_interval: self.initial_interval,
+            health: Health::Unknown,
+        };
         let pulse = self.members.entry(id).or_insert(new);
         if beat > pulse.last.0 {
             if pulse.health == Health::Alive {

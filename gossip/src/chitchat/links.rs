@@ -3,14 +3,14 @@
 use std::time::Instant;
 
 use crate::IncarnationId;
-use crate::probe::Way;
+use crate::probe::MemberConnection;
 
 /// The application's links and paths. The membership uses them for keys, and for probes where datagrams do not pass.
 ///
 /// The task that answers probes calls these methods, so none of them may wait.
-pub trait Links: Send + Sync + 'static {
+pub trait ApplicationLinks: Send + Sync + 'static {
     /// Returns the working ways. Call [`Membership::handle_ways`](super::Membership::handle_ways) when they change.
-    fn ways(&self) -> Vec<(IncarnationId, Way)>;
+    fn ways(&self) -> Vec<(IncarnationId, MemberConnection)>;
 
     /// Sends a message on the way to a member, whose application gives it to
     /// [`Membership::handle_message`](super::Membership::handle_message).
@@ -35,15 +35,15 @@ pub enum LinkNews {
     Dead,
     /// The member has begun to answer datagrams, so a link may be possible.
     Reached,
-    /// The member's [summary](Links::summary) has differed for a while, so the two nodes should compare their state.
+    /// The member's [summary](ApplicationLinks::summary) has differed for a while, so the two nodes should compare their state.
     Differs,
 }
 
 /// The links of an application that has none.
 pub(super) struct NoLinks;
 
-impl Links for NoLinks {
-    fn ways(&self) -> Vec<(IncarnationId, Way)> {
+impl ApplicationLinks for NoLinks {
+    fn ways(&self) -> Vec<(IncarnationId, MemberConnection)> {
         Vec::new()
     }
 

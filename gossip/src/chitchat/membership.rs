@@ -7,14 +7,14 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::{Notify, mpsc, watch};
 
-use super::codec::Codec;
+use super::codec::DatagramCodec;
 use super::config::MembershipConfig;
 use super::counters::GossipCounters;
-use super::driver::{Driver, Inputs, now};
+use super::driver::{Inputs, MembershipDriver, now};
 use super::fragment::MAX_MESSAGE_LEN;
 use super::generation::MAX_INCARNATION;
 use super::heard::{Heard, Spell};
-use super::links::{Links, NoLinks};
+use super::links::{ApplicationLinks, NoLinks};
 use super::network::Datagrams;
 use super::observer::Observation;
 use super::seeds::{self, Seeds};
@@ -36,9 +36,9 @@ const MESSAGES_WAITING: usize = 2048;
 /// like a crash. Cheap to clone.
 #[derive(Clone)]
 pub struct Membership {
-    shared: Arc<Shared>,
+    shared: Arc<MembershipShared>,
     messages: mpsc::Sender<(IncarnationId, Vec<u8>)>,
-    voice: Arc<watch::Sender<Voice>>,
+    voice: Arc<watch::Sender<Participation>>,
     stop: Arc<watch::Sender<bool>>,
     stopped: watch::Receiver<bool>,
 }
@@ -70,7 +70,7 @@ pub enum PublishError {
 
 /// Whether the node has been told to take part in the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Voice {
+enum Participation {
     Silent,
     /// It begins to speak when a datagram arrives.
     Listens,
@@ -78,7 +78,7 @@ enum Voice {
 }
 
 /// The state that the handle and the driver have in common. No lock is held across an await.
-pub(super) struct Shared {
+pub(super) struct MembershipShared {
     pub counters: Arc<GossipCounters>,
     pub heard: Heard,
     seeds: watch::Sender<Vec<String>>,
@@ -86,7 +86,7 @@ pub(super) struct Shared {
     pub neighbours: watch::Sender<Vec<SocketAddr>>,
     /// All keys. They are kept, because chitchat may have to be restarted.
     keys: Mutex<BTreeMap<String, String>>,
-    codec: Mutex<Codec>,
+    codec: Mutex<DatagramCodec>,
     detector: Mutex<Detector>,
     pub keys_changed: AtomicBool,
     pub ways_changed: AtomicBool,
@@ -107,7 +107,7 @@ impl Membership {
     #[doc(hidden)]
     pub async fn start_with_links(
         config: MembershipConfig,
-        links: Arc<dyn Links>,
+        links: Arc<dyn ApplicationLinks>,
     ) -> Result<(Membership, mpsc::Receiver<Observation>), StartError> {
         if config.me.incarnation.0 > MAX_INCARNATION {
             return Err(StartError::Incarnation(config.me.incarnation.0));
@@ -116,10 +116,10 @@ impl Membership {
         let mut boot = [0; 16];
         getrandom::fill(&mut boot).map_err(|_| StartError::Randomness)?;
         let counters = Arc::new(GossipCounters::default());
-        let codec = Codec::new(&config.cluster, config.keys.as_ref(), boot, counters.clone());
+        let codec = DatagramCodec::new(&config.cluster, config.keys.as_ref(), boot, counters.clone());
         let horizon = config.gossip_interval.mul_f64(config.phi);
         let (seeds, given) = watch::channel(config.seeds.clone());
-        let shared = Arc::new(Shared {
+        let shared = Arc::new(MembershipShared {
             counters,
             heard: Heard::default(),
             seeds,
@@ -131,7 +131,7 @@ impl Membership {
             ways_changed: AtomicBool::new(true),
             wake: Notify::new(),
         });
-        let first = if config.silent { Voice::Silent } else { Voice::Speaks };
+        let first = if config.silent { Participation::Silent } else { Participation::Speaks };
         let (voice, present_voice) = watch::channel(first);
         let (stop, stopping) = watch::channel(false);
         let (stopped_sender, stopped) = watch::channel(false);
@@ -141,7 +141,7 @@ impl Membership {
         let (messages, received) = mpsc::channel(MESSAGES_WAITING);
         let (socket, seeds) =
             (config.socket.clone(), Seeds::new(config.advertise, config.gossip_interval, resolved));
-        let driver = Driver::new(config, shared.clone(), links, seeds, observations);
+        let driver = MembershipDriver::new(config, shared.clone(), links, seeds, observations);
         tokio::spawn(async move {
             if may_speak(&*socket, present_voice, stopping.clone()).await {
                 driver.run(Inputs { messages: received, stopping }).await;
@@ -154,16 +154,16 @@ impl Membership {
 
     /// Begins to send and receive, if the configuration is [silent](MembershipConfig::silent).
     pub fn speak(&self) {
-        self.voice.send_replace(Voice::Speaks);
+        self.voice.send_replace(Participation::Speaks);
     }
 
     /// Like [`speak`](Membership::speak), but only when a datagram has arrived. So a node that is alone has no periodic
     /// work.
     pub fn listen(&self) {
         self.voice.send_if_modified(|voice| {
-            let is_silent = *voice == Voice::Silent;
+            let is_silent = *voice == Participation::Silent;
             if is_silent {
-                *voice = Voice::Listens;
+                *voice = Participation::Listens;
             }
             is_silent
         });
@@ -227,16 +227,16 @@ impl Membership {
     }
 }
 
-/// For applications with [`Links`].
+/// For applications with [`ApplicationLinks`].
 #[doc(hidden)]
 impl Membership {
-    /// Handles a change of [`Links::ways`].
+    /// Handles a change of [`ApplicationLinks::ways`].
     pub fn handle_ways(&self) {
         self.shared.ways_changed.store(true, Ordering::Release);
         self.shared.wake.notify_one();
     }
 
-    /// Handles a message that a member has given to [`Links::send`].
+    /// Handles a message that a member has given to [`ApplicationLinks::send`].
     pub fn handle_message(&self, from: &IncarnationId, message: &[u8]) {
         match message.len() > MAX_MESSAGE_LEN + 1 {
             true => self.shared.counters.rejected().count(Rejection::TooLarge),
@@ -271,12 +271,12 @@ impl Membership {
     }
 }
 
-impl Shared {
+impl MembershipShared {
     pub fn keys(&self) -> MutexGuard<'_, BTreeMap<String, String>> {
         self.keys.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub fn codec(&self) -> MutexGuard<'_, Codec> {
+    pub fn codec(&self) -> MutexGuard<'_, DatagramCodec> {
         // The buffers are cleared before each use, so a panic leaves nothing half done.
         self.codec.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -289,14 +289,14 @@ impl Shared {
 /// Waits until the node is to take part. Returns `false` if it stops before.
 async fn may_speak(
     socket: &dyn Datagrams,
-    mut voice: watch::Receiver<Voice>,
+    mut voice: watch::Receiver<Participation>,
     mut stopping: watch::Receiver<bool>,
 ) -> bool {
     let mut datagram = [0; 1];
     let speaks = async {
-        if *voice.wait_for(|voice| *voice != Voice::Silent).await? == Voice::Listens {
+        if *voice.wait_for(|voice| *voice != Participation::Silent).await? == Participation::Listens {
             tokio::select! {
-                asked = voice.wait_for(|voice| *voice == Voice::Speaks) => drop(asked?),
+                asked = voice.wait_for(|voice| *voice == Participation::Speaks) => drop(asked?),
                 // The sender repeats what it has said.
                 _ = socket.recv_from(&mut datagram) => {}
             }

@@ -5,13 +5,13 @@ use std::net::SocketAddr;
 use ::chitchat::{ChitchatId, ChitchatMessage};
 use serde::{Deserialize, Serialize};
 
-use crate::probe::{MemberId, Packet};
+use crate::probe::{MemberId, ProbePacket};
 
 /// The first byte of each of chitchat's messages. That of a [`Notice`] is the number of its variant.
 pub(super) const EXCHANGE_MARK: u8 = 0x53;
 
 #[derive(Debug)]
-pub(super) enum Message {
+pub(super) enum MembershipMessage {
     /// One of the three steps in which chitchat compares all members' keys.
     Exchange(ChitchatMessage),
     Notice(Notice),
@@ -20,7 +20,7 @@ pub(super) enum Message {
 /// A message of this crate, which postcard encodes.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Notice {
-    Probe(Packet),
+    Probe(ProbePacket),
     Keys(KeyPush),
     /// Answers [`Notice::Keys`] with the version that the sender has now.
     Receipt {

@@ -45,7 +45,7 @@ pub use config::MembershipConfig;
 pub use counters::GossipCounters;
 pub use heard::Spell;
 #[doc(hidden)]
-pub use links::{LinkNews, Links};
+pub use links::{ApplicationLinks, LinkNews};
 pub use membership::{Membership, PublishError, StartError};
 pub use network::Datagrams;
 pub use observer::{Liveness, Observation};

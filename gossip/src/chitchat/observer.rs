@@ -51,17 +51,17 @@ pub enum Liveness {
 }
 
 /// One entry of chitchat's state.
-pub(super) struct Sighting<'a> {
+pub(super) struct MemberSighting<'a> {
     pub replica: IncarnationId,
     pub generation: u64,
     pub health: Health,
     pub cluster_addr: SocketAddr,
     pub version: u64,
-    pub keys: &'a dyn Keys,
+    pub keys: &'a dyn MemberKeys,
 }
 
 /// The keys of a member. They are read only when they have changed.
-pub(super) trait Keys {
+pub(super) trait MemberKeys {
     fn collect(&self) -> BTreeMap<String, String>;
 }
 
@@ -69,14 +69,14 @@ pub(super) trait Keys {
 pub(super) struct Observer {
     me: IncarnationId,
     forget_after: Duration,
-    members: BTreeMap<IncarnationId, Member>,
+    members: BTreeMap<IncarnationId, ObservedMember>,
     /// The time of the last state.
     now: Instant,
     /// The next time at which time alone changes something.
     due: Option<Instant>,
 }
 
-struct Member {
+struct ObservedMember {
     /// The generation and the version of the state in `keys`.
     seen: (u64, u64),
     keys: BTreeMap<String, String>,
@@ -101,10 +101,14 @@ impl Observer {
     }
 
     /// Reads the present state.
-    pub(super) fn handle_state<'a>(&mut self, now: Instant, sightings: impl Iterator<Item = Sighting<'a>>) {
+    pub(super) fn handle_state<'a>(
+        &mut self,
+        now: Instant,
+        sightings: impl Iterator<Item = MemberSighting<'a>>,
+    ) {
         self.now = now;
         // An incarnation that restarted chitchat has several generations. The highest one has its keys.
-        let mut speaking: BTreeMap<IncarnationId, Sighting<'a>> = BTreeMap::new();
+        let mut speaking: BTreeMap<IncarnationId, MemberSighting<'a>> = BTreeMap::new();
         for mut sighting in sightings.filter(|sighting| sighting.replica != self.me) {
             if let Some(other) = speaking.get_mut(&sighting.replica) {
                 if (sighting.version > 0, sighting.generation) > (other.version > 0, other.generation) {
@@ -130,7 +134,8 @@ impl Observer {
 
     /// Returns the members that chitchat still has after they have been dead for half of `forget_after`.
     pub(super) fn long_dead(&self, now: Instant) -> impl Iterator<Item = &IncarnationId> {
-        let is_due = move |member: &Member| member.removal(self.forget_after).is_some_and(|at| at <= now);
+        let is_due =
+            move |member: &ObservedMember| member.removal(self.forget_after).is_some_and(|at| at <= now);
         self.members
             .iter()
             .filter(move |(_, member)| is_due(member))
@@ -161,10 +166,10 @@ impl Observer {
         Some(observation)
     }
 
-    fn see(&mut self, sighting: Sighting) {
+    fn see(&mut self, sighting: MemberSighting) {
         let now = self.now;
         let seen = (sighting.generation, sighting.version);
-        let member = self.members.entry(sighting.replica).or_insert_with(|| Member {
+        let member = self.members.entry(sighting.replica).or_insert_with(|| ObservedMember {
             seen: (0, 0),
             keys: BTreeMap::new(),
             cluster_addr: sighting.cluster_addr,
@@ -224,7 +229,7 @@ impl Observer {
     }
 }
 
-impl Member {
+impl ObservedMember {
     fn may_be_reported(&self, now: Instant) -> bool {
         let is_judged = self.health != Health::Unknown || self.stored_since.is_none();
         self.emitted || self.dead_since.is_none() || is_judged && now >= self.first_seen + NEWCOMER_DELAY
@@ -251,7 +256,7 @@ impl Member {
     }
 }
 
-impl Keys for NodeState {
+impl MemberKeys for NodeState {
     fn collect(&self) -> BTreeMap<String, String> {
         self.key_values()
             .filter(|(_, value)| value.len() <= MAX_VALUE_LEN)
@@ -265,7 +270,7 @@ impl Keys for NodeState {
 mod tests {
     use super::*;
 
-    impl Keys for BTreeMap<String, String> {
+    impl MemberKeys for BTreeMap<String, String> {
         fn collect(&self) -> BTreeMap<String, String> {
             self.clone()
         }
@@ -301,7 +306,7 @@ mod tests {
             let keys: Vec<BTreeMap<String, String>> = seen.iter().map(|seen| keys(seen.5)).collect();
             let sightings =
                 seen.iter().zip(&keys).map(|((name, incarnation, restart, live, version, _), keys)| {
-                    Sighting {
+                    MemberSighting {
                         replica: incarnation_id(name, *incarnation),
                         generation: incarnation << 20 | restart,
                         health: if *live { Health::Alive } else { Health::Dead },

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use crate::probe::{MemberId, Way, WayKind};
+use crate::probe::{MemberConnection, MemberId, WayKind};
 
 /// The wait for the first receipt, besides the network's pause. It doubles with each repetition.
 const FIRST_WAIT: Duration = Duration::from_millis(100);
@@ -13,11 +13,11 @@ const FIRST_WAIT: Duration = Duration::from_millis(100);
 const ATTEMPTS_MAX: u32 = 6;
 
 #[derive(Default)]
-pub(super) struct Pushes(BTreeMap<MemberId, Receiver>);
+pub(super) struct KeyPushes(BTreeMap<MemberId, KeyPushReceiver>);
 
 #[derive(Default)]
-struct Receiver {
-    way: Option<Way>,
+struct KeyPushReceiver {
+    way: Option<MemberConnection>,
     /// The version that it has confirmed, and the one that was last sent.
     confirmed: u64,
     sent: u64,
@@ -27,13 +27,13 @@ struct Receiver {
 
 /// A push that is due.
 #[derive(Debug, PartialEq)]
-pub(super) struct Push {
+pub(super) struct DueKeyPush {
     pub to: MemberId,
     pub after: u64,
     pub way: Option<WayKind>,
 }
 
-impl Receiver {
+impl KeyPushReceiver {
     fn is_linked(&self) -> bool {
         self.way.is_some_and(|way| way.kind == WayKind::Link)
     }
@@ -53,9 +53,9 @@ impl Receiver {
     }
 }
 
-impl Pushes {
+impl KeyPushes {
     /// Replaces the members that get pushes, each with its way.
-    pub fn handle_receivers(&mut self, receivers: BTreeMap<MemberId, Option<Way>>) {
+    pub fn handle_receivers(&mut self, receivers: BTreeMap<MemberId, Option<MemberConnection>>) {
         self.0.retain(|id, _| receivers.contains_key(id));
         for (id, way) in receivers {
             let receiver = self.0.entry(id).or_default();
@@ -77,13 +77,13 @@ impl Pushes {
     }
 
     /// Returns the pushes that are due if this node's keys have this version. Changes within `pause` go together.
-    pub fn poll_pushes(&mut self, version: u64, pause: Duration, now: Instant) -> Vec<Push> {
+    pub fn poll_pushes(&mut self, version: u64, pause: Duration, now: Instant) -> Vec<DueKeyPush> {
         let due = self.0.iter_mut().filter(|(_, it)| it.due(version, pause, now).is_some_and(|at| at <= now));
-        let push = |(id, receiver): (&MemberId, &mut Receiver)| {
+        let push = |(id, receiver): (&MemberId, &mut KeyPushReceiver)| {
             let after = if receiver.is_linked() { receiver.sent } else { receiver.confirmed };
             receiver.attempts = if receiver.sent < version { 0 } else { receiver.attempts + 1 };
             (receiver.sent, receiver.sent_at) = (version, Some(now));
-            Push { to: *id, after, way: receiver.way.map(|way| way.kind) }
+            DueKeyPush { to: *id, after, way: receiver.way.map(|way| way.kind) }
         };
         due.map(push).collect()
     }
@@ -97,17 +97,17 @@ impl Pushes {
 mod tests {
     use super::*;
 
-    fn link(id: u64) -> Option<Way> {
-        Some(Way { id, kind: WayKind::Link, is_relay: false, round_trip: Duration::ZERO })
+    fn link(id: u64) -> Option<MemberConnection> {
+        Some(MemberConnection { id, kind: WayKind::Link, is_relay: false, round_trip: Duration::ZERO })
     }
 
-    fn after(pushes: &mut Pushes, version: u64, now: Instant) -> Option<u64> {
+    fn after(pushes: &mut KeyPushes, version: u64, now: Instant) -> Option<u64> {
         pushes.poll_pushes(version, Duration::ZERO, now).pop().map(|push| push.after)
     }
 
     #[test]
     fn a_link_carries_each_change_once_and_the_next_link_all() {
-        let (pushes, now) = (&mut Pushes::default(), Instant::now());
+        let (pushes, now) = (&mut KeyPushes::default(), Instant::now());
         pushes.handle_receivers([(MemberId::default(), link(1))].into());
         assert_eq!([3, 3, 5].map(|version| after(pushes, version, now)), [Some(0), None, Some(3)]);
         assert_eq!(pushes.poll_timeout(5, Duration::ZERO, now), None);
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn a_datagram_is_repeated_until_its_receipt() {
-        let (pushes, now) = (&mut Pushes::default(), Instant::now());
+        let (pushes, now) = (&mut KeyPushes::default(), Instant::now());
         pushes.handle_receivers([(MemberId::default(), None)].into());
         assert_eq!(
             [0, 1, 2, 3].map(|at| after(pushes, 3, now + FIRST_WAIT * at)),

@@ -26,21 +26,26 @@ const WAITING_MAX: usize = 256;
 type Addressed = (SocketAddr, ChitchatMessage);
 
 /// chitchat has failed: its task panicked, or a call into it did.
-pub(super) struct Died;
+pub(super) struct ChitchatFailed;
 
-pub(super) struct Session {
+pub(super) struct ChitchatSession {
     chitchat: ChitchatHandle,
     input: mpsc::Sender<Addressed>,
     output: mpsc::Receiver<Option<Addressed>>,
 }
 
-impl Session {
+impl ChitchatSession {
     /// Starts chitchat with the members that the `former` run has known.
-    pub async fn start(id: ChitchatId, cluster: &str, former: Option<Session>) -> Result<Session, Died> {
+    pub async fn start(
+        id: ChitchatId,
+        cluster: &str,
+        former: Option<ChitchatSession>,
+    ) -> Result<ChitchatSession, ChitchatFailed> {
         let ((input, received), (sent, output)) = (mpsc::channel(WAITING_MAX), mpsc::channel(WAITING_MAX));
         let transport = OneSocket(Mutex::new(Some(Channels { received, sent, has_handled: false })));
-        let chitchat = spawn_chitchat(config(id, cluster), Vec::new(), &transport).await.map_err(|_| Died)?;
-        let session = Session { chitchat, input, output };
+        let chitchat =
+            spawn_chitchat(config(id, cluster), Vec::new(), &transport).await.map_err(|_| ChitchatFailed)?;
+        let session = ChitchatSession { chitchat, input, output };
         if let Some(former) = former {
             let mut states = former.with(|it| it.node_states().clone()).await?;
             states.remove(former.id());
@@ -54,9 +59,9 @@ impl Session {
     }
 
     /// Reads or changes the state. If a peer has invented a version, chitchat's methods can panic.
-    pub async fn with<R>(&self, access: impl FnOnce(&mut Chitchat) -> R) -> Result<R, Died> {
+    pub async fn with<R>(&self, access: impl FnOnce(&mut Chitchat) -> R) -> Result<R, ChitchatFailed> {
         let mut chitchat = self.chitchat.chitchat().lock_owned().await;
-        catch_unwind(AssertUnwindSafe(|| access(&mut chitchat))).map_err(|_| Died)
+        catch_unwind(AssertUnwindSafe(|| access(&mut chitchat))).map_err(|_| ChitchatFailed)
     }
 
     /// Begins an exchange with the node at this address.
@@ -70,12 +75,12 @@ impl Session {
     }
 
     /// Returns the next message to send, or `None` when chitchat has handled one.
-    pub async fn next_output(&mut self) -> Result<Option<Addressed>, Died> {
-        self.output.recv().await.ok_or(Died)
+    pub async fn next_output(&mut self) -> Result<Option<Addressed>, ChitchatFailed> {
+        self.output.recv().await.ok_or(ChitchatFailed)
     }
 }
 
-impl Drop for Session {
+impl Drop for ChitchatSession {
     fn drop(&mut self) {
         self.chitchat.abort();
     }

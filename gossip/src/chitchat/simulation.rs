@@ -14,9 +14,9 @@ use tokio::sync::mpsc;
 use super::network::Datagrams;
 
 #[derive(Clone)]
-pub(super) struct Network(Arc<Mutex<State>>);
+pub(super) struct Network(Arc<Mutex<NetworkState>>);
 
-struct State {
+struct NetworkState {
     loss_percent: u64,
     /// Percentage of datagrams that arrive twice, and of those that arrive with a flipped bit.
     harm_percent: u64,
@@ -39,7 +39,7 @@ pub(super) struct SimulatedSocket {
 
 impl Network {
     pub(super) fn new(loss_percent: u64, seed: u64) -> Network {
-        Network(Arc::new(Mutex::new(State {
+        Network(Arc::new(Mutex::new(NetworkState {
             loss_percent,
             harm_percent: 0,
             random: seed,
@@ -102,7 +102,7 @@ impl Network {
     }
 }
 
-impl State {
+impl NetworkState {
     /// Draws a random number (splitmix64).
     fn draw(&mut self, below: u64) -> u64 {
         self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);

@@ -9,10 +9,10 @@ use ::chitchat::{ChitchatId, Serializable};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
-use super::codec::Codec;
+use super::codec::DatagramCodec;
 use super::fragment::MAX_SENT_DATAGRAM_LEN;
 use super::generation::generation;
-use super::message::{KeyPush, Message, Notice};
+use super::message::{KeyPush, MembershipMessage, Notice};
 use super::simulation::Network;
 use super::*;
 use crate::seal::{ClusterKeys, ClusterTag, Cookie, DerivationCost, Opener, Rejection, Sealer};
@@ -448,12 +448,12 @@ async fn a_node_keeps_its_incarnation_when_chitchat_fails() {
     let network = Network::new(0, seed());
     let mut nodes = cluster(&network, 4).await;
     let victim = nodes[3].me.clone();
-    let mut attacker = Codec::new("blue", None, [9; 16], Arc::default());
+    let mut attacker = DatagramCodec::new("blue", None, [9; 16], Arc::default());
     for restart in 0..3 {
         let message = poison(&nodes[3], restart);
         let message = ::chitchat::Deserializable::deserialize(&mut &message[..]).unwrap();
         let to = nodes[3].address;
-        attacker.encode(&Message::Exchange(message), |datagram| {
+        attacker.encode(&MembershipMessage::Exchange(message), |datagram| {
             network.inject(address(77), to, datagram.to_vec())
         });
         tokio::time::sleep(Duration::from_millis(400)).await;
@@ -485,8 +485,8 @@ async fn pushed_keys_of_one_version_do_not_make_chitchat_fail() {
         entries: ["a", "b"].map(|key| (key.into(), String::new(), 1)).into(),
         wants_receipt: false,
     };
-    Codec::new("blue", None, [9; 16], Arc::default())
-        .encode(&Message::Notice(Notice::Keys(push)), |datagram| {
+    DatagramCodec::new("blue", None, [9; 16], Arc::default())
+        .encode(&MembershipMessage::Notice(Notice::Keys(push)), |datagram| {
             network.inject(address(77), address(0), datagram.to_vec())
         });
     tokio::time::sleep(Duration::from_secs(20)).await;
@@ -500,10 +500,10 @@ async fn an_idle_cluster_sends_only_probes() {
     tokio::time::sleep(ESTABLISHED).await;
     let sent = network.record(Duration::from_secs(180)).await;
     assert!((300..=400).contains(&(sent.len() / nodes.len())), "{} datagrams", sent.len());
-    let mut codec = Codec::new("blue", None, [9; 16], Arc::default());
+    let mut codec = DatagramCodec::new("blue", None, [9; 16], Arc::default());
     for datagram in sent {
         let message = codec.decode(address(0), &datagram, Instant::now().into_std());
-        assert!(matches!(message, Some(Message::Notice(Notice::Probe(_)))), "{message:?}");
+        assert!(matches!(message, Some(MembershipMessage::Notice(Notice::Probe(_)))), "{message:?}");
     }
 }
 

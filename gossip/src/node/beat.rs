@@ -11,7 +11,7 @@ use std::ops::Bound;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::{Node, Outgoing};
+use super::{Node, PendingMessage};
 use crate::incarnation_id::IncarnationId;
 use crate::link_graph::report_hash;
 use crate::message::{Ask, Beat, Digest, Hello, LinkReport, Message, MessageError};
@@ -40,7 +40,7 @@ pub(super) struct BeatState {
 
 /// The state of the exchange on one link.
 #[derive(Debug)]
-pub(super) struct Exchange {
+pub(super) struct BeatExchange {
     /// Whether the next message must name all links, not only changes.
     needs_report: bool,
     /// The last round in which this node sent it a digest.
@@ -55,9 +55,9 @@ pub(super) struct Exchange {
     asked_round: Option<u64>,
 }
 
-impl Exchange {
-    pub fn new(round: u64) -> Exchange {
-        Exchange {
+impl BeatExchange {
+    pub fn new(round: u64) -> BeatExchange {
+        BeatExchange {
             needs_report: true,
             told_round: round,
             heard_round: round,
@@ -127,11 +127,11 @@ impl Node {
                 brief
             } else {
                 let beat = Beat { spare: link.need.is_spare(&self.config, now), ..beat.clone() };
-                self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Beat(beat))));
+                self.outbox.push_back((peer.clone(), PendingMessage::Message(Message::Beat(beat))));
                 continue;
             };
             link.exchange.needs_report = false;
-            self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Digest(digest.clone()))));
+            self.outbox.push_back((peer.clone(), PendingMessage::Message(Message::Digest(digest.clone()))));
         }
     }
 
@@ -187,7 +187,7 @@ impl Node {
         }
         if !self.graph.handle_beat(from, beat, now) {
             let ask = Message::Ask(Ask { everything: self.is_quiet(from) });
-            self.outbox.push_back((from.clone(), Outgoing::Message(ask)));
+            self.outbox.push_back((from.clone(), PendingMessage::Message(ask)));
         } else {
             if !beat.changed.is_empty() {
                 self.pass_on_newcomer(from, now);
@@ -203,7 +203,7 @@ impl Node {
     /// Answers each kind of request at most once a round for each peer, because the answers are long.
     pub(super) fn handle_ask(&mut self, from: &IncarnationId, ask: &Ask, now: Instant) {
         let round = self.digest_round;
-        let Some(super::Link { exchange, told, .. }) = self.links.get_mut(from) else { return };
+        let Some(super::LinkSync { exchange, told, .. }) = self.links.get_mut(from) else { return };
         if let Some(told) = told.as_mut().filter(|_| !ask.everything) {
             told.wants_all = true;
             return;
@@ -224,7 +224,7 @@ impl Node {
             false => self.beat_state.report(),
         };
         let digest = Arc::new(self.digest(since, links));
-        self.outbox.push_back((from.clone(), Outgoing::Message(Message::Digest(digest))));
+        self.outbox.push_back((from.clone(), PendingMessage::Message(Message::Digest(digest))));
     }
 
     pub(super) fn ask_everything(&mut self, peer: &IncarnationId) {
@@ -233,7 +233,7 @@ impl Node {
         link.exchange.asked_round = Some(round);
         self.beat_state.asked_round = Some(round);
         let ask = Message::Ask(Ask { everything: true });
-        self.outbox.push_back((peer.clone(), Outgoing::Message(ask)));
+        self.outbox.push_back((peer.clone(), PendingMessage::Message(ask)));
     }
 }
 

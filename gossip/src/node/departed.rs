@@ -7,13 +7,13 @@ use crate::incarnation_id::{Incarnation, IncarnationId, NodeName};
 /// The dropped incarnations: the highest one of each name.
 #[derive(Debug)]
 pub(super) struct Departed {
-    by_name: BTreeMap<NodeName, (Incarnation, DropReason)>,
+    by_name: BTreeMap<NodeName, (Incarnation, DepartureReason)>,
     order: VecDeque<NodeName>,
     max: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum DropReason {
+pub(super) enum DepartureReason {
     /// The incarnation left for good.
     Left,
     /// The incarnation was dead for too long.
@@ -25,7 +25,7 @@ impl Departed {
         Departed { by_name: BTreeMap::new(), order: VecDeque::new(), max }
     }
 
-    pub fn insert(&mut self, incarnation_id: &IncarnationId, reason: DropReason) {
+    pub fn insert(&mut self, incarnation_id: &IncarnationId, reason: DepartureReason) {
         let entry = (incarnation_id.incarnation, reason);
         match self.by_name.get_mut(&incarnation_id.name) {
             Some(before) if before.0 > incarnation_id.incarnation => return,
@@ -59,27 +59,28 @@ impl Departed {
     /// one.
     pub fn forgotten(&self, incarnation_id: &IncarnationId) -> Option<IncarnationId> {
         let (incarnation, departure) = *self.by_name.get(&incarnation_id.name)?;
-        let fits = departure == DropReason::Forgotten && incarnation >= incarnation_id.incarnation;
+        let fits = departure == DepartureReason::Forgotten && incarnation >= incarnation_id.incarnation;
         fits.then(|| IncarnationId { name: incarnation_id.name.clone(), incarnation })
     }
 
     /// Returns whether exactly this incarnation was dropped for being dead too long.
     pub fn is_forgotten(&self, incarnation_id: &IncarnationId) -> bool {
-        self.by_name.get(&incarnation_id.name) == Some(&(incarnation_id.incarnation, DropReason::Forgotten))
+        self.by_name.get(&incarnation_id.name)
+            == Some(&(incarnation_id.incarnation, DepartureReason::Forgotten))
     }
 
     /// Returns whether the incarnation, or a later one with its name, has left for good.
     pub fn has_left(&self, incarnation_id: &IncarnationId) -> bool {
         let last = self.by_name.get(&incarnation_id.name);
         last.is_some_and(|(incarnation, departure)| {
-            *departure == DropReason::Left && *incarnation >= incarnation_id.incarnation
+            *departure == DepartureReason::Left && *incarnation >= incarnation_id.incarnation
         })
     }
 
     /// Returns the incarnations that left for good, the latest first.
     pub fn left(&self) -> impl Iterator<Item = IncarnationId> {
         self.order.iter().rev().filter_map(|name| match self.by_name.get(name)? {
-            (incarnation, DropReason::Left) => {
+            (incarnation, DepartureReason::Left) => {
                 Some(IncarnationId { name: name.clone(), incarnation: *incarnation })
             }
             _ => None,
@@ -90,12 +91,12 @@ impl Departed {
 /// Nodes that have returned after a node has forgotten them. They must begin a new lane, and any node that reaches them
 /// tells them so. Each entry has the incarnation up to which the node was forgotten.
 #[derive(Debug, Default)]
-pub(super) struct Revoked {
+pub(super) struct RevokedIncarnations {
     /// Each with whether its heartbeats arrive here.
     incarnation_ids: BTreeMap<IncarnationId, bool>,
 }
 
-impl Revoked {
+impl RevokedIncarnations {
     pub fn insert(&mut self, forgotten: &IncarnationId) {
         self.incarnation_ids.entry(forgotten.clone()).or_default();
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::{Node, Outgoing};
+use super::{Node, PendingMessage};
 use crate::delta::SetId;
 use crate::event::RestartReason;
 use crate::head::Head;
@@ -79,7 +79,7 @@ impl Node {
         let beat = self.beat_state.in_place_of(&digest).filter(|_| self.paths.are_used() && !full);
         let message = beat.map_or(Message::Digest(digest), Message::Beat);
         for (peer, _) in self.links.iter().filter(|(_, link)| link.told.is_none()) {
-            self.outbox.push_back((peer.clone(), Outgoing::Message(message.clone())));
+            self.outbox.push_back((peer.clone(), PendingMessage::Message(message.clone())));
         }
     }
 
@@ -91,7 +91,7 @@ impl Node {
             digest.applied.push((peer.clone(), heads.collect()));
         }
         let digest = Arc::new(digest);
-        self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Digest(digest))));
+        self.outbox.push_back((peer.clone(), PendingMessage::Message(Message::Digest(digest))));
     }
 
     pub(super) fn handle_digest(

@@ -1,16 +1,16 @@
 //! The known incarnations: their states, and when each is dropped.
 //!
-//! An incarnation has a [`Member`] exactly as long as its lanes may be merged. [`Departed`](super::departed::Departed)
+//! An incarnation has a [`MemberRecord`] exactly as long as its lanes may be merged. [`Departed`](super::departed::Departed)
 //! has the incarnations that must not come back through a node that still has them.
 
 use std::time::{Duration, Instant};
 
 use super::Node;
-use super::departed::DropReason;
+use super::departed::DepartureReason;
 use super::pending_acks::PendingAcks;
 use super::registers::tell;
-use super::slot::Slot;
-use super::turns::Ending;
+use super::slot::MemberSlot;
+use super::turns::WithdrawalReason;
 use crate::delta::SetId;
 use crate::event::{Event, RestartReason};
 use crate::head::Head;
@@ -25,8 +25,8 @@ const VERDICT_ROUND_TRIPS: u32 = 64;
 
 /// This node's knowledge of another incarnation.
 #[derive(Debug)]
-pub(super) struct Member {
-    pub slot: Slot,
+pub(super) struct MemberRecord {
+    pub slot: MemberSlot,
     /// Whether its heartbeats arrive; `None` before the first observation.
     alive: Option<bool>,
     /// Whether probes suspect it; `None` if heartbeats decide. See [`Node::handle_verdict`].
@@ -40,7 +40,7 @@ pub(super) struct Member {
     /// The time at which the last link to it ended.
     pub unlinked_at: Option<Instant>,
     /// Its lanes, by set.
-    lanes: Vec<Known>,
+    lanes: Vec<LaneNews>,
     /// The sequence number that it has applied of this node's lane, by set.
     acked: Vec<u64>,
     /// Its acknowledgements that do not count yet, because something that it wrote before them has not arrived.
@@ -58,12 +58,12 @@ pub(super) struct Member {
     /// Whether it is held for a later start, and other nodes take over its entries already.
     is_orphaned: bool,
     /// Set if it is in another site.
-    pub far: Option<super::far::Far>,
+    pub far: Option<super::far::FarMemberQuestions>,
 }
 
 /// News of a lane beyond the applied state.
 #[derive(Clone, Copy, Debug, Default)]
-struct Known {
+struct LaneNews {
     /// The newest sequence number that was mentioned.
     seq: u64,
     /// The newest head that the owner itself announced.
@@ -72,9 +72,9 @@ struct Known {
     lag: Option<(u64, Instant)>,
 }
 
-impl Member {
-    fn new(slot: Slot, sets: usize, round: u64, now: Instant) -> Member {
-        Member {
+impl MemberRecord {
+    fn new(slot: MemberSlot, sets: usize, round: u64, now: Instant) -> MemberRecord {
+        MemberRecord {
             slot,
             alive: None,
             is_suspected: None,
@@ -84,7 +84,7 @@ impl Member {
             down_since: Some(now),
             rtt: None,
             unlinked_at: None,
-            lanes: vec![Known::default(); sets],
+            lanes: vec![LaneNews::default(); sets],
             acked: vec![0; sets],
             pending_acks: PendingAcks::default(),
             lagging: vec![None; sets],
@@ -302,7 +302,7 @@ impl Node {
             self.counters.members_refused += 1;
             return false;
         }
-        let member = Member::new(self.slots.take(), self.sets.len(), self.digest_round, now);
+        let member = MemberRecord::new(self.slots.take(), self.sets.len(), self.digest_round, now);
         self.members.insert(incarnation_id.clone(), member);
         true
     }
@@ -338,7 +338,7 @@ impl Node {
     pub(super) fn incarnations(
         &self,
         name: &NodeName,
-    ) -> impl DoubleEndedIterator<Item = (&IncarnationId, &Member)> {
+    ) -> impl DoubleEndedIterator<Item = (&IncarnationId, &MemberRecord)> {
         let any = |incarnation| IncarnationId { name: name.clone(), incarnation: Incarnation(incarnation) };
         self.members.range(any(0)..=any(u64::MAX))
     }
@@ -381,7 +381,7 @@ impl Node {
     /// Restores the result of [`Node::left`] from an earlier start. Call this before any other input.
     pub fn restore_left(&mut self, left: &[IncarnationId]) {
         for incarnation_id in left.iter().rev().filter(|incarnation_id| incarnation_id.name != self.me.name) {
-            self.departed.insert(incarnation_id, DropReason::Left);
+            self.departed.insert(incarnation_id, DepartureReason::Left);
         }
     }
 
@@ -402,25 +402,30 @@ impl Node {
         if self.departed.has_left(incarnation_id) && !self.members.contains_key(incarnation_id) {
             return;
         }
-        self.drop_in_turns(incarnation_id, Ending::Left, now);
+        self.drop_in_turns(incarnation_id, WithdrawalReason::Left, now);
     }
 
     /// Drops an incarnation at once, and remembers why.
-    pub(super) fn end_member(&mut self, incarnation_id: &IncarnationId, ending: Ending, now: Instant) {
+    pub(super) fn end_member(
+        &mut self,
+        incarnation_id: &IncarnationId,
+        ending: WithdrawalReason,
+        now: Instant,
+    ) {
         match ending {
-            Ending::Superseded => self.counters.superseded += 1,
-            Ending::Forgotten => {
+            WithdrawalReason::Superseded => self.counters.superseded += 1,
+            WithdrawalReason::Forgotten => {
                 self.counters.forgotten += 1;
-                self.departed.insert(incarnation_id, DropReason::Forgotten);
+                self.departed.insert(incarnation_id, DepartureReason::Forgotten);
             }
-            Ending::Left => return self.drop_left(incarnation_id, now),
+            WithdrawalReason::Left => return self.drop_left(incarnation_id, now),
         }
         self.drop_member(incarnation_id, None, now);
     }
 
     /// Drops an incarnation that has left, and the earlier incarnations of its node.
     fn drop_left(&mut self, incarnation_id: &IncarnationId, now: Instant) {
-        self.departed.insert(incarnation_id, DropReason::Left);
+        self.departed.insert(incarnation_id, DepartureReason::Left);
         self.drop_member(incarnation_id, Some(MemberState::Left), now);
         let earlier = self.incarnations(&incarnation_id.name).map(|(other, _)| other);
         let earlier: Vec<IncarnationId> =
@@ -439,7 +444,7 @@ impl Node {
             && !self.vouches_for(incarnation_id, now)
     }
 
-    pub(super) fn live_members(&self) -> impl Iterator<Item = (&IncarnationId, &Member)> {
+    pub(super) fn live_members(&self) -> impl Iterator<Item = (&IncarnationId, &MemberRecord)> {
         self.members.iter().filter(|(_, member)| member.is_live())
     }
 
@@ -533,7 +538,7 @@ impl Node {
         let (complete, is_held) = (self.has_all_of(&newest), self.holds_for(&newest, now));
         // For a while after a restart, other nodes still have answers of the previous incarnation, even if its number
         // is the higher one.
-        let is_outlived = self.members.get(&newest).is_some_and(Member::is_live)
+        let is_outlived = self.members.get(&newest).is_some_and(MemberRecord::is_live)
             && self.is_established(&newest, now)
             && self.is_established(&self.me, now);
         if older.contains(&self.me) && is_outlived {
@@ -548,7 +553,7 @@ impl Node {
             if self.vouches_for(&older, now) || (beats && self.is_established(&newest, now)) {
                 // For a while after a restart, answers of the previous incarnation are still on their way. Or the older
                 // one has just started, with a clock that is behind.
-                let lives = newest == self.me || self.members.get(&newest).is_some_and(Member::is_live);
+                let lives = newest == self.me || self.members.get(&newest).is_some_and(MemberRecord::is_live);
                 if lives && self.is_established(&newest, now) && self.is_established(&older, now) {
                     self.report_conflict(&older, &newest);
                 }
@@ -557,7 +562,7 @@ impl Node {
             let known = self.members.get(&older);
             let empty = known.is_none_or(|member| self.awaited_sets().all(|set| member.known_seq(set) == 0));
             if complete && !is_held || empty {
-                self.drop_in_turns(&older, Ending::Superseded, now);
+                self.drop_in_turns(&older, WithdrawalReason::Superseded, now);
             } else if complete
                 && self
                     .members
@@ -580,7 +585,7 @@ impl Node {
 
     /// Returns whether the incarnation still needs the elements of its node's earlier incarnations.
     fn holds_for(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
-        let holds = |member: &Member| {
+        let holds = |member: &MemberRecord| {
             !member.has_settled && now.saturating_duration_since(member.first_seen) < self.hold
         };
         self.members.get(incarnation_id).is_some_and(holds)
@@ -625,7 +630,7 @@ impl Node {
     /// Drops an incarnation that has been down or unreachable for too long. If it returns, it must begin a new lane.
     pub fn forget(&mut self, incarnation_id: &IncarnationId, now: Instant) {
         if self.members.contains_key(incarnation_id) {
-            self.drop_in_turns(incarnation_id, Ending::Forgotten, now);
+            self.drop_in_turns(incarnation_id, WithdrawalReason::Forgotten, now);
         }
     }
 

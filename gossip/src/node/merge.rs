@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Instant;
 
 use super::registers::tell;
-use super::{Node, Outgoing};
+use super::{Node, PendingMessage};
 use crate::delta::{Delta, SetId};
 use crate::event::{Event, RestartReason};
 use crate::incarnation_id::IncarnationId;
@@ -139,7 +139,7 @@ impl Node {
         }
         let lane = (pull.set, pull.replica);
         if link.asked.insert(lane.clone(), (pull.from, pull.held)).is_none() {
-            self.outbox.push_back((from.clone(), Outgoing::Answer(lane.0, lane.1)));
+            self.outbox.push_back((from.clone(), PendingMessage::Answer(lane.0, lane.1)));
         }
         Ok(())
     }
@@ -182,7 +182,7 @@ impl Node {
         for peer in to {
             let Some(link) = self.links.get_mut(&peer) else { continue };
             if link.acks.insert((set, incarnation_id.clone())) {
-                self.outbox.push_back((peer, Outgoing::Ack(set, incarnation_id.clone())));
+                self.outbox.push_back((peer, PendingMessage::Ack(set, incarnation_id.clone())));
             }
         }
     }
@@ -217,7 +217,7 @@ impl Node {
                 && !self.graph.is_reported(from, &ack.replica, now)
             {
                 self.counters.acks_relayed += 1;
-                self.outbox.push_back((ack.replica.clone(), Outgoing::Message(Message::Ack(ack))));
+                self.outbox.push_back((ack.replica.clone(), PendingMessage::Message(Message::Ack(ack))));
             }
         } else if ack.replica == self.me {
             self.member_applied(&ack.by, ack.set, ack.seq, &ack.heads, now);

@@ -3,13 +3,13 @@
 
 use std::time::Instant;
 
-use super::{Member, Node};
+use super::{MemberRecord, Node};
 use crate::config::Config;
 use crate::incarnation_id::{IncarnationId, NodeName};
 
 /// Whether the ends of a link need it.
 #[derive(Debug, Default)]
-pub(super) struct Need {
+pub(super) struct LinkNeed {
     /// Whether the application uses the link.
     in_use: bool,
     /// The time since which this node has not needed it.
@@ -18,7 +18,7 @@ pub(super) struct Need {
     spare_to_peer: bool,
 }
 
-impl Need {
+impl LinkNeed {
     /// Returns whether this end could do without the link.
     pub fn is_spare(&self, config: &Config, now: Instant) -> bool {
         let idle = self.idle_since.map(|since| now.saturating_duration_since(since));
@@ -40,7 +40,7 @@ impl Node {
 
     /// Returns the live members to which a link is needed and missing.
     pub fn missing_links(&self) -> Vec<IncarnationId> {
-        let wanted: Vec<(&IncarnationId, &Member)> = match self.mesh.neighbours() {
+        let wanted: Vec<(&IncarnationId, &MemberRecord)> = match self.mesh.neighbours() {
             Some(neighbours) if !self.wan_link_holders.contains(&self.me.name) => {
                 neighbours.union(&self.wan_link_holders).flat_map(|name| self.incarnations(name)).collect()
             }
@@ -68,7 +68,7 @@ impl Node {
     /// to a live member is never spare.
     pub fn is_spare(&self, peer: &IncarnationId, now: Instant) -> bool {
         let Some(link) = self.links.get(peer) else { return false };
-        let is_live = self.members.get(peer).is_some_and(Member::is_live);
+        let is_live = self.members.get(peer).is_some_and(MemberRecord::is_live);
         link.need.is_spare(&self.config, now)
             && link.need.spare_to_peer
             && (!is_live || self.graph.is_seen_by_others(peer, now))

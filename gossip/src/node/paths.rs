@@ -14,7 +14,7 @@ use crate::incarnation_id::IncarnationId;
 
 /// The members to which the application has a working path.
 #[derive(Debug, Default)]
-pub(super) struct Paths {
+pub(super) struct ReachableMembers {
     members: BTreeSet<IncarnationId>,
     /// The set with which the application finds paths.
     set: Option<SetId>,
@@ -22,7 +22,7 @@ pub(super) struct Paths {
     reviewed: Vec<u64>,
 }
 
-impl Paths {
+impl ReachableMembers {
     pub fn lead_to(&self, incarnation_id: &IncarnationId) -> bool {
         self.members.contains(incarnation_id)
     }

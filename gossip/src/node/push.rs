@@ -7,8 +7,8 @@
 use std::time::Instant;
 
 use super::beat::is_complete;
-use super::slot::Slot;
-use super::{Link, Node, Outgoing};
+use super::slot::MemberSlot;
+use super::{LinkSync, Node, PendingMessage};
 use crate::delta::{Delta, Frontier, SetId};
 use crate::incarnation_id::IncarnationId;
 use crate::message::{Hello, Message};
@@ -19,14 +19,14 @@ const FEW_LINKS: usize = 8;
 
 /// An incarnation's lanes, as they are pushed to one peer.
 #[derive(Debug)]
-pub(super) struct Pushes {
+pub(super) struct LanePushes {
     incarnation_id: IncarnationId,
-    by_set: Vec<Push>,
+    by_set: Vec<LanePush>,
 }
 
 /// One lane, as it is pushed to one peer.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Push {
+pub(super) struct LanePush {
     /// Up to this sequence number the lane was pushed, or is known to have arrived.
     sent: u64,
     in_flight: u32,
@@ -40,7 +40,7 @@ pub(super) struct Push {
     suspended_until: Option<u64>,
 }
 
-impl Push {
+impl LanePush {
     fn applied(&mut self, seq: u64) {
         if self.suspended_until.is_some_and(|version| seq >= version) {
             self.suspended_until = None;
@@ -56,49 +56,54 @@ impl Push {
     }
 }
 
-impl Link {
+impl LinkSync {
     /// Returns how far the peer is known to have applied a lane.
-    pub(super) fn has(&self, set: SetId, lane: Slot) -> u64 {
+    pub(super) fn has(&self, set: SetId, lane: MemberSlot) -> u64 {
         self.applied.get(set, lane)
     }
 
     /// Notes that the peer has applied the lane up to `seq`. Returns whether the lane is pushed to the peer, so that
     /// more may follow now.
-    pub(super) fn has_applied(&mut self, set: SetId, lane: Slot, seq: u64) -> bool {
+    pub(super) fn has_applied(&mut self, set: SetId, lane: MemberSlot, seq: u64) -> bool {
         self.applied.raise(set, lane, seq);
         let push = self.push_mut(set, lane);
         push.map(|push| push.applied(seq)).is_some()
     }
 
-    pub(super) fn suspend_push(&mut self, set: SetId, lane: Slot, until: u64) {
+    pub(super) fn suspend_push(&mut self, set: SetId, lane: MemberSlot, until: u64) {
         if let Some(push) = self.push_mut(set, lane) {
             push.suspended_until = Some(until);
         }
     }
 
     /// Lets the next push of a lane follow without an acknowledgement.
-    pub(super) fn expect_no_ack(&mut self, set: SetId, lane: Slot) {
+    pub(super) fn expect_no_ack(&mut self, set: SetId, lane: MemberSlot) {
         if let Some(push) = self.push_mut(set, lane) {
             (push.in_flight, push.suspended_until) = (0, None);
         }
     }
 
     /// Forgets the lanes of a dropped incarnation.
-    pub(super) fn forget_lane(&mut self, lane: Slot) {
+    pub(super) fn forget_lane(&mut self, lane: MemberSlot) {
         self.pushes.remove(&lane);
         self.applied.forget(lane);
         self.told.iter_mut().for_each(|told| told.lanes.forget(lane));
     }
 
-    fn push_mut(&mut self, set: SetId, lane: Slot) -> Option<&mut Push> {
+    fn push_mut(&mut self, set: SetId, lane: MemberSlot) -> Option<&mut LanePush> {
         self.pushes.get_mut(&lane)?.by_set.get_mut(usize::from(set.0))
     }
 
     /// Returns the state of a lane's push. A new push begins at the state that the peer has.
-    fn push_or_begin(&mut self, set: SetId, incarnation_id: &IncarnationId, lane: Slot) -> Option<&mut Push> {
+    fn push_or_begin(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        lane: MemberSlot,
+    ) -> Option<&mut LanePush> {
         let pushes = self.pushes.entry(lane).or_insert_with(|| {
-            let begin = |set| Push { sent: self.applied.get(set, lane), ..Push::default() };
-            Pushes {
+            let begin = |set| LanePush { sent: self.applied.get(set, lane), ..LanePush::default() };
+            LanePushes {
                 incarnation_id: incarnation_id.clone(),
                 by_set: self.applied.sets().map(begin).collect(),
             }
@@ -115,9 +120,9 @@ impl Node {
         self.stir(now);
         self.offer_on_wan_links(set, &me, &me, now);
         for (peer, link) in &mut self.links {
-            let Some(push) = link.push_or_begin(set, &me, Slot::OWN) else { continue };
+            let Some(push) = link.push_or_begin(set, &me, MemberSlot::OWN) else { continue };
             if push.is_ready(seq, now, &self.config, &mut self.next_flush) {
-                self.outbox.push_back((peer.clone(), Outgoing::Push(set, me.clone())));
+                self.outbox.push_back((peer.clone(), PendingMessage::Push(set, me.clone())));
             }
         }
     }
@@ -175,7 +180,7 @@ impl Node {
         for set in self.set_ids() {
             let seq = self.sets[usize::from(set.0)].head().seq;
             let link = self.links.get_mut(peer);
-            let Some(push) = link.and_then(|link| link.push_or_begin(set, &me, Slot::OWN)) else {
+            let Some(push) = link.and_then(|link| link.push_or_begin(set, &me, MemberSlot::OWN)) else {
                 continue;
             };
             if says {
@@ -225,7 +230,7 @@ impl Node {
         let Some(seq) = self.lane(set, incarnation_id).map(|lane| lane.head().seq) else { return };
         let Some(push) = self.links.get_mut(peer).and_then(|link| link.push_mut(set, lane)) else { return };
         if push.is_ready(seq, now, &self.config, &mut self.next_flush) {
-            self.outbox.push_back((peer.clone(), Outgoing::Push(set, incarnation_id.clone())));
+            self.outbox.push_back((peer.clone(), PendingMessage::Push(set, incarnation_id.clone())));
         }
     }
 
@@ -251,7 +256,7 @@ impl Node {
     }
 }
 
-impl Push {
+impl LanePush {
     /// Returns whether changes up to `seq` may be put into the outbox now. If they must wait, notes the time at which
     /// they may go.
     fn is_ready(

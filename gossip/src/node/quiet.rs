@@ -14,8 +14,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::beat::beat_between;
-use super::slot::{Slot, Versions};
-use super::{Node, Outgoing};
+use super::slot::{MemberSlot, Versions};
+use super::{Node, PendingMessage};
 use crate::delta::SetId;
 use crate::incarnation_id::IncarnationId;
 use crate::message::{Ask, Beat, Digest, Hello, Message};
@@ -28,13 +28,13 @@ const SLOW_REVIEW: Duration = Duration::from_secs(5);
 const ANSWER_ROUNDS: u64 = 6;
 
 /// The state that the peer of a quiet link has been told.
-pub(super) struct Told {
+pub(super) struct LastSentState {
     pub lanes: Versions,
     pub links: Arc<BTreeMap<IncarnationId, bool>>,
     is_spare: bool,
     /// Whether the peer has stopped answering. A new link that has no answer yet is not silent.
     pub is_silent: bool,
-    departures: Arc<Departures>,
+    departures: Arc<DepartureLists>,
     /// Whether the peer has asked for the heads that it would not be told otherwise.
     pub wants_all: bool,
     /// The round in which this node has asked for those, until a digest comes.
@@ -42,14 +42,14 @@ pub(super) struct Told {
 }
 
 /// The incarnations that have left, and those that are forgotten and back.
-type Departures = (Vec<IncarnationId>, Vec<IncarnationId>);
+type DepartureLists = (Vec<IncarnationId>, Vec<IncarnationId>);
 
 impl Node {
     /// Like [`Node::handle_link_up`], for a link that loses nothing while it is up. Both ends must use this method.
     ///
     /// Observations need no heads if all links of the cluster are quiet, or if the application has [paths](Node::handle_paths).
     pub fn handle_quiet_link_up(&mut self, peer: IncarnationId, hello: Hello, now: Instant) -> bool {
-        let told = Told {
+        let told = LastSentState {
             lanes: Versions::new(self.sets.len(), &self.slots),
             links: Arc::default(),
             is_spare: false,
@@ -132,7 +132,7 @@ impl Node {
         let Some(told) = &mut link.told else { return };
         for (incarnation_id, slot, heads) in &lanes {
             // The greeting may be older than these heads. That matters where the peer has less, and where it waits for them.
-            let is_exact = self.mesh.is_full() || *slot == Slot::OWN;
+            let is_exact = self.mesh.is_full() || *slot == MemberSlot::OWN;
             for (set, seq) in heads.iter().copied().filter(|_| incarnation_id != peer) {
                 told.lanes.raise(
                     set,
@@ -165,7 +165,7 @@ impl Node {
             let digest =
                 self.changed_lanes(&peer, &lanes, turn == 0 || self.mesh.is_full(), &departures, now);
             for message in beat.into_iter().chain(digest.map(|it| Message::Digest(Arc::new(it)))) {
-                self.outbox.push_back((peer.clone(), Outgoing::Message(message)));
+                self.outbox.push_back((peer.clone(), PendingMessage::Message(message)));
             }
         }
     }
@@ -188,14 +188,16 @@ impl Node {
         peer: &IncarnationId,
         lanes: &[WrittenLanes],
         has_turn: bool,
-        departures: &Arc<Departures>,
+        departures: &Arc<DepartureLists>,
         now: Instant,
     ) -> Option<Digest> {
         let peer_slot = self.slot(peer);
-        let super::Link { told: Some(told), applied, .. } = self.links.get_mut(peer)? else { return None };
+        let super::LinkSync { told: Some(told), applied, .. } = self.links.get_mut(peer)? else {
+            return None;
+        };
         let mut changed = Vec::new();
         for (incarnation_id, slot, heads) in lanes {
-            let is_wanted = told.wants_all || *slot == Slot::OWN || Some(*slot) == peer_slot;
+            let is_wanted = told.wants_all || *slot == MemberSlot::OWN || Some(*slot) == peer_slot;
             let is_pushed = || {
                 self.graph.answers(incarnation_id, now) && self.graph.is_reported(peer, incarnation_id, now)
             };
@@ -228,7 +230,7 @@ impl Node {
             .members
             .iter()
             .map(|(incarnation_id, member)| (incarnation_id, member.slot))
-            .chain([(&self.me, Slot::OWN)]);
+            .chain([(&self.me, MemberSlot::OWN)]);
         let seqs = |incarnation_id| {
             self.heads_of(incarnation_id, false).into_iter().map(|(set, head)| (set, head.seq)).collect()
         };
@@ -256,7 +258,8 @@ impl Node {
     pub(super) fn ask_quietly(&mut self, peer: &IncarnationId) -> bool {
         let Some(told) = self.links.get_mut(peer).and_then(|link| link.told.as_mut()) else { return false };
         if told.asked_round.is_none() {
-            self.outbox.push_back((peer.clone(), Outgoing::Message(Message::Ask(Ask { everything: false }))));
+            self.outbox
+                .push_back((peer.clone(), PendingMessage::Message(Message::Ask(Ask { everything: false }))));
         }
         self.digest_round < *told.asked_round.get_or_insert(self.digest_round) + ANSWER_ROUNDS
     }
@@ -267,4 +270,4 @@ impl Node {
 }
 
 /// An incarnation with the sequence numbers of its lanes that are not empty.
-type WrittenLanes = (IncarnationId, Slot, Vec<(SetId, u64)>);
+type WrittenLanes = (IncarnationId, MemberSlot, Vec<(SetId, u64)>);

@@ -4,14 +4,14 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Instant;
 
-use super::slot::Slot;
-use super::{Link, Node};
+use super::slot::MemberSlot;
+use super::{LinkSync, Node};
 use crate::delta::SetId;
 use crate::element::Element;
 use crate::entry::Entry;
 use crate::event::Event;
 use crate::incarnation_id::{IncarnationId, NodeName};
-use crate::registers::{Expiry, Registers, Winner};
+use crate::registers::{Registers, TombstoneExpiry, Winner};
 use crate::set::ReplicatedSet;
 use crate::stamp::Stamp;
 
@@ -324,7 +324,8 @@ impl Node {
             if due.is_none_or(|due| due > now) && !too_many {
                 continue;
             }
-            let has_set = |member: &super::Member| member.far.is_none() || self.wan_link_sets.contains(set);
+            let has_set =
+                |member: &super::MemberRecord| member.far.is_none() || self.wan_link_sets.contains(set);
             let acknowledged = self
                 .members
                 .values()
@@ -345,11 +346,11 @@ impl Node {
             let silent = RefCell::new(BTreeSet::new());
             let is_everywhere = |owner: &IncarnationId, dot: u64| {
                 let (slot, changed) = match self.members.get(owner) {
-                    _ if *owner == self.me => (Some(Slot::OWN), 0),
+                    _ if *owner == self.me => (Some(MemberSlot::OWN), 0),
                     Some(member) => (Some(member.slot), member.changed_round()),
                     None => (None, 0),
                 };
-                let has = |link: &Link| slot.map_or(0, |slot| link.has(set, slot));
+                let has = |link: &LinkSync| slot.map_or(0, |slot| link.has(set, slot));
                 let others = self.links.iter().filter(|(peer, _)| *peer != owner);
                 let mut lacking = others.filter(|(_, link)| has(link) < dot).peekable();
                 let all_have_it = lacking.peek().is_none();
@@ -363,7 +364,7 @@ impl Node {
             {
                 let sink = &mut tell(&mut self.events, set);
                 registers.prune(lanes, is_everywhere, now, sink);
-                let expiry = Expiry {
+                let expiry = TombstoneExpiry {
                     acknowledged,
                     retired_ttl: config.retired_ttl,
                     max: config.max_tombstones,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use super::wan_links::PULL_TIMEOUT;
-use super::{Node, Outgoing};
+use super::{Node, PendingMessage};
 use crate::delta::{Delta, Frontier, Interval, SetId};
 use crate::incarnation_id::IncarnationId;
 use crate::message::{Message, Pull};
@@ -18,11 +18,11 @@ pub(super) struct Repair {
     asked: Option<IncarnationId>,
     attempts: usize,
     /// The kind of answer that has arrived.
-    answered: Option<Answer>,
+    answered: Option<PullAnswerKind>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Answer {
+enum PullAnswerKind {
     Range,
     Snapshot,
 }
@@ -182,7 +182,7 @@ impl Node {
                 repair.due = now + timeout;
                 self.counters.pulls_sent += 1;
                 let pull = Pull { set, replica: incarnation_id.clone(), from, held };
-                self.outbox.push_back((peer, Outgoing::Message(Message::Pull(pull))));
+                self.outbox.push_back((peer, PendingMessage::Message(Message::Pull(pull))));
             }
         }
     }
@@ -202,7 +202,7 @@ impl Node {
     fn source(&self, set: SetId, incarnation_id: &IncarnationId, attempts: usize) -> Option<IncarnationId> {
         let wanted = self.lane(set, incarnation_id).map_or(1, |lane| lane.wanted_version());
         let slot = self.slot(incarnation_id)?;
-        let works = |link: &super::Link| link.told.as_ref().is_none_or(|told| !told.is_silent);
+        let works = |link: &super::LinkSync| link.told.as_ref().is_none_or(|told| !told.is_silent);
         let owner_has = self.links.get(incarnation_id).is_some_and(works)
             && self.members.get(incarnation_id).is_some_and(|member| member.known_seq(set) >= wanted);
         let others = self
@@ -240,7 +240,8 @@ impl Node {
         {
             let is_snapshot = interval.from == Frontier::START && interval.held > 0;
             if is_snapshot || repair.answered.is_none() {
-                repair.answered = Some(if is_snapshot { Answer::Snapshot } else { Answer::Range });
+                repair.answered =
+                    Some(if is_snapshot { PullAnswerKind::Snapshot } else { PullAnswerKind::Range });
             }
             repair.attempts = 0;
         }
@@ -268,7 +269,7 @@ impl Node {
         }
         self.counters.pulls_sent += 1;
         let pull = Pull { set, replica: incarnation_id.clone(), from: at, held };
-        self.outbox.push_back((from.clone(), Outgoing::Message(Message::Pull(pull))));
+        self.outbox.push_back((from.clone(), PendingMessage::Message(Message::Pull(pull))));
     }
 
     /// Ends the repair of a lane that has come to a new sequence number. If the lane is still behind, requests more.
@@ -282,10 +283,10 @@ impl Node {
         let Some(repair) = self.repairs.remove(&(set, incarnation_id.clone())) else { return };
         if let Some(answer) = repair.answered {
             let counter = match (answer, from == incarnation_id) {
-                (Answer::Range, true) => &mut self.counters.repair_range_origin,
-                (Answer::Range, false) => &mut self.counters.repair_range_peer,
-                (Answer::Snapshot, true) => &mut self.counters.repair_snapshot_origin,
-                (Answer::Snapshot, false) => &mut self.counters.repair_snapshot_peer,
+                (PullAnswerKind::Range, true) => &mut self.counters.repair_range_origin,
+                (PullAnswerKind::Range, false) => &mut self.counters.repair_range_peer,
+                (PullAnswerKind::Snapshot, true) => &mut self.counters.repair_snapshot_origin,
+                (PullAnswerKind::Snapshot, false) => &mut self.counters.repair_snapshot_peer,
             };
             *counter += 1;
         }

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use super::Node;
-use super::members::Member;
+use super::members::MemberRecord;
 use crate::delta::SetId;
 use crate::event::Event;
 use crate::incarnation_id::IncarnationId;
@@ -18,8 +18,8 @@ const SLOW_MAX: Duration = Duration::from_secs(10);
 
 /// Local changes of one set that are being followed.
 #[derive(Debug, Default)]
-pub(super) struct Settlement {
-    awaited: VecDeque<Awaited>,
+pub(super) struct SetSettlement {
+    awaited: VecDeque<AwaitedChange>,
     checked: Option<Instant>,
     /// A member that had not acknowledged the first awaited change at the last check.
     holdout: Option<IncarnationId>,
@@ -28,12 +28,12 @@ pub(super) struct Settlement {
 }
 
 #[derive(Debug)]
-struct Awaited {
+struct AwaitedChange {
     seq: u64,
     since: Instant,
 }
 
-impl Settlement {
+impl SetSettlement {
     /// Time between two checks for missed deadlines.
     const CHECK_EVERY: Duration = Duration::from_millis(50);
     /// Most changes that are measured at a time, and the least time between two of them.
@@ -47,7 +47,7 @@ impl Settlement {
     pub fn await_settled(&mut self, seq: u64, now: Instant) -> bool {
         let index = self.awaited.partition_point(|awaited| awaited.seq <= seq);
         let since = self.awaited.get(index).map_or(now, |next| next.since.min(now));
-        self.awaited.insert(index, Awaited { seq, since });
+        self.awaited.insert(index, AwaitedChange { seq, since });
         index == 0
     }
 
@@ -64,7 +64,7 @@ impl Settlement {
 
     pub fn next_check(&self) -> Option<Instant> {
         let front = self.awaited.front()?;
-        Some(self.checked.map_or(front.since, |at| at.max(front.since)) + Settlement::CHECK_EVERY)
+        Some(self.checked.map_or(front.since, |at| at.max(front.since)) + SetSettlement::CHECK_EVERY)
     }
 
     fn is_check_due(&self, now: Instant) -> bool {
@@ -73,8 +73,8 @@ impl Settlement {
 
     pub fn sample(&mut self, seq: u64, now: Instant) {
         let due =
-            |(_, last): &(u64, Instant)| now.saturating_duration_since(*last) >= Settlement::SAMPLE_EVERY;
-        if self.samples.len() < Settlement::MAX_SAMPLES && self.samples.back().is_none_or(due) {
+            |(_, last): &(u64, Instant)| now.saturating_duration_since(*last) >= SetSettlement::SAMPLE_EVERY;
+        if self.samples.len() < SetSettlement::MAX_SAMPLES && self.samples.back().is_none_or(due) {
             self.samples.push_back((seq, now));
         }
     }
@@ -146,7 +146,7 @@ impl Node {
     fn is_waited_for(&mut self, set: SetId, now: Instant) -> bool {
         let settlement = &self.settlement[usize::from(set.0)];
         let first = settlement.awaited.front().map_or(0, |awaited| awaited.seq);
-        let holds_out = |incarnation_id: &IncarnationId, member: &Member| {
+        let holds_out = |incarnation_id: &IncarnationId, member: &MemberRecord| {
             member.is_live()
                 && !member.is_lagging(set)
                 && member.acked(set) < first
@@ -167,7 +167,7 @@ impl Node {
 
     /// Returns whether a member can be reached over a link, through one peer or on a path. A link that was just lost may be back
     /// in a moment. Its peer is silent until then, and changes wait for it no longer than for a silent one.
-    fn can_reach(&self, incarnation_id: &IncarnationId, member: &Member, now: Instant) -> bool {
+    fn can_reach(&self, incarnation_id: &IncarnationId, member: &MemberRecord, now: Instant) -> bool {
         let lost = member.unlinked_at.map(|at| now.saturating_duration_since(at));
         self.links.contains_key(incarnation_id)
             || member.far.is_some()

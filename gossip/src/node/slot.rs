@@ -5,30 +5,30 @@ use crate::delta::SetId;
 
 /// The number of an incarnation in tables, for as long as it is a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Slot(u32);
+pub(super) struct MemberSlot(u32);
 
-impl Slot {
+impl MemberSlot {
     /// The slot of this node itself.
-    pub const OWN: Slot = Slot(0);
+    pub const OWN: MemberSlot = MemberSlot(0);
 }
 
 /// Assigns slots. Slots that were given back are assigned first.
 #[derive(Debug, Default)]
-pub(super) struct Slots {
+pub(super) struct MemberSlots {
     allocated: u32,
-    free: Vec<Slot>,
+    free: Vec<MemberSlot>,
 }
 
-impl Slots {
-    pub fn take(&mut self) -> Slot {
+impl MemberSlots {
+    pub fn take(&mut self) -> MemberSlot {
         self.free.pop().unwrap_or_else(|| {
             self.allocated += 1;
-            Slot(self.allocated)
+            MemberSlot(self.allocated)
         })
     }
 
     /// Releases a slot. No table may have data of it any more.
-    pub fn give_back(&mut self, slot: Slot) {
+    pub fn give_back(&mut self, slot: MemberSlot) {
         self.free.push(slot);
     }
 }
@@ -43,7 +43,7 @@ pub(super) struct Versions {
 impl Versions {
     /// Creates a table with room for all current slots. Every link has one of these, and growing slot by slot would
     /// cost more than using it.
-    pub fn new(sets: usize, slots: &Slots) -> Versions {
+    pub fn new(sets: usize, slots: &MemberSlots) -> Versions {
         Versions { sets, seqs: Vec::with_capacity((slots.allocated as usize + 1) * sets) }
     }
 
@@ -51,12 +51,12 @@ impl Versions {
         (0..self.sets).map(|index| SetId(index as u8))
     }
 
-    pub fn get(&self, set: SetId, slot: Slot) -> u64 {
+    pub fn get(&self, set: SetId, slot: MemberSlot) -> u64 {
         self.seqs.get(self.index(set, slot)).copied().unwrap_or(0)
     }
 
     /// Raises the sequence number to `seq` if it is lower.
-    pub fn raise(&mut self, set: SetId, slot: Slot, seq: u64) {
+    pub fn raise(&mut self, set: SetId, slot: MemberSlot, seq: u64) {
         let index = self.index(set, slot);
         if self.seqs.len() <= index {
             self.seqs.resize((slot.0 as usize + 1) * self.sets, 0);
@@ -64,14 +64,14 @@ impl Versions {
         self.seqs[index] = self.seqs[index].max(seq);
     }
 
-    pub fn forget(&mut self, slot: Slot) {
+    pub fn forget(&mut self, slot: MemberSlot) {
         let of_slot = slot.0 as usize * self.sets..(slot.0 as usize + 1) * self.sets;
         if let Some(seqs) = self.seqs.get_mut(of_slot) {
             seqs.fill(0);
         }
     }
 
-    fn index(&self, set: SetId, slot: Slot) -> usize {
+    fn index(&self, set: SetId, slot: MemberSlot) -> usize {
         slot.0 as usize * self.sets + usize::from(set.0)
     }
 }
@@ -82,11 +82,11 @@ mod tests {
 
     #[test]
     fn a_reused_slot_begins_at_zero() {
-        let mut slots = Slots::default();
+        let mut slots = MemberSlots::default();
         let (a, b) = (slots.take(), slots.take());
         let mut versions = Versions::new(2, &slots);
-        assert!(a != b && a != Slot::OWN && b != Slot::OWN);
-        for (slot, seq) in [(a, 1), (b, 2), (Slot::OWN, 3)] {
+        assert!(a != b && a != MemberSlot::OWN && b != MemberSlot::OWN);
+        for (slot, seq) in [(a, 1), (b, 2), (MemberSlot::OWN, 3)] {
             versions.raise(SetId(1), slot, seq);
             versions.raise(SetId(1), slot, 0);
             assert_eq!((versions.get(SetId(0), slot), versions.get(SetId(1), slot)), (0, seq));
@@ -95,7 +95,7 @@ mod tests {
         slots.give_back(a);
         let next = slots.take();
         assert_eq!((next, versions.get(SetId(1), next)), (a, 0));
-        assert_eq!((versions.get(SetId(1), b), versions.get(SetId(1), Slot::OWN)), (2, 3));
+        assert_eq!((versions.get(SetId(1), b), versions.get(SetId(1), MemberSlot::OWN)), (2, 3));
         assert_eq!(versions.get(SetId(1), slots.take()), 0, "nothing was noted of it");
     }
 }

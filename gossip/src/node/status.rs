@@ -63,7 +63,7 @@ pub struct MemberStatus {
 impl Node {
     /// Returns all other known incarnations, by name and number.
     pub fn members(&self, now: Instant) -> Vec<MemberStatus> {
-        let lane = |incarnation_id: &IncarnationId, member: &super::Member, set: SetId| {
+        let lane = |incarnation_id: &IncarnationId, member: &super::MemberRecord, set: SetId| {
             let applied = self.lane(set, incarnation_id).map_or(Head::default(), |lane| lane.head());
             LaneStatus {
                 set,
@@ -73,7 +73,7 @@ impl Node {
                 acked_seq: member.acked(set),
             }
         };
-        let status = |(incarnation_id, member): (&IncarnationId, &super::Member)| MemberStatus {
+        let status = |(incarnation_id, member): (&IncarnationId, &super::MemberRecord)| MemberStatus {
             replica: incarnation_id.clone(),
             state: member.state,
             visible: self.is_visible(incarnation_id),
@@ -98,7 +98,7 @@ impl Node {
         &self,
         is_wanted: impl Fn(MemberState) -> bool,
     ) -> impl Iterator<Item = &IncarnationId> {
-        let wanted = move |member: &super::Member| member.state.is_some_and(&is_wanted);
+        let wanted = move |member: &super::MemberRecord| member.state.is_some_and(&is_wanted);
         self.members
             .iter()
             .filter(move |(_, member)| wanted(member))
@@ -108,7 +108,7 @@ impl Node {
     /// Returns the other incarnations that have not left, by name and number. Some of them may be known only from
     /// other nodes, which have their lanes.
     pub fn replicas(&self) -> impl Iterator<Item = &IncarnationId> {
-        let has_left = |member: &super::Member| member.state == Some(MemberState::Left);
+        let has_left = |member: &super::MemberRecord| member.state == Some(MemberState::Left);
         self.members
             .iter()
             .filter(move |(_, member)| !has_left(member))
@@ -151,20 +151,20 @@ impl Node {
     /// peers have is enough.
     pub fn converged(&self) -> bool {
         // If no linked peer has a state of an incarnation that may be dead, that state may never arrive.
-        let expected = |member: &super::Member, set| match member.state {
+        let expected = |member: &super::MemberRecord, set| match member.state {
             None => {
                 let wan_links = self.wan_links.values().map(|wan_link| wan_link.has.get(set, member.slot));
                 self.links.values().map(|link| link.has(set, member.slot)).chain(wan_links).max().unwrap_or(0)
             }
             Some(_) => member.known_seq(set),
         };
-        let up_to_date = |incarnation_id: &IncarnationId, member: &super::Member| {
+        let up_to_date = |incarnation_id: &IncarnationId, member: &super::MemberRecord| {
             self.awaited_sets().all(|set| match self.lane(set, incarnation_id) {
                 Some(lane) => lane.head().seq >= expected(member, set) && !lane.in_doubt(),
                 None => expected(member, set) == 0,
             })
         };
-        let counts = |member: &super::Member| member.state.is_none_or(MemberState::is_live);
+        let counts = |member: &super::MemberRecord| member.state.is_none_or(MemberState::is_live);
         !self.revoked.iter().any(|incarnation_id| self.departed.contains(incarnation_id))
             && !self.restart_asked
             && self

@@ -36,7 +36,7 @@ pub struct LineSets {
 }
 
 /// The state of one WAN link.
-pub(super) struct Line {
+pub(super) struct WanLinkSync {
     /// The versions of the lanes at the other end, once all that was sent has arrived.
     pub has: Versions,
     /// Whether this end has sent its first digest, and whether that of the other end has arrived.
@@ -60,7 +60,7 @@ impl LineSets {
     }
 }
 
-impl Line {
+impl WanLinkSync {
     fn offer(&mut self, lane: LaneId, now: Instant) {
         if self.unpushed.contains(&lane.1) || self.suspended.contains(&lane) {
             self.unannounced.insert(lane);
@@ -81,7 +81,7 @@ impl Node {
     /// peer.
     pub fn handle_line_up(&mut self, peer: IncarnationId, now: Instant) -> bool {
         self.handle_line_down(&peer, now);
-        let wan_link = Line {
+        let wan_link = WanLinkSync {
             has: Versions::new(self.sets.len(), &self.slots),
             has_greeted: false,
             is_greeted: false,
@@ -170,7 +170,7 @@ impl Node {
 
     /// Returns the other ends of the WAN links for which [`Node::poll_line`] may have a message.
     pub fn lines_with_work(&self, now: Instant) -> impl Iterator<Item = &IncarnationId> {
-        let has_work = move |wan_link: &Line| {
+        let has_work = move |wan_link: &WanLinkSync| {
             let is_due = wan_link.announce_at.is_some_and(|at| at <= now) || wan_link.has_departures;
             !wan_link.has_greeted
                 || wan_link.is_greeted && (is_due || !wan_link.asked.is_empty() || !wan_link.due.is_empty())

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::detector::{Detector, DetectorEvent, Hop};
-use super::member::{Health, MISSES_MAX, Member, WayKind};
+use super::member::{Health, MISSES_MAX, ProbedMember, WayKind};
 use super::packet::{Body, MemberId};
 
 /// The probes within the patience. At 30 % loss, all of them fail once in ten million checks.
@@ -22,12 +22,12 @@ const SUDDEN_QUEUE: (u32, Duration) = (150, Duration::from_secs(2));
 const FAST: Duration = Duration::from_millis(10);
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Check {
+pub(super) struct LivenessCheck {
     /// When this node began it. Only later traffic ends it.
     pub opened: Instant,
     /// The time from which the patience counts. It is earlier if another node has begun, and later after a pause.
     pub since: Instant,
-    pub stage: Stage,
+    pub stage: CheckStage,
     probes: u32,
     probed: Instant,
     /// The way on which a probe has gone.
@@ -40,7 +40,7 @@ pub(super) struct Check {
 
 /// The last step that a check has taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Stage {
+pub(super) enum CheckStage {
     Probing,
     Suspicion,
     RollCall,
@@ -49,26 +49,26 @@ pub(super) enum Stage {
     Overdue,
 }
 
-impl Stage {
+impl CheckStage {
     /// Returns the next stage, with the twelfths of the patience and the number of probes that come before it.
-    fn next(self) -> Option<(Stage, u32, u32)> {
+    fn next(self) -> Option<(CheckStage, u32, u32)> {
         match self {
-            Stage::Probing => Some((Stage::Suspicion, 4, 4)),
-            Stage::Suspicion => Some((Stage::RollCall, 6, 4)),
-            Stage::RollCall => Some((Stage::Suspect, 9, 6)),
-            Stage::Suspect => Some((Stage::Overdue, 12, 10)),
-            Stage::Overdue => None,
+            CheckStage::Probing => Some((CheckStage::Suspicion, 4, 4)),
+            CheckStage::Suspicion => Some((CheckStage::RollCall, 6, 4)),
+            CheckStage::RollCall => Some((CheckStage::Suspect, 9, 6)),
+            CheckStage::Suspect => Some((CheckStage::Overdue, 12, 10)),
+            CheckStage::Overdue => None,
         }
     }
 }
 
-impl Member {
+impl ProbedMember {
     /// Begins a check unless one is running, and returns it.
-    pub fn begin_check(&mut self, now: Instant) -> &mut Check {
-        self.check.get_or_insert(Check {
+    pub fn begin_check(&mut self, now: Instant) -> &mut LivenessCheck {
+        self.check.get_or_insert(LivenessCheck {
             opened: now,
             since: now,
-            stage: Stage::Probing,
+            stage: CheckStage::Probing,
             probes: 0,
             probed: now,
             probed_way: None,
@@ -80,7 +80,7 @@ impl Member {
 
 impl Detector {
     /// Returns how long an answer of a member may take.
-    fn round_trip(&self, member: &Member) -> Duration {
+    fn round_trip(&self, member: &ProbedMember) -> Duration {
         // Only a member that is probed regularly has recent answers of its own.
         let measured = match member.check.is_some_and(|check| check.is_regular) {
             true => member.round_trips.longest,
@@ -96,14 +96,14 @@ impl Detector {
     }
 
     /// Returns the time from the first unanswered probe to the verdict.
-    pub(super) fn patience(&self, member: &Member) -> Duration {
+    pub(super) fn patience(&self, member: &ProbedMember) -> Duration {
         let queue = (self.conditions().shortest().saturating_sub(FAST) * SUDDEN_QUEUE.0).min(SUDDEN_QUEUE.1);
         let is_unmeasured = self.meter.longest().is_none() && member.heard.is_none();
         self.horizon * 2 / 3 + if is_unmeasured { self.horizon } else { queue } + 4 * self.round_trip(member)
     }
 
     /// Returns when the next probe of a check is due, if the pace allows it.
-    fn probe_due(&self, member: &Member, check: &Check) -> Instant {
+    fn probe_due(&self, member: &ProbedMember, check: &LivenessCheck) -> Instant {
         let (round_trip, even) = (self.round_trip(member), self.patience(member) / PROBES);
         match check.probes {
             0 => check.probed,
@@ -113,18 +113,18 @@ impl Detector {
         }
     }
 
-    fn stage_due(&self, member: &Member, check: &Check) -> Option<(Stage, Instant)> {
+    fn stage_due(&self, member: &ProbedMember, check: &LivenessCheck) -> Option<(CheckStage, Instant)> {
         let (stage, twelfths, _) = check.stage.next().filter(|(.., probes)| check.probes >= *probes)?;
-        if stage == Stage::Overdue && check.probes < PROBES && self.conditions().loss > HEAVY_LOSS {
+        if stage == CheckStage::Overdue && check.probes < PROBES && self.conditions().loss > HEAVY_LOSS {
             return None;
         }
         // A path ends when the member's neighbours lose it, and they can judge that better.
-        let times = if stage >= Stage::RollCall && member.has_way(WayKind::Path) { 4 } else { 1 };
+        let times = if stage >= CheckStage::RollCall && member.has_way(WayKind::Path) { 4 } else { 1 };
         Some((stage, check.since + self.patience(member) * times * twelfths / 12))
     }
 
     /// Returns when a check has its next work.
-    pub(super) fn check_due(&self, member: &Member) -> Option<Instant> {
+    pub(super) fn check_due(&self, member: &ProbedMember) -> Option<Instant> {
         let check = member.check.as_ref()?;
         let probe = self.probe_due(member, check).max(self.paced_until);
         Some(self.stage_due(member, check).map_or(probe, |(_, at)| at.min(probe)))
@@ -136,8 +136,9 @@ impl Detector {
             self.advance(id, now);
         }
         self.give_verdicts(now);
-        let due =
-            |(id, member): (&MemberId, &Member)| Some((self.probe_due(member, member.check.as_ref()?), *id));
+        let due = |(id, member): (&MemberId, &ProbedMember)| {
+            Some((self.probe_due(member, member.check.as_ref()?), *id))
+        };
         let mut due: Vec<_> = self.members.iter().filter_map(due).filter(|(at, _)| *at <= now).collect();
         due.sort_unstable();
         let gap = self.conditions().delay.saturating_sub(FAST);
@@ -156,15 +157,15 @@ impl Detector {
         let (stage, _) = self.stage_due(member, &check).filter(|(_, at)| *at <= now)?;
         self.members.get_mut(&id)?.check.as_mut()?.stage = stage;
         match stage {
-            Stage::Suspicion if is_live || check.witness.is_some() => self.accuse(id, now),
-            Stage::RollCall if is_live => {
+            CheckStage::Suspicion if is_live || check.witness.is_some() => self.accuse(id, now),
+            CheckStage::RollCall if is_live => {
                 self.accuse(id, now);
-                let is_due = |it: &&mut Member| {
+                let is_due = |it: &&mut ProbedMember| {
                     it.health.is_live() && !it.has_way(WayKind::Path) && it.heard < Some(check.opened)
                 };
                 self.members.values_mut().filter(is_due).for_each(|it| _ = it.begin_check(now));
             }
-            Stage::Suspect if is_live => {
+            CheckStage::Suspect if is_live => {
                 // A node that first hears of it with the verdict needs most of the patience again.
                 if !self.conditions().is_strained() {
                     self.accuse(id, now);
@@ -180,13 +181,17 @@ impl Detector {
     /// the majority while it takes one of them for dead.
     pub(super) fn give_verdicts(&mut self, now: Instant) {
         let judged = self.members.values().filter(|it| it.health.is_live() && !it.has_way(WayKind::Path));
-        let open =
-            judged.filter_map(|it| it.check).filter(|it| it.stage < Stage::Overdue).map(|it| it.opened).min();
-        let end =
-            |it: &Member| Some(it.check.filter(|it| it.stage == Stage::Overdue)?.since + self.patience(it));
+        let open = judged
+            .filter_map(|it| it.check)
+            .filter(|it| it.stage < CheckStage::Overdue)
+            .map(|it| it.opened)
+            .min();
+        let end = |it: &ProbedMember| {
+            Some(it.check.filter(|it| it.stage == CheckStage::Overdue)?.since + self.patience(it))
+        };
         let Some(last) = self.members.values().filter_map(end).max() else { return };
         // Each verdict waits for the same checks as the last one, but a series of deaths does not delay it for ever.
-        let is_over = |member: &Member| {
+        let is_over = |member: &ProbedMember| {
             end(member).is_some_and(|end| {
                 !member.health.is_live() || open.is_none_or(|at| at > last.min(end + self.patience(member)))
             })
@@ -213,7 +218,7 @@ impl Detector {
             } else {
                 0
             },
-            suspected: (is_dead || member.health.is_live() && check.stage > Stage::Probing)
+            suspected: (is_dead || member.health.is_live() && check.stage > CheckStage::Probing)
                 .then_some(member.epoch),
         };
         // A link repeats the probe by itself.
@@ -231,7 +236,7 @@ impl Detector {
         member.check = (!is_last).then_some(check);
         // Once the suspicion has spread, the other nodes try by themselves.
         let asks_others =
-            check.probes > MISSES_MAX && (check.stage == Stage::Probing || check.probes % 4 == 0);
+            check.probes > MISSES_MAX && (check.stage == CheckStage::Probing || check.probes % 4 == 0);
         if way.is_some() {
             self.send(Hop::Way(id), id, None, body.clone(), now);
         }

@@ -60,7 +60,7 @@ impl Conditions {
 
 /// The round trips to one member.
 #[derive(Debug, Default)]
-pub(super) struct RoundTrips {
+pub(super) struct ProbeRoundTrips {
     answers: u32,
     /// The shortest of this period, and of the one before.
     shortest: [Option<Duration>; 2],
@@ -72,7 +72,7 @@ pub(super) struct RoundTrips {
     is_known: bool,
 }
 
-impl RoundTrips {
+impl ProbeRoundTrips {
     pub fn handle_answer(&mut self, took: Duration) {
         self.answers = self.answers.wrapping_add(1);
         let [present, former] = self.shortest;
@@ -104,8 +104,8 @@ impl RoundTrips {
 
 /// Turns answers into [`Conditions`].
 #[derive(Debug, Default)]
-pub struct Meter {
-    all: RoundTrips,
+pub struct ConditionsMeter {
+    all: ProbeRoundTrips,
     /// The last round trips, each with its time in queues.
     recent: VecDeque<(Duration, Duration)>,
     /// The share of probes without an answer.
@@ -121,7 +121,7 @@ pub struct Meter {
     pub conditions: Conditions,
 }
 
-impl Meter {
+impl ConditionsMeter {
     /// Handles a round trip. `shortest` is the shortest one to the same member.
     pub fn handle_answer(&mut self, took: Duration, shortest: Option<Duration>, now: Instant) {
         self.all.handle_answer(took);

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound::{Excluded, Unbounded};
 use std::time::{Duration, Instant};
 
-use super::check::Stage;
-use super::conditions::{Conditions, Meter, ROUND_TRIP_MAX};
-use super::member::{Health, Member, Way, WayKind};
-use super::packet::{Body, MemberId, Packet, Rumour, Summary};
+use super::check::CheckStage;
+use super::conditions::{Conditions, ConditionsMeter, ROUND_TRIP_MAX};
+use super::member::{Health, MemberConnection, ProbedMember, WayKind};
+use super::packet::{Body, MemberId, ProbePacket, Rumour, StateHashes};
 
 /// The most relays that are probed regularly, besides the successor.
 const RELAYS_MAX: usize = 3;
@@ -33,14 +33,14 @@ pub struct Detector {
     /// The usual time from a silent death to the verdict, on a fast network.
     pub(super) horizon: Duration,
     pub(super) epoch: u64,
-    pub(super) members: BTreeMap<MemberId, Member>,
-    pub(super) meter: Meter,
+    pub(super) members: BTreeMap<MemberId, ProbedMember>,
+    pub(super) meter: ConditionsMeter,
     /// No check sends a probe before this time.
     pub(super) paced_until: Instant,
     /// The rumours to spread.
     pub(super) rumours: BTreeMap<MemberId, Rumour>,
     pub(super) events: VecDeque<DetectorEvent>,
-    outbox: VecDeque<(Hop, Packet)>,
+    outbox: VecDeque<(Hop, ProbePacket)>,
     started: Instant,
     rounds: u64,
     next_round: Instant,
@@ -79,7 +79,7 @@ pub enum DetectorEvent {
     /// A member has begun to answer datagrams.
     Reached(MemberId),
     /// A member has answered with its summary.
-    Summary(MemberId, Summary),
+    Summary(MemberId, StateHashes),
     /// The sender of the last handled packet is not known.
     Stranger,
 }
@@ -92,7 +92,7 @@ impl Detector {
             horizon,
             epoch: 0,
             members: BTreeMap::new(),
-            meter: Meter::default(),
+            meter: ConditionsMeter::default(),
             paced_until: now,
             rumours: BTreeMap::new(),
             events: VecDeque::new(),
@@ -136,7 +136,7 @@ impl Detector {
     }
 
     /// Handles the application's present way to a member.
-    pub fn handle_way(&mut self, id: MemberId, way: Option<Way>, now: Instant) {
+    pub fn handle_way(&mut self, id: MemberId, way: Option<MemberConnection>, now: Instant) {
         let Some(member) = self.members.get_mut(&id) else { return };
         let former = std::mem::replace(&mut member.way, way);
         if former.map(|way| (way.id, way.kind)) == way.map(|way| (way.id, way.kind)) {
@@ -178,19 +178,21 @@ impl Detector {
     /// Handles a packet. `summary` returns that of this node.
     pub fn handle_packet(
         &mut self,
-        packet: Packet,
+        packet: ProbePacket,
         is_datagram: bool,
-        summary: &dyn Fn() -> Summary,
+        summary: &dyn Fn() -> StateHashes,
         now: Instant,
     ) {
         self.note_time(now);
-        let Packet { from, to, via, sent, epoch, .. } = packet;
+        let ProbePacket { from, to, via, sent, epoch, .. } = packet;
         if from == self.me {
             return;
         }
         // The receiver's address may be this node's by now, so a packet is passed on only once.
         if via == Some((self.me, false)) && self.members.contains_key(&to) {
-            return self.outbox.push_back((self.hop_to(to), Packet { via: Some((self.me, true)), ..packet }));
+            return self
+                .outbox
+                .push_back((self.hop_to(to), ProbePacket { via: Some((self.me, true)), ..packet }));
         }
         let via = via.map(|(via, _)| via);
         if !self.members.contains_key(&from) && via.is_none() {
@@ -330,7 +332,7 @@ impl Detector {
 
     /// Probes the next member that is dead or no neighbour, to notice the end of a partition.
     fn scout(&mut self, now: Instant) {
-        let is_wanted = |it: &Member| {
+        let is_wanted = |it: &ProbedMember| {
             !it.is_neighbour() && it.check.is_none() && (!it.is_superseded || it.has_way(WayKind::Link))
         };
         let Some((&id, member)) = self.ring_after(self.scouted).find(|(_, it)| is_wanted(it)) else { return };
@@ -358,7 +360,7 @@ impl Detector {
 
     /// Returns when to call [`handle_timeout`](Detector::handle_timeout). A detector without members has no timeout.
     pub fn poll_timeout(&mut self) -> Option<Instant> {
-        let of_member = |it: &Member| {
+        let of_member = |it: &ProbedMember| {
             [self.check_due(it), it.expected].into_iter().flatten().fold(self.next_round, Ord::min)
         };
         let rumours = (!self.rumours.is_empty()).then_some(self.next_rumours);
@@ -367,7 +369,7 @@ impl Detector {
     }
 
     /// Returns the next packet to send.
-    pub fn poll_transmit(&mut self) -> Option<(Hop, Packet)> {
+    pub fn poll_transmit(&mut self) -> Option<(Hop, ProbePacket)> {
         self.outbox.pop_front()
     }
 
@@ -395,7 +397,7 @@ impl Detector {
     pub fn expects_death(&self) -> bool {
         self.members
             .values()
-            .any(|it| it.health.is_live() && it.check.is_some_and(|it| it.stage >= Stage::RollCall))
+            .any(|it| it.health.is_live() && it.check.is_some_and(|it| it.stage >= CheckStage::RollCall))
     }
 
     /// Returns the measured state of the network.
@@ -418,7 +420,7 @@ impl Detector {
         successor.into_iter().chain(next).chain(relays).map(|(id, _)| *id).collect()
     }
 
-    fn ring_after(&self, id: MemberId) -> impl Iterator<Item = (&MemberId, &Member)> {
+    fn ring_after(&self, id: MemberId) -> impl Iterator<Item = (&MemberId, &ProbedMember)> {
         self.members.range((Excluded(id), Unbounded)).chain(self.members.range(..=id))
     }
 
@@ -450,16 +452,20 @@ impl Detector {
     }
 
     pub(super) fn hop_to(&self, id: MemberId) -> Hop {
-        if self.members.get(&id).is_some_and(Member::prefers_way) { Hop::Way(id) } else { Hop::Datagram(id) }
+        if self.members.get(&id).is_some_and(ProbedMember::prefers_way) {
+            Hop::Way(id)
+        } else {
+            Hop::Datagram(id)
+        }
     }
 
     pub(super) fn send(&mut self, hop: Hop, to: MemberId, via: Option<MemberId>, body: Body, now: Instant) {
         let via = via.map(|via| (via, false));
-        let packet = Packet { from: self.me, to, via, sent: self.stamp(now), epoch: self.epoch, body };
+        let packet = ProbePacket { from: self.me, to, via, sent: self.stamp(now), epoch: self.epoch, body };
         self.outbox.push_back((hop, packet));
     }
 
-    /// Returns a time as [`Packet::sent`] has it, which is never 0.
+    /// Returns a time as [`ProbePacket::sent`] has it, which is never 0.
     pub(super) fn stamp(&self, at: Instant) -> u64 {
         at.saturating_duration_since(self.started).as_millis() as u64 + 1
     }

@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use super::check::Check;
-use super::conditions::RoundTrips;
+use super::check::LivenessCheck;
+use super::conditions::ProbeRoundTrips;
 
 /// After this many unanswered datagrams in a row, a member does not count as reached by datagrams.
 pub(super) const MISSES_MAX: u32 = 3;
@@ -24,7 +24,7 @@ pub enum Health {
 
 /// The application's working connection to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Way {
+pub struct MemberConnection {
     /// A number that changes whenever messages may have been lost.
     pub id: u64,
     /// The kind of connection.
@@ -35,7 +35,7 @@ pub struct Way {
     pub round_trip: Duration,
 }
 
-/// The kinds of [`Way`].
+/// The kinds of [`MemberConnection`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WayKind {
     /// A direct link, which loses nothing.
@@ -47,13 +47,13 @@ pub enum WayKind {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Member {
+pub(super) struct ProbedMember {
     pub health: Health,
-    pub check: Option<Check>,
-    pub way: Option<Way>,
+    pub check: Option<LivenessCheck>,
+    pub way: Option<MemberConnection>,
     /// Its highest known epoch.
     pub epoch: u64,
-    /// The highest [`Packet::sent`](super::Packet::sent) that has arrived from it.
+    /// The highest [`Packet::sent`](super::ProbePacket::sent) that has arrived from it.
     pub last_sent: u64,
     /// The time of its last sign of life.
     pub heard: Option<Instant>,
@@ -61,7 +61,7 @@ pub(super) struct Member {
     pub expected: Option<Instant>,
     /// The time since which it answers datagrams.
     pub answers_since: Option<Instant>,
-    /// The datagrams since its last answer to one, and [`Packet::sent`](super::Packet::sent) of the last of them.
+    /// The datagrams since its last answer to one, and [`Packet::sent`](super::ProbePacket::sent) of the last of them.
     pub misses: u32,
     pub last_datagram: u64,
     /// The regular probes that have gone on its link only, since the last datagram.
@@ -72,7 +72,7 @@ pub(super) struct Member {
     pub resumed: u64,
     /// The time stamp of the member's last death. Only the answer to a later probe revives the member.
     pub died: u64,
-    pub round_trips: RoundTrips,
+    pub round_trips: ProbeRoundTrips,
     /// When this node last spread a suspicion of the present epoch.
     pub accused: Option<Instant>,
     /// Whether a later start of its node is known.
@@ -86,7 +86,7 @@ impl Health {
     }
 }
 
-impl Member {
+impl ProbedMember {
     pub fn has_way(&self, kind: WayKind) -> bool {
         self.way.is_some_and(|way| way.kind == kind)
     }

@@ -5,7 +5,7 @@
 //!
 //! | share of the patience | step |
 //! |---|---|
-//! | from the start | The node repeats the probe: directly, through a neighbour, and on the application's [`Way`]. |
+//! | from the start | The node repeats the probe: directly, through a neighbour, and on the application's [`MemberConnection`]. |
 //! | 1/3 | It spreads a suspicion. Each receiver begins its own check, and the member refutes with a higher epoch. |
 //! | 1/2 | It checks all other neighbours once, because it may be the one that is cut off. |
 //! | 3/4 | The member is [`Health::Suspect`]. |
@@ -29,8 +29,8 @@ mod rumours;
 mod tests;
 mod trickle;
 
-pub use conditions::{Conditions, Meter};
+pub use conditions::{Conditions, ConditionsMeter};
 pub use detector::{Detector, DetectorEvent, Hop};
-pub use member::{Health, Way, WayKind};
-pub use packet::{MemberId, Packet, Summary};
+pub use member::{Health, MemberConnection, WayKind};
+pub use packet::{MemberId, ProbePacket, StateHashes};
 pub use trickle::Trickle;

@@ -13,7 +13,7 @@ pub struct MemberId([u8; 6]);
 
 /// Hashes of all that a node knows. Two nodes with equal summaries have nothing to tell each other.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Summary {
+pub struct StateHashes {
     /// The hash of the members, their keys, and which of them are alive.
     #[serde(with = "postcard::fixint::le")]
     pub members: u32,
@@ -24,7 +24,7 @@ pub struct Summary {
 
 /// A message of the failure detector.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Packet {
+pub struct ProbePacket {
     pub(super) from: MemberId,
     /// The one start for which the packet is valid.
     pub(super) to: MemberId,
@@ -46,9 +46,9 @@ pub(super) enum Body {
         suspected: Option<u64>,
     },
     Answer {
-        /// [`Packet::sent`] of the probe.
+        /// [`ProbePacket::sent`] of the probe.
         echo: u64,
-        summary: Summary,
+        summary: StateHashes,
     },
     Rumours(Vec<Rumour>),
     /// The members that the sender takes for alive.
@@ -86,7 +86,7 @@ impl MemberId {
     }
 }
 
-impl Packet {
+impl ProbePacket {
     /// Returns the members that the packet shows or claims to be running.
     pub(crate) fn living(&self) -> impl Iterator<Item = MemberId> {
         let named = if let Body::Living(members) = &self.body { &members[..] } else { &[] };

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use super::check::Stage;
+use super::check::CheckStage;
 use super::detector::{Detector, DetectorEvent, Hop};
-use super::member::{Health, Member, WayKind};
+use super::member::{Health, ProbedMember, WayKind};
 use super::packet::{Body, MemberId, Rumour};
 
 /// The neighbours that get a rumour, besides the watched ones: where all nodes reach each other, and elsewhere.
@@ -61,8 +61,8 @@ impl Detector {
             // The sender has waited for a third of the time, unless this node knows better.
             let since = now.checked_sub(patience / 3).max(member.heard).unwrap_or(now);
             let check = member.begin_check(now);
-            if check.stage == Stage::Probing {
-                (check.stage, check.since) = (Stage::Suspicion, check.since.min(since));
+            if check.stage == CheckStage::Probing {
+                (check.stage, check.since) = (CheckStage::Suspicion, check.since.min(since));
                 self.accuse(id, now);
             }
         }
@@ -75,7 +75,7 @@ impl Detector {
         self.rumours.insert(id, Rumour { about: id, epoch, is_alive: true });
         // The rumour may have waited in a link since before the death, unless it answers this node's own suspicion.
         match member.health.is_live()
-            || member.check.is_some_and(|it| it.witness.is_some() && it.stage > Stage::Probing)
+            || member.check.is_some_and(|it| it.witness.is_some() && it.stage > CheckStage::Probing)
         {
             true => self.set_health(id, Health::Alive, now),
             false => _ = member.begin_check(now),
@@ -93,7 +93,7 @@ impl Detector {
         }
     }
 
-    /// Tells a member which others this node takes for alive, because their [summaries](super::Summary) differ.
+    /// Tells a member which others this node takes for alive, because their [summaries](super::StateHashes) differ.
     pub fn compare_with(&mut self, id: MemberId, now: Instant) {
         let living = self.members.iter().filter(|(_, member)| member.health.is_live()).map(|(id, _)| *id);
         self.send(self.hop_to(id), id, None, Body::Living(living.collect()), now);
@@ -117,7 +117,8 @@ impl Detector {
     /// Returns neighbours other than `except`, and other ones each time. Those under suspicion come last.
     pub(super) fn some_neighbours(&self, count: usize, except: MemberId, now: Instant) -> Vec<MemberId> {
         let salt = self.me.hash_with(self.stamp(now));
-        let is_suspected = |member: &Member| member.check.is_some_and(|check| check.stage > Stage::Probing);
+        let is_suspected =
+            |member: &ProbedMember| member.check.is_some_and(|check| check.stage > CheckStage::Probing);
         let neighbours = self.members.iter().filter(|(id, member)| **id != except && member.is_neighbour());
         let ranked =
             BTreeSet::from_iter(neighbours.map(|(id, it)| (is_suspected(it), id.hash_with(salt), *id)));

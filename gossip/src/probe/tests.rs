@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use network::Network;
 
-use super::packet::{Body, Packet};
+use super::packet::{Body, ProbePacket};
 
 const SEEDS: Range<u64> = 0..20;
 
@@ -137,15 +137,15 @@ fn replays_keep_no_dead_node_alive_and_revive_none() {
     }
 }
 
-fn probe(network: &Network, from: usize, to: usize) -> Packet {
+fn probe(network: &Network, from: usize, to: usize) -> ProbePacket {
     let body = Body::Probe { next_within: 0, suspected: None };
-    Packet { from: network.ids[from], to: network.ids[to], via: None, sent: 1, epoch: 0, body }
+    ProbePacket { from: network.ids[from], to: network.ids[to], via: None, sent: 1, epoch: 0, body }
 }
 
 #[test]
 fn a_packet_that_returns_to_its_relay_is_dropped() {
     let mut network = Network::settled(3, 1);
-    network.deliver(0, 1, true, Packet { via: Some((network.ids[1], false)), ..probe(&network, 0, 2) });
+    network.deliver(0, 1, true, ProbePacket { via: Some((network.ids[1], false)), ..probe(&network, 0, 2) });
     let (.., relayed) = network.sent.pop().unwrap();
     network.deliver(1, 1, true, relayed);
     assert_eq!(network.sent, []);
@@ -154,7 +154,7 @@ fn a_packet_that_returns_to_its_relay_is_dropped() {
 #[test]
 fn a_packet_with_a_wrong_time_does_not_make_its_sender_dead() {
     let mut network = Network::settled(2, 1);
-    network.deliver(0, 1, true, Packet { sent: u64::MAX, epoch: u64::MAX, ..probe(&network, 0, 1) });
+    network.deliver(0, 1, true, ProbePacket { sent: u64::MAX, epoch: u64::MAX, ..probe(&network, 0, 1) });
     network.run(10_000);
     assert_eq!(network.deaths, []);
 }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use siphasher::sip::SipHasher13;
 
-use super::{EntryLocation, MAX_AT_ONCE, ORPHAN, Orphans, PAUSE, Registers, Version};
+use super::{EntryLocation, MAX_AT_ONCE, ORPHAN, Orphans, PAUSE, RankedEntry, Registers};
 use crate::element::Element;
 use crate::entry::Entry;
 use crate::incarnation_id::{IncarnationId, NodeName};
@@ -45,7 +45,7 @@ impl Registers {
         for (dot, element) in lane.elements() {
             let hash = self.hash(element.key());
             let location = EntryLocation { hash, slot, dot };
-            let Some(own) = Version::in_lane(location, incarnation_id, element) else { continue };
+            let Some(own) = RankedEntry::in_lane(location, incarnation_id, element) else { continue };
             if self
                 .versions(set, hash, element.key())
                 .all(|it| it.location == location || it.write() < own.write())

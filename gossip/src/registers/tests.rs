@@ -55,7 +55,7 @@ impl Copy {
         let mut best: BTreeMap<Vec<u8>, (Stamp, IncarnationId, IncarnationId, Element)> = BTreeMap::new();
         let in_lanes = self.set.lanes().flat_map(|(owner, lane)| {
             lane.elements().filter_map(move |(_, element)| {
-                let writer = Header::read(element)?.writer(owner);
+                let writer = EntryHeader::read(element)?.writer(owner);
                 Some((writer, owner.clone(), element.clone()))
             })
         });
@@ -108,7 +108,7 @@ impl Copy {
         let places = self.set.lanes().map(|(_, lane)| lane.elements().len()).sum::<usize>();
         prop_assert_eq!(self.registers.locations.len(), places + self.registers.orphans.len());
         let own = self.set.own().elements();
-        let tombstones = own.filter(|(_, element)| Header::read(element).unwrap().is_tombstone).count();
+        let tombstones = own.filter(|(_, element)| EntryHeader::read(element).unwrap().is_tombstone).count();
         prop_assert_eq!(self.registers.tombstones(), tombstones);
         Ok(())
     }

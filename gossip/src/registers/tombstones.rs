@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use super::{MAX_AT_ONCE, PAUSE, Registers, Sink};
+use super::{MAX_AT_ONCE, PAUSE, Registers, WinnerCallback};
 use crate::set::ReplicatedSet;
 
 /// The tombstones of the own lane, and when to remove them. Some of the dots may have been removed meanwhile.
@@ -70,7 +70,7 @@ impl Tombstones {
 
 /// The conditions under which tombstones are removed.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Expiry {
+pub(crate) struct TombstoneExpiry {
     /// The sequence number up to which all known incarnations have applied the own lane.
     pub acknowledged: u64,
     /// How long a retired key's tombstone stays after that.
@@ -98,7 +98,13 @@ impl Registers {
 
     /// Removes tombstones whose time is over, and the oldest ones if there are too many. Returns the number of those
     /// removed early.
-    pub fn expire(&mut self, set: &mut ReplicatedSet, expiry: Expiry, now: Instant, sink: Sink<'_>) -> u64 {
+    pub fn expire(
+        &mut self,
+        set: &mut ReplicatedSet,
+        expiry: TombstoneExpiry,
+        now: Instant,
+        sink: WinnerCallback<'_>,
+    ) -> u64 {
         let mut early = 0;
         for _ in 0..MAX_AT_ONCE {
             let too_many = self.tombstones.live > expiry.max;

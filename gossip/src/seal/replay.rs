@@ -21,7 +21,7 @@ pub(super) struct ReplayGuard {
 }
 
 struct Sender {
-    window: Window,
+    window: ReplayWindow,
     last_heard: u64,
 }
 
@@ -45,7 +45,7 @@ impl ReplayGuard {
             let idle = self.senders.iter().min_by_key(|(_, sender)| sender.last_heard).map(|(boot, _)| *boot);
             idle.and_then(|boot| self.senders.remove(&boot));
         }
-        self.senders.insert(boot, Sender { window: Window::starting_at(counter), last_heard: clock });
+        self.senders.insert(boot, Sender { window: ReplayWindow::starting_at(counter), last_heard: clock });
     }
 
     #[cfg(test)]
@@ -55,14 +55,14 @@ impl ReplayGuard {
 }
 
 /// Bit `c % WINDOW` says whether counter `c` was seen, for `highest - WINDOW < c <= highest`.
-struct Window {
+struct ReplayWindow {
     highest: u64,
     seen: [u64; (WINDOW / 64) as usize],
 }
 
-impl Window {
-    fn starting_at(counter: u64) -> Window {
-        let mut window = Window { highest: counter, seen: [0; (WINDOW / 64) as usize] };
+impl ReplayWindow {
+    fn starting_at(counter: u64) -> ReplayWindow {
+        let mut window = ReplayWindow { highest: counter, seen: [0; (WINDOW / 64) as usize] };
         window.set(counter, true);
         window
     }
@@ -84,12 +84,12 @@ impl Window {
     }
 
     fn is_set(&self, counter: u64) -> bool {
-        let (word, bit) = Window::position(counter);
+        let (word, bit) = ReplayWindow::position(counter);
         self.seen[word] & bit != 0
     }
 
     fn set(&mut self, counter: u64, seen: bool) {
-        let (word, bit) = Window::position(counter);
+        let (word, bit) = ReplayWindow::position(counter);
         if seen {
             self.seen[word] |= bit;
         } else {

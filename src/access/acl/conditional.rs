@@ -4,17 +4,17 @@ use std::collections::{BTreeSet, HashMap};
 
 use smol_str::SmolStr;
 
-use super::file::{About, Effect, Rule};
+use super::file::{AclRule, Effect, RuleClients};
 use crate::access::actions::Actions;
 use crate::access::network::networks_around;
 use crate::access::origin::{ClientOrigin, Connections};
 use crate::access::pattern::Subject;
-use crate::access::rule_set::{Roots, RuleSet};
+use crate::access::rule_set::{AccessRuleSet, Roots};
 
 /// All rules with conditions, by the clients and the connections that they apply to.
 #[derive(Default)]
 pub(super) struct ConditionalRules {
-    sets: HashMap<(About<SmolStr>, Connections), Vec<RuleSet>>,
+    sets: HashMap<(RuleClients<SmolStr>, Connections), Vec<AccessRuleSet>>,
     /// The lengths of the networks' prefixes. An address has one network of each length to look up.
     prefixes: BTreeSet<u8>,
 }
@@ -27,7 +27,7 @@ impl ConditionalRules {
     /// Returns the names of the users that have such rules.
     pub fn users(&self) -> impl Iterator<Item = &str> {
         self.sets.keys().filter_map(|(about, _)| match about {
-            About::User(name) => Some(name.as_str()),
+            RuleClients::User(name) => Some(name.as_str()),
             _ => None,
         })
     }
@@ -35,14 +35,16 @@ impl ConditionalRules {
     pub fn roles(&self) -> impl Iterator<Item = &str> {
         self.sets
             .keys()
-            .filter_map(|(about, _)| if let About::Role(name) = about { Some(name.as_str()) } else { None })
+            .filter_map(
+                |(about, _)| if let RuleClients::Role(name) = about { Some(name.as_str()) } else { None },
+            )
             .filter(|name| super::is_role_name(name))
     }
 
     /// Calls `add` with the roots of each set that a rule belongs to. For a client that is away, all messages are kept
     /// that it may read over some connection, and they are checked again when it connects. So a rule that allows
     /// something to some connections is in two sets.
-    pub fn add(&mut self, rule: &Rule<'_>, mut add: impl FnMut(&mut Roots)) {
+    pub fn add(&mut self, rule: &AclRule<'_>, mut add: impl FnMut(&mut Roots)) {
         if let Connections::With { from: Some(network), .. } = &rule.connections {
             self.prefixes.insert(network.prefix_len());
         }
@@ -53,8 +55,8 @@ impl ConditionalRules {
         let actions = if is_split { rule.actions } else { Actions::ALL };
         let disconnects = rule.effect == Effect::Disconnect;
         let of_removed_users = match rule.about {
-            About::Role(role) if rule.effect != Effect::Allow => {
-                Some((About::Role(super::denials_of_role(role)), rule.connections.clone()))
+            RuleClients::Role(role) if rule.effect != Effect::Allow => {
+                Some((RuleClients::Role(super::denials_of_role(role)), rule.connections.clone()))
             }
             _ => None,
         };
@@ -67,7 +69,7 @@ impl ConditionalRules {
             let sets = self.sets.entry(key).or_default();
             let known = sets.iter().position(|set| set.actions == actions && set.disconnects == disconnects);
             let at = known.unwrap_or_else(|| {
-                sets.push(RuleSet { actions, disconnects, roots: Roots::default() });
+                sets.push(AccessRuleSet { actions, disconnects, roots: Roots::default() });
                 sets.len() - 1
             });
             add(&mut sets[at].roots);
@@ -80,12 +82,14 @@ impl ConditionalRules {
         subject: Subject<'_>,
         roles: &[SmolStr],
         origin: Option<&ClientOrigin>,
-    ) -> Box<[RuleSet]> {
-        let user = subject.username.map_or(About::Anonymous, About::User);
+    ) -> Box<[AccessRuleSet]> {
+        let user = subject.username.map_or(RuleClients::Anonymous, RuleClients::User);
         let connections = self.connections(origin);
-        let roles = roles.iter().map(|role| About::Role(role.as_str()));
-        let keys =
-            [About::All, user, About::Client(subject.client_id)].into_iter().chain(roles).flat_map(|about| {
+        let roles = roles.iter().map(|role| RuleClients::Role(role.as_str()));
+        let keys = [RuleClients::All, user, RuleClients::Client(subject.client_id)]
+            .into_iter()
+            .chain(roles)
+            .flat_map(|about| {
                 connections.iter().map(move |connections| (about.map(SmolStr::new), connections.clone()))
             });
         keys.filter_map(|key| self.sets.get(&key)).flatten().copied().collect()

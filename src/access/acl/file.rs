@@ -8,7 +8,7 @@ use crate::access::origin::Connections;
 use crate::access::pattern::has_names;
 use crate::topic::{FilterError, TopicFilter};
 
-/// Greatest sum of the [sizes](Rule::size) of all rules. Rules of this size are loaded with 2 GB of memory.
+/// Greatest sum of the [sizes](AclRule::size) of all rules. Rules of this size are loaded with 2 GB of memory.
 const SIZE_MAX: usize = 10_000_000;
 
 /// An error in an ACL file.
@@ -96,10 +96,10 @@ pub(super) enum RuleOrder {
 }
 
 /// A rule.
-pub(super) struct Rule<'a> {
+pub(super) struct AclRule<'a> {
     /// The line, counted from 1.
     pub line: usize,
-    pub about: About<&'a str>,
+    pub about: RuleClients<&'a str>,
     pub connections: Connections,
     pub effect: Effect,
     pub actions: Actions,
@@ -112,7 +112,7 @@ pub(super) struct Rule<'a> {
 
 /// The clients that a rule applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum About<Name> {
+pub(super) enum RuleClients<Name> {
     All,
     Anonymous,
     User(Name),
@@ -142,7 +142,7 @@ pub(in crate::access) struct Permission<'a> {
     pub is_exact: bool,
 }
 
-impl Rule<'_> {
+impl AclRule<'_> {
     /// Returns whether the rule depends on more than the client, the topic, and whether the client reads or writes.
     pub fn has_conditions(&self) -> bool {
         let is_plain = match self.effect {
@@ -151,7 +151,7 @@ impl Rule<'_> {
             Effect::Disconnect => false,
             Effect::AllowAll => true,
         };
-        !is_plain || self.connections != Connections::ALL || matches!(self.about, About::Role(_))
+        !is_plain || self.connections != Connections::ALL || matches!(self.about, RuleClients::Role(_))
     }
 
     /// Returns the memory that the rule may take, in topic levels. A rule with conditions may be in two sets of its own.
@@ -169,25 +169,25 @@ impl Rule<'_> {
     pub fn without_conditions(self) -> Self {
         let kinds = [Actions::READ, Actions::PUBLISH].into_iter();
         let actions = kinds.filter(|kind| kind.overlaps(self.actions)).fold(Actions::NONE, Actions::or);
-        Rule { connections: Connections::ALL, actions, ..self }
+        AclRule { connections: Connections::ALL, actions, ..self }
     }
 }
 
-impl<Name> About<Name> {
-    pub fn map<Other>(self, change: impl Fn(Name) -> Other) -> About<Other> {
+impl<Name> RuleClients<Name> {
+    pub fn map<Other>(self, change: impl Fn(Name) -> Other) -> RuleClients<Other> {
         match self {
-            About::All => About::All,
-            About::Anonymous => About::Anonymous,
-            About::User(name) => About::User(change(name)),
-            About::Client(id) => About::Client(change(id)),
-            About::Role(name) => About::Role(change(name)),
+            RuleClients::All => RuleClients::All,
+            RuleClients::Anonymous => RuleClients::Anonymous,
+            RuleClients::User(name) => RuleClients::User(change(name)),
+            RuleClients::Client(id) => RuleClients::Client(change(id)),
+            RuleClients::Role(name) => RuleClients::Role(change(name)),
         }
     }
 }
 
 /// Calls `add` for each rule of a file. Returns the order of the rules.
-pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Result<RuleOrder, AclError> {
-    let (mut about, mut order, mut has_rules) = (About::Anonymous, RuleOrder::default(), false);
+pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(AclRule<'a>)) -> Result<RuleOrder, AclError> {
+    let (mut about, mut order, mut has_rules) = (RuleClients::Anonymous, RuleOrder::default(), false);
     let mut size = 0;
     for (line, text) in (1..).zip(content.lines()) {
         let text = text.trim();
@@ -198,20 +198,20 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Resul
         let (word, rest) = split_word(text);
         let (about, permission) = match word.to_ascii_lowercase().as_str() {
             "user" => {
-                about = About::User(name("user", rest).map_err(fault)?);
+                about = RuleClients::User(name("user", rest).map_err(fault)?);
                 continue;
             }
             "superuser" => {
-                about = About::User(name("superuser", rest).map_err(fault)?);
+                about = RuleClients::User(name("superuser", rest).map_err(fault)?);
                 (about, Permission::ALL)
             }
             "client" => {
-                about = About::Client(name("client", rest).map_err(fault)?);
+                about = RuleClients::Client(name("client", rest).map_err(fault)?);
                 continue;
             }
             "role" => {
                 let name = name("role", rest).map_err(fault)?;
-                about = About::Role(
+                about = RuleClients::Role(
                     Some(name)
                         .filter(|it| is_role_name(it))
                         .ok_or_else(|| fault(AclFault::Role(name.to_owned())))?,
@@ -219,17 +219,17 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Resul
                 continue;
             }
             "everyone" if rest.is_empty() => {
-                about = About::All;
+                about = RuleClients::All;
                 continue;
             }
-            "pattern" if matches!(about, About::Role(_)) => return Err(fault(AclFault::PatternInRole)),
+            "pattern" if matches!(about, RuleClients::Role(_)) => return Err(fault(AclFault::PatternInRole)),
             "order" if !has_rules && rest.eq_ignore_ascii_case("first-match") => {
                 order = RuleOrder::FirstMatch;
                 continue;
             }
             "order" => return Err(fault(AclFault::Order)),
             "topic" => (about, permission("topic", rest).map_err(fault)?),
-            "pattern" => (About::All, permission("pattern", rest).map_err(fault)?),
+            "pattern" => (RuleClients::All, permission("pattern", rest).map_err(fault)?),
             _ => return Err(fault(AclFault::Word(word.to_owned()))),
         };
         let Permission { connections, effect, actions, filter, is_exact } = permission;
@@ -240,8 +240,8 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(Rule<'a>)) -> Resul
         let filter = TopicFilter::parse(filter)
             .map_err(|error| fault(AclFault::Filter { filter: filter.to_owned(), error }))?;
         has_rules |= effect != Effect::AllowAll;
-        let is_pattern = matches!(about, About::All | About::Role(_));
-        let rule = Rule { line, about, connections, effect, actions, filter, is_pattern, is_exact };
+        let is_pattern = matches!(about, RuleClients::All | RuleClients::Role(_));
+        let rule = AclRule { line, about, connections, effect, actions, filter, is_pattern, is_exact };
         size += rule.size();
         if size > SIZE_MAX {
             return Err(fault(AclFault::TooLarge));

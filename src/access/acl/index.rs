@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::file::{Effect, Rule, RuleOrder};
+use super::file::{AclRule, Effect, RuleOrder};
 use crate::access::actions::Actions;
 use crate::access::pattern::{Subject, has_names};
 use crate::access::rule_filter::RuleFilter;
@@ -11,49 +11,49 @@ use crate::topic::{FilterIndex, Level, NodeId, TopicFilter};
 
 /// The rules by topic filter. Each search is given the roots of the rules that apply to the client and its action.
 #[derive(Default)]
-pub(super) struct Index {
+pub(super) struct AclIndex {
     pub order: RuleOrder,
     allows: FilterIndex<Allowed>,
-    denies: FilterIndex<Line>,
+    denies: FilterIndex<AclLineNumber>,
     /// The rules with `eq`, by root and filter.
-    exact_allows: HashMap<(NodeId, TopicFilter), Line>,
-    exact_denies: HashMap<(NodeId, TopicFilter), Line>,
+    exact_allows: HashMap<(NodeId, TopicFilter), AclLineNumber>,
+    exact_denies: HashMap<(NodeId, TopicFilter), AclLineNumber>,
     /// The denying patterns with names, by root. In `denies` a name is one level. For clients with other names, these
     /// patterns are compared one by one.
-    named_denies: HashMap<NodeId, Vec<(TopicFilter, Line)>>,
+    named_denies: HashMap<NodeId, Vec<(TopicFilter, AclLineNumber)>>,
 }
 
 /// The number of a rule's line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Line(pub u32);
+pub(super) struct AclLineNumber(pub u32);
 
 /// The first lines that allow a filter.
 #[derive(Clone, Copy, Default)]
 struct Allowed {
-    read: Line,
-    write: Line,
+    read: AclLineNumber,
+    write: AclLineNumber,
 }
 
-impl Line {
+impl AclLineNumber {
     /// No rule. It comes after all lines.
-    pub const NONE: Line = Line(u32::MAX);
+    pub const NONE: AclLineNumber = AclLineNumber(u32::MAX);
 
     /// Keeps the earlier line.
-    fn lower(&mut self, other: Line) {
+    fn lower(&mut self, other: AclLineNumber) {
         *self = other.min(*self);
     }
 }
 
-impl Default for Line {
-    fn default() -> Line {
-        Line::NONE
+impl Default for AclLineNumber {
+    fn default() -> AclLineNumber {
+        AclLineNumber::NONE
     }
 }
 
-impl Index {
+impl AclIndex {
     /// Adds a rule below these roots.
-    pub fn add(&mut self, roots: &mut Roots, rule: &Rule<'_>) {
-        let line = Line(u32::try_from(rule.line).unwrap_or(u32::MAX).min(u32::MAX - 1));
+    pub fn add(&mut self, roots: &mut Roots, rule: &AclRule<'_>) {
+        let line = AclLineNumber(u32::try_from(rule.line).unwrap_or(u32::MAX).min(u32::MAX - 1));
         let is_variable = |text: &str| rule.is_pattern && has_names(text);
         if rule.effect == Effect::Allow {
             let root = *roots.allows.get_or_insert_with(|| self.allows.add_root());
@@ -85,12 +85,12 @@ impl Index {
     }
 
     /// Returns the first rule with `eq` that allows this filter.
-    pub fn exact_allow(&self, roots: &[NodeId], filter: &TopicFilter) -> Line {
+    pub fn exact_allow(&self, roots: &[NodeId], filter: &TopicFilter) -> AclLineNumber {
         first_exact(&self.exact_allows, roots, filter)
     }
 
     /// Returns the first rule with `eq` that denies this filter.
-    pub fn exact_denial(&self, roots: &[NodeId], filter: &TopicFilter) -> Line {
+    pub fn exact_denial(&self, roots: &[NodeId], filter: &TopicFilter) -> AclLineNumber {
         first_exact(&self.exact_denies, roots, filter)
     }
 
@@ -101,8 +101,8 @@ impl Index {
         subject: Subject<'_>,
         action: Actions,
         wanted: &str,
-    ) -> Line {
-        let mut first = Line::NONE;
+    ) -> AclLineNumber {
+        let mut first = AclLineNumber::NONE;
         self.allows.find_covering(roots, levels(wanted), &|level| subject.fill(level), |allowed| {
             first.lower(if action.overlaps(Actions::READ) { allowed.read } else { allowed.write });
             None::<()>
@@ -111,8 +111,8 @@ impl Index {
     }
 
     /// Returns the first rule that denies all of `wanted`, which is a topic or a filter.
-    pub fn covering_denial(&self, roots: &[NodeId], subject: Subject<'_>, wanted: &str) -> Line {
-        let mut first = Line::NONE;
+    pub fn covering_denial(&self, roots: &[NodeId], subject: Subject<'_>, wanted: &str) -> AclLineNumber {
+        let mut first = AclLineNumber::NONE;
         if roots.is_empty() {
             return first;
         }
@@ -131,28 +131,28 @@ impl Index {
         first
     }
 
-    /// Returns a rule before the line `end` that denies any topic of `wanted`, or [`Line::NONE`]. Returns `None` if the
+    /// Returns a rule before the line `end` that denies any topic of `wanted`, or [`AclLineNumber::NONE`]. Returns `None` if the
     /// search is given up after `looks_max` rules.
     pub fn overlapping_denial(
         &self,
         roots: &[NodeId],
         subject: Subject<'_>,
         wanted: &TopicFilter,
-        end: Line,
+        end: AclLineNumber,
         looks_max: usize,
-    ) -> Option<Line> {
+    ) -> Option<AclLineNumber> {
         let mut named = self.named_denials(roots, subject);
         if let Some((_, line)) = named.find(|(denied, line)| *line < end && denied.overlaps(wanted)) {
             return Some(line);
         }
         let fill = |level: &str| subject.fill(level);
-        let accept = |line: &Line| Some(*line).filter(|line| *line < end);
+        let accept = |line: &AclLineNumber| Some(*line).filter(|line| *line < end);
         for wanted in self.searches(wanted.as_str()) {
             if let Some(line) = self.denies.find_overlapping(roots, wanted, &fill, looks_max, accept).ok()? {
                 return Some(line);
             }
         }
-        Some(Line::NONE)
+        Some(AclLineNumber::NONE)
     }
 
     /// Returns the number of rules, or parts of them, that searches have looked at so far.
@@ -174,7 +174,7 @@ impl Index {
         &self,
         roots: &[NodeId],
         subject: Subject<'_>,
-    ) -> impl Iterator<Item = (RuleFilter, Line)> {
+    ) -> impl Iterator<Item = (RuleFilter, AclLineNumber)> {
         let roots = if !self.named_denies.is_empty() && subject.has_unusual_name() { roots } else { &[] };
         let patterns = roots.iter().filter_map(|root| self.named_denies.get(root)).flatten();
         patterns.filter_map(move |(pattern, line)| {
@@ -184,7 +184,11 @@ impl Index {
     }
 }
 
-fn first_exact(rules: &HashMap<(NodeId, TopicFilter), Line>, roots: &[NodeId], filter: &TopicFilter) -> Line {
+fn first_exact(
+    rules: &HashMap<(NodeId, TopicFilter), AclLineNumber>,
+    roots: &[NodeId],
+    filter: &TopicFilter,
+) -> AclLineNumber {
     roots.iter().filter_map(|root| rules.get(&(*root, filter.clone()))).min().copied().unwrap_or_default()
 }
 

@@ -388,7 +388,7 @@ struct Model(Vec<ModelRule>);
 
 #[derive(Clone, Debug)]
 struct ModelRule {
-    about: About<&'static str>,
+    about: RuleClients<&'static str>,
     connections: Connections,
     effect: Effect,
     actions: Actions,
@@ -399,11 +399,11 @@ impl ModelRule {
     /// Returns the filter with the client's names filled in. `None` if the rule does not apply to the client.
     fn filter(&self, subject: Subject<'_>, origin: Option<&ClientOrigin>) -> Option<RuleFilter> {
         let is_meant = match self.about {
-            About::All => true,
-            About::Anonymous => subject.username.is_none(),
-            About::User(name) => subject.username == Some(name),
-            About::Client(id) => subject.client_id == id,
-            About::Role(_) => unreachable!("the model makes no roles"),
+            RuleClients::All => true,
+            RuleClients::Anonymous => subject.username.is_none(),
+            RuleClients::User(name) => subject.username == Some(name),
+            RuleClients::Client(id) => subject.client_id == id,
+            RuleClients::Role(_) => unreachable!("the model makes no roles"),
         };
         let Connections::With { from, certificate } = &self.connections else { return None };
         let is_met = match origin {
@@ -482,9 +482,14 @@ fn levels(of: &'static [&'static str], wildcard: bool) -> impl Strategy<Value = 
 fn model() -> impl Strategy<Value = Model> {
     const LITERAL: &[&str] = &["a", "b", "$a", "", "+"];
     const VARIABLE: &[&str] = &["a", "$a", "+", "%c", "%u", "x%c", "$%u"];
-    let about = vec![About::Anonymous, About::User("a"), About::User("b"), About::Client("a")];
+    let about = vec![
+        RuleClients::Anonymous,
+        RuleClients::User("a"),
+        RuleClients::User("b"),
+        RuleClients::Client("a"),
+    ];
     let plain = (prop::sample::select(about), levels(LITERAL, true));
-    let pattern = (Just(About::All), levels(VARIABLE, true));
+    let pattern = (Just(RuleClients::All), levels(VARIABLE, true));
     // The access and the conditions, which stand before the filter.
     let rest = prop::sample::select(vec![
         "read",
@@ -544,8 +549,8 @@ proptest! {
         let mut acl = Acl::default();
         for (line, ModelRule { about, connections, effect, actions, filter: text }) in (1..).zip(&model.0) {
             let (connections, filter) = (connections.clone(), filter(text));
-            let (about, effect, actions, is_pattern) = (*about, *effect, *actions, *about == About::All);
-            acl.add(&Rule { line, about, connections, effect, actions, filter, is_pattern, is_exact: false });
+            let (about, effect, actions, is_pattern) = (*about, *effect, *actions, *about == RuleClients::All);
+            acl.add(&AclRule { line, about, connections, effect, actions, filter, is_pattern, is_exact: false });
         }
         let subject = Subject { username, client_id, conditional: &[] };
         let conditional = acl.conditional(subject, &[], origin.as_ref());

@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde_json::json;
 
 use super::reply::{ServiceDecision, ServiceReply};
-use super::service::Service;
+use super::service::CalloutService;
 use crate::access::actions::Actions;
 use crate::access::origin::ClientOrigin;
 use crate::http_client::ServiceEndpoint;
@@ -18,7 +18,7 @@ const AGE: Duration = Duration::from_secs(60);
 
 /// Asks the service. It can only forbid more than the rules do.
 pub struct ActionService {
-    service: Service,
+    service: CalloutService,
     /// Whether `ignore` denies the action of a client that has no rules.
     denies_ignored: bool,
     /// The log line about the first action that only `ignore` has allowed.
@@ -40,7 +40,7 @@ pub struct Actor {
 
 /// The action that a question is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
+pub enum CalloutAction {
     /// To publish in this way.
     Publish {
         /// QoS of the publish.
@@ -54,19 +54,19 @@ pub enum Action {
 
 /// The service's answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ServiceVerdict {
+pub struct AuthzVerdict {
     /// Whether the service does not forbid the action.
     pub allows: bool,
     /// How long the answer counts.
     pub max_age: Duration,
 }
 
-impl Action {
+impl CalloutAction {
     /// Returns the action as a set.
     pub fn actions(self) -> Actions {
         match self {
-            Action::Publish { qos, retain } => Actions::publish(qos, retain),
-            Action::Subscribe => Actions::READ,
+            CalloutAction::Publish { qos, retain } => Actions::publish(qos, retain),
+            CalloutAction::Subscribe => Actions::READ,
         }
     }
 }
@@ -76,7 +76,7 @@ impl ActionService {
     /// `ignore` denies the action of a client that has no rules.
     pub fn new(endpoint: ServiceEndpoint, timeout: Duration, denies_ignored: bool) -> ActionService {
         ActionService {
-            service: Service::new(endpoint, "acl_url", timeout),
+            service: CalloutService::new(endpoint, "acl_url", timeout),
             denies_ignored,
             first_ignored: Once::new(),
         }
@@ -84,7 +84,7 @@ impl ActionService {
 
     /// Asks whether the client may publish to this topic, or subscribe to this filter. Returns `None` if the service
     /// gives no usable answer.
-    pub async fn ask(&self, actor: &Actor, action: Action, topic: &str) -> Option<ServiceVerdict> {
+    pub async fn ask(&self, actor: &Actor, action: CalloutAction, topic: &str) -> Option<AuthzVerdict> {
         let Actor { client_id, username, origin, has_rules } = actor;
         // Each connection waits at most once.
         let place = self.service.enter(origin.address, usize::MAX)?;
@@ -100,7 +100,7 @@ impl ActionService {
             "action": "subscribe",
             "topic": topic,
         });
-        if let Action::Publish { qos, retain } = action {
+        if let CalloutAction::Publish { qos, retain } = action {
             question["action"] = "publish".into();
             question["qos"] = qos.into();
             question["retain"] = retain.into();
@@ -108,7 +108,7 @@ impl ActionService {
         let answer = self.service.ask(question.to_string().into_bytes()).await.ok()?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age).unwrap_or(AGE);
         match ServiceReply::parse(answer) {
-            Ok(reply) => Some(ServiceVerdict { allows: self.allows(reply.outcome, *has_rules), max_age }),
+            Ok(reply) => Some(AuthzVerdict { allows: self.allows(reply.outcome, *has_rules), max_age }),
             Err(error) => {
                 self.service.complain(client_id, &error);
                 None

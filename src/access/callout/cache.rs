@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use ring::digest;
 
-use super::ServiceVerdict;
+use super::AuthnVerdict;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Most answers that are remembered.
@@ -14,7 +14,7 @@ const ANSWERS_MAX: usize = 100_000;
 const AGE_MAX: Duration = Duration::from_secs(3600);
 
 /// Answers by the hash of the question, which has a password.
-pub(super) struct Cache(ExpiringMap<[u8; 32], ServiceVerdict>);
+pub(super) struct Cache(ExpiringMap<[u8; 32], AuthnVerdict>);
 
 impl Default for Cache {
     fn default() -> Cache {
@@ -24,12 +24,12 @@ impl Default for Cache {
 
 impl Cache {
     /// Returns the answer to a question, if it still counts.
-    pub fn find(&self, question: &[u8], now: Instant) -> Option<ServiceVerdict> {
+    pub fn find(&self, question: &[u8], now: Instant) -> Option<AuthnVerdict> {
         if self.0.count() == 0 { None } else { self.0.get(&hash(question), now).cloned() }
     }
 
     /// Remembers an answer, unless there are too many.
-    pub fn insert(&mut self, question: &[u8], verdict: ServiceVerdict, max_age: Duration, now: Instant) {
+    pub fn insert(&mut self, question: &[u8], verdict: AuthnVerdict, max_age: Duration, now: Instant) {
         if !max_age.is_zero() {
             self.0.insert(hash(question), verdict, now + max_age.min(AGE_MAX), now);
         }
@@ -51,21 +51,21 @@ mod tests {
     fn answers_count_for_their_time_and_are_bounded() {
         let (mut cache, now) = (Cache::default(), Instant::now());
         let second = Duration::from_secs(1);
-        cache.insert(b"never", ServiceVerdict::Deny, Duration::ZERO, now);
-        cache.insert(b"long", ServiceVerdict::Deny, 100 * AGE_MAX, now);
+        cache.insert(b"never", AuthnVerdict::Deny, Duration::ZERO, now);
+        cache.insert(b"long", AuthnVerdict::Deny, 100 * AGE_MAX, now);
         for number in 1..ANSWERS_MAX {
-            cache.insert(&number.to_le_bytes(), ServiceVerdict::Ignore, second, now);
+            cache.insert(&number.to_le_bytes(), AuthnVerdict::Ignore, second, now);
         }
-        cache.insert(b"one too many", ServiceVerdict::Ignore, second, now);
+        cache.insert(b"one too many", AuthnVerdict::Ignore, second, now);
         assert_eq!([&b"never"[..], b"one too many"].map(|it| cache.find(it, now)), [None, None]);
-        assert_eq!(cache.find(&1_usize.to_le_bytes(), now), Some(ServiceVerdict::Ignore));
+        assert_eq!(cache.find(&1_usize.to_le_bytes(), now), Some(AuthnVerdict::Ignore));
         assert_eq!(cache.find(&1_usize.to_le_bytes(), now + second), None);
         let later = now + second;
-        cache.insert(b"later", ServiceVerdict::Ignore, second, later);
-        assert_eq!(cache.find(b"later", later), Some(ServiceVerdict::Ignore));
+        cache.insert(b"later", AuthnVerdict::Ignore, second, later);
+        assert_eq!(cache.find(b"later", later), Some(AuthnVerdict::Ignore));
         assert_eq!(
             [later, now + AGE_MAX].map(|at| cache.find(b"long", at)),
-            [Some(ServiceVerdict::Deny), None]
+            [Some(AuthnVerdict::Deny), None]
         );
     }
 }

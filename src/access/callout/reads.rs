@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::actions::{Action, ActionService, Actor};
+use super::actions::{ActionService, Actor, CalloutAction};
 use crate::machine::clock;
 use crate::machine::spawn;
 
@@ -56,7 +56,7 @@ impl ServiceReads {
     }
 
     async fn ask(self: Arc<Self>, filter: Box<str>) {
-        let verdict = self.service.ask(&self.actor, Action::Subscribe, &filter).await;
+        let verdict = self.service.ask(&self.actor, CalloutAction::Subscribe, &filter).await;
         if verdict.is_none() {
             tokio::time::sleep(ASK_AGAIN).await;
         }

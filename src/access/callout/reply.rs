@@ -16,7 +16,7 @@ const FORM: &str = "application/x-www-form-urlencoded";
 /// The answer of a service.
 pub(super) struct ServiceReply {
     pub outcome: ServiceDecision,
-    pub fields: Fields,
+    pub fields: ReplyFields,
 }
 
 /// The service's decision.
@@ -33,7 +33,7 @@ pub(super) enum ServiceDecision {
 /// The fields of an answer in JSON or in a form, where all values are texts. A field that is missing is null.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(super) struct Fields {
+pub(super) struct ReplyFields {
     result: Value,
     username: Value,
     expire_at: Value,
@@ -46,7 +46,7 @@ pub(super) struct Fields {
 impl ServiceReply {
     /// Reads an answer. The error says why it cannot be used.
     pub fn parse(answer: Result<HttpAnswer, HttpError>) -> Result<ServiceReply, String> {
-        let of = |outcome| Ok(ServiceReply { outcome, fields: Fields::default() });
+        let of = |outcome| Ok(ServiceReply { outcome, fields: ReplyFields::default() });
         let answer = match answer {
             Err(HttpError::Status(401 | 403)) => return of(ServiceDecision::Deny),
             // 408 and 429 say that the service is overloaded.
@@ -58,8 +58,8 @@ impl ServiceReply {
             Ok(answer) => answer,
         };
         let body = answer.body.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(&answer.body).trim_ascii();
-        let fields: Fields = match body {
-            [] => Ok(Fields::default()),
+        let fields: ReplyFields = match body {
+            [] => Ok(ReplyFields::default()),
             [b'{', ..] => serde_json::from_slice(body).map_err(without_rust_type),
             _ if answer.media_type == FORM => serde_urlencoded::from_bytes(body).map_err(without_rust_type),
             _ => Err(format!("it is neither a JSON object nor of the type {FORM}")),
@@ -85,7 +85,7 @@ impl ServiceReply {
     }
 }
 
-impl Fields {
+impl ReplyFields {
     /// Returns the name that replaces the client's own. A whole number counts as its digits.
     pub fn username(&self) -> Result<Option<String>, &'static str> {
         match &self.username {

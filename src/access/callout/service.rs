@@ -19,7 +19,7 @@ const PARALLEL_MAX: usize = 64;
 const LENGTH_MAX: usize = 64 << 10;
 
 /// The way to a service.
-pub(super) struct Service {
+pub(super) struct CalloutService {
     /// Its address, and the headers for it.
     pub endpoint: ServiceEndpoint,
     /// The setting with the address.
@@ -38,12 +38,12 @@ pub(super) struct Service {
 
 /// The service is away.
 #[derive(Debug)]
-pub(super) struct Away;
+pub(super) struct ServiceUnavailable;
 
-impl Service {
+impl CalloutService {
     /// Creates the way to the service whose address is in this setting.
-    pub fn new(endpoint: ServiceEndpoint, setting: &'static str, timeout: Duration) -> Service {
-        Service {
+    pub fn new(endpoint: ServiceEndpoint, setting: &'static str, timeout: Duration) -> CalloutService {
+        CalloutService {
             endpoint,
             setting,
             timeout,
@@ -71,7 +71,7 @@ impl Service {
     }
 
     /// Sends a question. Call this when it is the client's turn.
-    pub async fn ask(&self, question: Vec<u8>) -> Result<Result<HttpAnswer, HttpError>, Away> {
+    pub async fn ask(&self, question: Vec<u8>) -> Result<Result<HttpAnswer, HttpError>, ServiceUnavailable> {
         let limits = RequestLimits { time: self.timeout, length: LENGTH_MAX };
         let answer = self.client.post(&self.endpoint, question, limits).await;
         if let Err(HttpError::Status(status @ (400 | 404 | 405 | 415 | 422))) = &answer {
@@ -94,7 +94,7 @@ impl Service {
         };
         let result = failure.as_deref().map_or(Ok(()), Err);
         self.breaker.lock().handle_answer(result, &self.endpoint.url, self.setting, clock::now());
-        if failure.is_some() { Err(Away) } else { Ok(answer) }
+        if failure.is_some() { Err(ServiceUnavailable) } else { Ok(answer) }
     }
 
     /// Logs that an answer about a client cannot be used, but not too often.

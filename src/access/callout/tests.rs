@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::*;
 use crate::access::AccessConfig;
 use crate::access::acl::Acl;
-use crate::access::rules::Rules;
+use crate::access::rules::ClientAccessRules;
 use crate::http_client::{ServiceHeaders, ServiceUrl};
 use crate::topic::Topic;
 
@@ -73,16 +73,16 @@ fn access(url: ServiceUrl, timeout: Duration, config: AccessConfig) -> Arc<Acces
 const PATIENCE: Duration = Duration::from_secs(20);
 
 async fn log_in(access: &Arc<Access>, username: &str) -> Result<Identity, Denial> {
-    let credentials = Credentials {
+    let credentials = ClientCredentials {
         client_id: "c",
         username: Some(username),
         password: Some(b"x"),
-        ..Credentials::default()
+        ..ClientCredentials::default()
     };
     match access.check(credentials) {
-        Verdict::Known(identity) => Ok(identity),
-        Verdict::Denied(denial) => Err(denial),
-        Verdict::Hashing(verification) => verification.await,
+        AccessVerdict::Known(identity) => Ok(identity),
+        AccessVerdict::Denied(denial) => Err(denial),
+        AccessVerdict::Hashing(verification) => verification.await,
     }
 }
 
@@ -117,9 +117,9 @@ async fn the_service_decides() {
     }
     let root = log_in(&access, "root").await.expect("accepted");
     let acl = Acl::parse("pattern deny #").expect("rules");
-    assert!(Rules::of(Some(&acl), &root).is_none(), "it may do everything");
+    assert!(ClientAccessRules::of(Some(&acl), &root).is_none(), "it may do everything");
     let alice = log_in(&access, "renamed").await.expect("accepted");
-    let rules = Rules::of(None, &alice).expect("rules");
+    let rules = ClientAccessRules::of(None, &alice).expect("rules");
     let may_read = |topic| rules.check_read("c", Topic::new(topic).expect("a topic")).is_ok();
     assert!(may_read("a") && !may_read("b") && alice.ends_at().is_some());
 }
@@ -158,13 +158,13 @@ async fn answers_mean_what_they_mean_to_emqx() {
     ] {
         let sent = answer.clone();
         let access = access(service(move |_| sent.clone()).0, PATIENCE, config.clone());
-        let credentials = Credentials {
+        let credentials = ClientCredentials {
             client_id: "c",
             username: Some("alice"),
             certificate: Some("next"),
-            ..Credentials::default()
+            ..ClientCredentials::default()
         };
-        let Verdict::Hashing(asking) = access.check(credentials) else { panic!("it does not wait") };
+        let AccessVerdict::Hashing(asking) = access.check(credentials) else { panic!("it does not wait") };
         let identity = asking.await;
         let got = identity.as_ref().map(|it| (it.username().expect("a name"), it.is_superuser()));
         assert_eq!(got.map_err(|denial| *denial), expected, "{answer}");
@@ -177,7 +177,7 @@ async fn clients_in_the_queue_of_a_service_that_fails_are_told_that_it_is_away()
     let access =
         access(url, PATIENCE, AccessConfig { max_pending_authentications: 1, ..AccessConfig::default() });
     assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
-    let _first = access.check(Credentials { client_id: "c", ..Credentials::default() });
+    let _first = access.check(ClientCredentials { client_id: "c", ..ClientCredentials::default() });
     assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
 }
 
@@ -244,9 +244,9 @@ async fn clients_that_wait_are_bounded() {
     let (url, _) = service(|_| ok(r#"{"result": "allow"}"#));
     let access =
         access(url, PATIENCE, AccessConfig { max_pending_authentications: 1, ..AccessConfig::default() });
-    let credentials = Credentials { client_id: "c", ..Credentials::default() };
-    let Verdict::Hashing(first) = access.check(credentials) else { panic!("it does not wait") };
-    assert!(matches!(access.check(credentials), Verdict::Denied(Denial::Busy)));
+    let credentials = ClientCredentials { client_id: "c", ..ClientCredentials::default() };
+    let AccessVerdict::Hashing(first) = access.check(credentials) else { panic!("it does not wait") };
+    assert!(matches!(access.check(credentials), AccessVerdict::Denied(Denial::Busy)));
     drop(first);
-    assert!(matches!(access.check(credentials), Verdict::Hashing(_)));
+    assert!(matches!(access.check(credentials), AccessVerdict::Hashing(_)));
 }

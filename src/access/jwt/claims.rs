@@ -12,7 +12,7 @@ use crate::access::token_rules::TokenRules;
 
 /// The claims of a token that a node uses, in addition to those that are validated.
 #[derive(Deserialize)]
-pub(super) struct Claims {
+pub(super) struct JwtClaims {
     pub exp: Option<f64>,
     acl: Option<Value>,
     #[serde(default)]
@@ -21,7 +21,7 @@ pub(super) struct Claims {
     others: Map<String, Value>,
 }
 
-impl Claims {
+impl JwtClaims {
     /// Returns the identity for the client with this identifier. The name of the user is in `username_claim`, which the
     /// token must have. By default it is the claim `username`, or else `sub`, and a token without both gives no name.
     pub fn identity(
@@ -41,7 +41,7 @@ impl Claims {
         Ok(Identity::with_grant(username.map(Into::into), grant))
     }
 
-    /// Returns the name of the user, as [`Claims::identity`] finds it.
+    /// Returns the name of the user, as [`JwtClaims::identity`] finds it.
     pub fn username(&self, username_claim: Option<&str>) -> Result<Option<String>, TokenFault> {
         // Anybody can enter the address of another person. Some issuers write the boolean as a string.
         if username_claim == Some("email")
@@ -61,7 +61,7 @@ impl Claims {
     }
 
     /// Returns the groups in a claim, which has one or a list. Dots in its name lead into objects, as in `realm_access.roles`.
-    pub fn groups(&self, claim: &str) -> Groups {
+    pub fn groups(&self, claim: &str) -> ClaimedGroups {
         let nested = || {
             let (first, rest) = claim.split_once('.')?;
             rest.split('.').try_fold(self.others.get(first)?, |value, key| value.get(key))
@@ -70,13 +70,13 @@ impl Claims {
             let is_elsewhere =
                 self.others.get("_claim_names").is_some_and(|names| names.get(claim).is_some());
             return if is_elsewhere || self.others.contains_key("hasgroups") {
-                Groups::Overage
+                ClaimedGroups::Overage
             } else {
-                Groups::Missing
+                ClaimedGroups::Missing
             };
         };
         let values = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
-        Groups::Listed(values.iter().filter_map(Value::as_str).map(str::to_owned).collect())
+        ClaimedGroups::Listed(values.iter().filter_map(Value::as_str).map(str::to_owned).collect())
     }
 
     /// Returns the name in a claim. A whole number counts as its digits.
@@ -93,7 +93,7 @@ impl Claims {
 
 /// The groups of a person, as an identity provider sends them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Groups {
+pub enum ClaimedGroups {
     /// These groups have arrived.
     Listed(Vec<String>),
     /// The header or the claim is not there.
@@ -102,19 +102,19 @@ pub enum Groups {
     Overage,
 }
 
-impl Groups {
+impl ClaimedGroups {
     /// Returns the groups that have arrived.
     pub fn into_list(self) -> Vec<String> {
-        if let Groups::Listed(groups) = self { groups } else { Vec::new() }
+        if let ClaimedGroups::Listed(groups) = self { groups } else { Vec::new() }
     }
 }
 
-impl std::fmt::Display for Groups {
+impl std::fmt::Display for ClaimedGroups {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-Groups::Listed(groups) => write!(f, "{groups:?}"),
-Groups::Missing => f.write_str("none have arrived: check http_role_header or http_jwt_role_claim, and the provider's scopes"),
-Groups::Overage => f.write_str("the provider has left them out, because they are too many (overage): have it send only the application's groups"),
+ClaimedGroups::Listed(groups) => write!(f, "{groups:?}"),
+ClaimedGroups::Missing => f.write_str("none have arrived: check http_role_header or http_jwt_role_claim, and the provider's scopes"),
+ClaimedGroups::Overage => f.write_str("the provider has left them out, because they are too many (overage): have it send only the application's groups"),
 }
     }
 }

@@ -62,7 +62,7 @@ pub(super) struct JwtKey {
 }
 
 /// An entry in a file or a set.
-pub(super) struct Listed {
+pub(super) struct KeyListEntry {
     /// Its position, from 1.
     pub number: usize,
     /// Its Key ID.
@@ -114,7 +114,7 @@ pub enum JwtKeyError {
 impl JwtKeys {
     /// Parses the content of a key file. It must have a key that can be used.
     pub fn parse(content: &[u8]) -> Result<JwtKeys, JwtKeyError> {
-        let unnamed = |(number, key)| Listed { number, id: None, key };
+        let unnamed = |(number, key)| KeyListEntry { number, id: None, key };
         let mut keys = match KeyFile::parse(content)? {
             KeyFile::Json(set) => JwtKeys::new(key_set::parse(&set)?, content),
             KeyFile::PublicKeys(keys) => {
@@ -142,10 +142,10 @@ impl JwtKeys {
         Ok(JwtKeys::new(key_set::parse(content)?, content))
     }
 
-    fn new(listed: Vec<Listed>, content: &[u8]) -> JwtKeys {
+    fn new(listed: Vec<KeyListEntry>, content: &[u8]) -> JwtKeys {
         signature::install();
         let (mut keys, mut skipped, mut unnamed) = (Vec::new(), Vec::new(), 0);
-        for Listed { number, id, key } in listed {
+        for KeyListEntry { number, id, key } in listed {
             let has_room = keys.len() < KEYS_MAX && (id.is_some() || unnamed < TRIED_MAX);
             match key.and_then(|key| if has_room { Ok(key) } else { Err(JwtKeyError::TooMany) }) {
                 Ok(key) => {

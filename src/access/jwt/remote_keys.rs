@@ -14,12 +14,12 @@ const ASK_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The keys as they were when they were last fetched.
 pub struct RemoteKeys {
-    state: watch::Sender<State>,
+    state: watch::Sender<RemoteKeysState>,
     /// Wakes the task that fetches the keys.
     wanted: Notify,
 }
 
-struct State {
+struct RemoteKeysState {
     /// `None` until the keys have been fetched for the first time.
     keys: Option<Arc<JwtKeys>>,
     fetch: Fetch,
@@ -89,7 +89,7 @@ impl RemoteKeys {
 
 impl Default for RemoteKeys {
     fn default() -> RemoteKeys {
-        let state = State { keys: None, fetch: Fetch::Awaited, asked: None };
+        let state = RemoteKeysState { keys: None, fetch: Fetch::Awaited, asked: None };
         RemoteKeys { state: watch::Sender::new(state), wanted: Notify::new() }
     }
 }

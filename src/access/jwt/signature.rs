@@ -28,11 +28,11 @@ pub(super) fn install() {
 
 struct SignatureCheck {
     algorithm: Algorithm,
-    method: Method,
+    method: SignatureMethod,
     key: DecodingKey,
 }
 
-enum Method {
+enum SignatureMethod {
     Hmac(hmac::Algorithm),
     Rsa(&'static RsaParameters),
     Curve(&'static dyn VerificationAlgorithm),
@@ -45,18 +45,18 @@ impl SignatureCheck {
             return Err(new_error(ErrorKind::InvalidAlgorithm));
         }
         let method = match algorithm {
-            Algorithm::HS256 => Method::Hmac(hmac::HMAC_SHA256),
-            Algorithm::HS384 => Method::Hmac(hmac::HMAC_SHA384),
-            Algorithm::HS512 => Method::Hmac(hmac::HMAC_SHA512),
-            Algorithm::RS256 => Method::Rsa(&RSA_PKCS1_2048_8192_SHA256),
-            Algorithm::RS384 => Method::Rsa(&RSA_PKCS1_2048_8192_SHA384),
-            Algorithm::RS512 => Method::Rsa(&RSA_PKCS1_2048_8192_SHA512),
-            Algorithm::PS256 => Method::Rsa(&RSA_PSS_2048_8192_SHA256),
-            Algorithm::PS384 => Method::Rsa(&RSA_PSS_2048_8192_SHA384),
-            Algorithm::PS512 => Method::Rsa(&RSA_PSS_2048_8192_SHA512),
-            Algorithm::ES256 => Method::Curve(&ECDSA_P256_SHA256_FIXED),
-            Algorithm::ES384 => Method::Curve(&ECDSA_P384_SHA384_FIXED),
-            Algorithm::EdDSA => Method::Curve(&ED25519),
+            Algorithm::HS256 => SignatureMethod::Hmac(hmac::HMAC_SHA256),
+            Algorithm::HS384 => SignatureMethod::Hmac(hmac::HMAC_SHA384),
+            Algorithm::HS512 => SignatureMethod::Hmac(hmac::HMAC_SHA512),
+            Algorithm::RS256 => SignatureMethod::Rsa(&RSA_PKCS1_2048_8192_SHA256),
+            Algorithm::RS384 => SignatureMethod::Rsa(&RSA_PKCS1_2048_8192_SHA384),
+            Algorithm::RS512 => SignatureMethod::Rsa(&RSA_PKCS1_2048_8192_SHA512),
+            Algorithm::PS256 => SignatureMethod::Rsa(&RSA_PSS_2048_8192_SHA256),
+            Algorithm::PS384 => SignatureMethod::Rsa(&RSA_PSS_2048_8192_SHA384),
+            Algorithm::PS512 => SignatureMethod::Rsa(&RSA_PSS_2048_8192_SHA512),
+            Algorithm::ES256 => SignatureMethod::Curve(&ECDSA_P256_SHA256_FIXED),
+            Algorithm::ES384 => SignatureMethod::Curve(&ECDSA_P384_SHA384_FIXED),
+            Algorithm::EdDSA => SignatureMethod::Curve(&ED25519),
             _ => return Err(new_error(ErrorKind::UnsupportedAlgorithm)),
         };
         Ok(SignatureCheck { algorithm, method, key: key.clone() })
@@ -64,13 +64,13 @@ impl SignatureCheck {
 
     fn is_right(&self, message: &[u8], signature: &[u8]) -> bool {
         let checked = match (&self.method, self.key.kind()) {
-            (Method::Hmac(algorithm), DecodingKeyKind::SecretOrDer(secret)) => {
+            (SignatureMethod::Hmac(algorithm), DecodingKeyKind::SecretOrDer(secret)) => {
                 hmac::verify(&hmac::Key::new(*algorithm, secret), message, signature)
             }
-            (Method::Rsa(parameters), DecodingKeyKind::RsaModulusExponent { n, e }) => {
+            (SignatureMethod::Rsa(parameters), DecodingKeyKind::RsaModulusExponent { n, e }) => {
                 RsaPublicKeyComponents { n, e }.verify(parameters, message, signature)
             }
-            (Method::Curve(algorithm), DecodingKeyKind::SecretOrDer(key)) => {
+            (SignatureMethod::Curve(algorithm), DecodingKeyKind::SecretOrDer(key)) => {
                 UnparsedPublicKey::new(*algorithm, key).verify(message, signature)
             }
             _ => return false,

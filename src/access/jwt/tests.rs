@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::access::actions::Actions;
-use crate::access::rules::Rules;
+use crate::access::rules::ClientAccessRules;
 use crate::topic::Topic;
 
 const SECRET: &[u8] = b"a secret of thirty-two bytes, ok";
@@ -42,11 +42,14 @@ fn in_secs(secs: i64) -> i64 {
 
 /// Returns the identity that the token gives to the client `c`.
 fn check(config: &JwtConfig, token: &str) -> Result<Identity, TokenFault> {
-    let credentials =
-        Credentials { client_id: "c", password: Some(token.as_bytes()), ..Credentials::default() };
+    let credentials = ClientCredentials {
+        client_id: "c",
+        password: Some(token.as_bytes()),
+        ..ClientCredentials::default()
+    };
     match JwtCheck::new(config).check(credentials) {
-        Some(Verdict::Known(identity)) => Ok(identity),
-        Some(Verdict::Denied(Denial::Token(fault))) => Err(fault),
+        Some(AccessVerdict::Known(identity)) => Ok(identity),
+        Some(AccessVerdict::Denied(Denial::Token(fault))) => Err(fault),
         _ => panic!("{token} is not a token"),
     }
 }
@@ -162,15 +165,17 @@ fn other_passwords_are_left_to_the_next_authenticator() {
     for password in
         ["", "secret", "ey", "ey..", "ey.ey.ey", "a.b.c", &token[1..], &token.replace('.', ""), &not_json]
     {
-        let credentials = Credentials { password: Some(password.as_bytes()), ..Credentials::default() };
+        let credentials =
+            ClientCredentials { password: Some(password.as_bytes()), ..ClientCredentials::default() };
         assert!(check.check(credentials).is_none(), "{password}");
     }
     // Some issuers write the header on several lines.
     let header = BASE64_URL_SAFE_NO_PAD.encode("{\n  \"alg\": \"HS256\"\n}");
     assert!(looks_like_token(format!("{header}.e30.AA").as_bytes()));
-    let in_name = Credentials { username: Some(&token), password: Some(b"x"), ..Credentials::default() };
+    let in_name =
+        ClientCredentials { username: Some(&token), password: Some(b"x"), ..ClientCredentials::default() };
     assert!(
-        matches!(check.check(in_name), Some(Verdict::Known(identity)) if identity.username() == Some("alice"))
+        matches!(check.check(in_name), Some(AccessVerdict::Known(identity)) if identity.username() == Some("alice"))
     );
 }
 
@@ -226,7 +231,7 @@ fn rules_in_a_token_are_those_of_an_acl_file_or_of_emqx() {
     let allowed = |claim: &Value, publish: bool| {
         let identity = check(&keys(SECRET), &hs256(&json!({"sub": "u", "acl": claim})));
         let identity = identity.unwrap_or_else(|fault| panic!("{fault}: {claim}"));
-        let rules = Rules::of(None, &identity).expect("rules");
+        let rules = ClientAccessRules::of(None, &identity).expect("rules");
         let topics = TOPICS.into_iter().filter(|text| {
             let topic = Topic::new(text).expect("a topic");
             let checked =

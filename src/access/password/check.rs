@@ -6,7 +6,7 @@ use ring::hmac;
 
 use super::file::PasswordFile;
 use super::hashing::Hashing;
-use crate::access::{Credentials, Denial, Identity, Verdict};
+use crate::access::{AccessVerdict, ClientCredentials, Denial, Identity};
 
 /// Checks the passwords of the users of a password file.
 pub(in crate::access) struct PasswordCheck {
@@ -18,32 +18,32 @@ pub(in crate::access) struct PasswordCheck {
 
 impl PasswordCheck {
     /// Returns the answer for a user of the file, and `None` for all other clients.
-    pub fn check(&self, credentials: Credentials<'_>) -> Option<Verdict> {
+    pub fn check(&self, credentials: ClientCredentials<'_>) -> Option<AccessVerdict> {
         let (name, user) = self.passwords.user(credentials.username?)?;
         let password = credentials.password.unwrap_or_default();
         if let (Some(verifier), Some(key)) = (&user.password, &self.key)
             && verifier.has_verified(key, password)
         {
-            return Some(Verdict::Known(Identity::user(name.clone())));
+            return Some(AccessVerdict::Known(Identity::user(name.clone())));
         }
         Some(self.hash(name, credentials))
     }
 
     /// Refuses a client that no authenticator knows. This takes as long as the check of a wrong password, so that the
     /// time does not reveal which users are in the file.
-    pub fn refuse(&self, credentials: Credentials<'_>) -> Verdict {
+    pub fn refuse(&self, credentials: ClientCredentials<'_>) -> AccessVerdict {
         match credentials.username {
             Some(name) => self.hash(name, credentials),
-            None => Verdict::Denied(Denial::WrongPassword),
+            None => AccessVerdict::Denied(Denial::WrongPassword),
         }
     }
 
-    fn hash(&self, name: &str, credentials: Credentials<'_>) -> Verdict {
+    fn hash(&self, name: &str, credentials: ClientCredentials<'_>) -> AccessVerdict {
         let password = credentials.password.unwrap_or_default();
         let digest = self.key.as_ref().map(|key| hmac::sign(key, password));
         match self.hashing.verify(&self.passwords, name, password, digest, credentials.peer) {
-            Some(verification) => Verdict::Hashing(verification),
-            None => Verdict::Denied(Denial::Busy),
+            Some(verification) => AccessVerdict::Hashing(verification),
+            None => AccessVerdict::Denied(Denial::Busy),
         }
     }
 }

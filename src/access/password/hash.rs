@@ -44,13 +44,13 @@ pub enum InvalidVerifier {
 /// A hash that identifies the right password.
 #[derive(Clone, PartialEq)]
 pub struct PasswordHash {
-    function: Function,
+    function: HashFunction,
     salt: Box<[u8]>,
     hash: Box<[u8]>,
 }
 
 #[derive(Clone, PartialEq)]
-enum Function {
+enum HashFunction {
     Argon2 {
         algorithm: Algorithm,
         version: Version,
@@ -89,18 +89,18 @@ const HASH_MIN: usize = 10;
 impl PasswordHash {
     /// Creates a hash of PBKDF2. Returns `None` if it is too short.
     pub fn pbkdf2(sha: Sha, iterations: NonZeroU32, salt: &[u8], hash: &[u8]) -> Option<PasswordHash> {
-        PasswordHash::of(Function::Pbkdf2(sha, iterations), salt, hash)
+        PasswordHash::of(HashFunction::Pbkdf2(sha, iterations), salt, hash)
     }
 
     /// Creates a hash of the password with a salt before or after it. Returns `None` if its length does not fit the
     /// function.
     pub fn salted(sha: Sha, salt: &[u8], hash: &[u8]) -> Option<PasswordHash> {
-        PasswordHash::of(Function::Salted(sha), salt, hash)
+        PasswordHash::of(HashFunction::Salted(sha), salt, hash)
     }
 
-    fn of(function: Function, salt: &[u8], hash: &[u8]) -> Option<PasswordHash> {
+    fn of(function: HashFunction, salt: &[u8], hash: &[u8]) -> Option<PasswordHash> {
         let fits = match &function {
-            Function::Salted(sha) => hash.len() == sha.digest().output_len(),
+            HashFunction::Salted(sha) => hash.len() == sha.digest().output_len(),
             _ => hash.len() >= HASH_MIN,
         };
         fits.then(|| PasswordHash { function, salt: salt.into(), hash: hash.into() })
@@ -109,16 +109,16 @@ impl PasswordHash {
     /// Returns whether this is the password. This takes as long as the hash requires.
     pub fn matches(&self, password: &[u8]) -> bool {
         match &self.function {
-            Function::Argon2 { algorithm, version, costs: [memory, time, lanes] } => {
+            HashFunction::Argon2 { algorithm, version, costs: [memory, time, lanes] } => {
                 let Ok(params) = Params::new(*memory, *time, *lanes, None) else { return false };
                 let mut hash = vec![0; self.hash.len()];
                 let argon2 = Argon2::new(*algorithm, *version, params);
                 argon2.hash_password_into(password, &self.salt, &mut hash).is_ok() && self.is(&hash)
             }
-            Function::Pbkdf2(sha, iterations) => {
+            HashFunction::Pbkdf2(sha, iterations) => {
                 pbkdf2::verify(sha.pbkdf2(), *iterations, &self.salt, password, &self.hash).is_ok()
             }
-            Function::Salted(sha) => {
+            HashFunction::Salted(sha) => {
                 let hash = |parts: [&[u8]; 2]| {
                     let message = Zeroizing::new(parts.concat());
                     digest::digest(sha.digest(), &message)
@@ -126,7 +126,7 @@ impl PasswordHash {
                 let is_prefix = self.is(hash([&self.salt, password]).as_ref());
                 self.is(hash([password, &self.salt]).as_ref()) | is_prefix
             }
-            Function::Bcrypt(text) => bcrypt::verify(password, text).unwrap_or(false),
+            HashFunction::Bcrypt(text) => bcrypt::verify(password, text).unwrap_or(false),
         }
     }
 
@@ -191,11 +191,11 @@ impl FromStr for PasswordHash {
         let (name, rest) = rest.split_once('$').ok_or(InvalidVerifier::NoHash)?;
         let parsed = match name {
             "7" => rest.split_once('$').and_then(|(iterations, rest)| {
-                read(Function::Pbkdf2(Sha::Sha512, iterations.parse().ok()?), rest)
+                read(HashFunction::Pbkdf2(Sha::Sha512, iterations.parse().ok()?), rest)
             }),
-            "6" => read(Function::Salted(Sha::Sha512), rest),
+            "6" => read(HashFunction::Salted(Sha::Sha512), rest),
             "2a" | "2b" | "2y" => text.parse::<bcrypt::HashParts>().ok().map(|_| PasswordHash {
-                function: Function::Bcrypt(text.into()),
+                function: HashFunction::Bcrypt(text.into()),
                 salt: Box::default(),
                 hash: Box::default(),
             }),
@@ -207,10 +207,10 @@ impl FromStr for PasswordHash {
                 (Some(sha), _) => {
                     let sha = Sha::named(sha).ok_or(InvalidVerifier::Algorithm)?;
                     rest.split_once('$').and_then(|(parameters, rest)| {
-                        read(Function::Pbkdf2(sha, parameter(parameters, "i")?.try_into().ok()?), rest)
+                        read(HashFunction::Pbkdf2(sha, parameter(parameters, "i")?.try_into().ok()?), rest)
                     })
                 }
-                (None, Some(sha)) => read(Function::Salted(sha), rest),
+                (None, Some(sha)) => read(HashFunction::Salted(sha), rest),
                 (None, None) => return Err(InvalidVerifier::Algorithm),
             },
         };
@@ -219,7 +219,7 @@ impl FromStr for PasswordHash {
 }
 
 /// Parses `SALT$HASH`.
-fn read(function: Function, text: &str) -> Option<PasswordHash> {
+fn read(function: HashFunction, text: &str) -> Option<PasswordHash> {
     let (salt, hash) = text.split_once('$')?;
     PasswordHash::of(function, &BASE64.decode(salt).ok()?, &BASE64.decode(hash).ok()?)
 }
@@ -238,7 +238,7 @@ fn read_argon2(algorithm: Algorithm, text: &str) -> Option<PasswordHash> {
     let [memory, time, lanes] = ["m", "t", "p"].map(|name| parameter(parameters, name));
     let params = Params::new(memory?, time?, lanes?, None).ok()?;
     let costs = [params.m_cost(), params.t_cost(), params.p_cost()];
-    let hash = read(Function::Argon2 { algorithm, version, costs }, rest)?;
+    let hash = read(HashFunction::Argon2 { algorithm, version, costs }, rest)?;
     (hash.salt.len() >= argon2::MIN_SALT_LEN).then_some(hash)
 }
 
@@ -254,15 +254,15 @@ impl fmt::Display for PasswordHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [salt, hash] = [&self.salt, &self.hash].map(|bytes| BASE64.encode(bytes));
         match &self.function {
-            Function::Argon2 { algorithm, version, costs: [memory, time, lanes] } => {
+            HashFunction::Argon2 { algorithm, version, costs: [memory, time, lanes] } => {
                 let version = u32::from(*version);
                 write!(f, "${algorithm}$v={version}$m={memory},t={time},p={lanes}${salt}${hash}")
             }
-            Function::Pbkdf2(sha, iterations) => {
+            HashFunction::Pbkdf2(sha, iterations) => {
                 write!(f, "$pbkdf2-{}$i={iterations}${salt}${hash}", sha.name())
             }
-            Function::Salted(sha) => write!(f, "${}${salt}${hash}", sha.name()),
-            Function::Bcrypt(text) => f.write_str(text),
+            HashFunction::Salted(sha) => write!(f, "${}${salt}${hash}", sha.name()),
+            HashFunction::Bcrypt(text) => f.write_str(text),
         }
     }
 }

@@ -9,7 +9,7 @@ use subtle::ConstantTimeEq;
 
 use super::file::PasswordFile;
 use super::scram::{KEY_LEN, ScramVerifier, hash, sign};
-use crate::access::method::{AuthStep, Exchange, Method};
+use crate::access::method::{AuthExchange, AuthMethod, AuthStep};
 use crate::access::{Denial, Identity};
 
 const REFUSED: AuthStep = AuthStep::Refused(Denial::Proof);
@@ -27,22 +27,22 @@ impl Scram {
     }
 }
 
-impl Method for Scram {
+impl AuthMethod for Scram {
     fn name(&self) -> &str {
         Scram::NAME
     }
 
-    fn begin(&self, _client_id: &str) -> Box<dyn Exchange> {
-        Box::new(ScramExchange { passwords: self.0.clone(), awaits: Awaits::ClientFirst })
+    fn begin(&self, _client_id: &str) -> Box<dyn AuthExchange> {
+        Box::new(ScramExchange { passwords: self.0.clone(), awaits: ScramStage::ClientFirst })
     }
 }
 
 struct ScramExchange {
     passwords: Arc<PasswordFile>,
-    awaits: Awaits,
+    awaits: ScramStage,
 }
 
-enum Awaits {
+enum ScramStage {
     ClientFirst,
     ClientFinal(Box<Challenge>),
     Nothing,
@@ -65,24 +65,24 @@ const NONCE_LEN: usize = 18;
 /// Longest message of a client, in bytes. Names and nonces are short.
 const MAX_MESSAGE_LEN: usize = 4096;
 
-impl Exchange for ScramExchange {
+impl AuthExchange for ScramExchange {
     fn step(&mut self, data: Option<&[u8]>) -> AuthStep {
         let Some(data) = data else { return AuthStep::Continue(Vec::new()) }; // The client sends the first message.
         if data.len() > MAX_MESSAGE_LEN {
             return REFUSED;
         }
         let Ok(message) = std::str::from_utf8(data) else { return REFUSED };
-        match std::mem::replace(&mut self.awaits, Awaits::Nothing) {
-            Awaits::ClientFirst => match challenge(&self.passwords, message) {
+        match std::mem::replace(&mut self.awaits, ScramStage::Nothing) {
+            ScramStage::ClientFirst => match challenge(&self.passwords, message) {
                 Some(challenge) => {
                     let answer = challenge.server_first.clone().into_bytes();
-                    self.awaits = Awaits::ClientFinal(Box::new(challenge));
+                    self.awaits = ScramStage::ClientFinal(Box::new(challenge));
                     AuthStep::Continue(answer)
                 }
                 None => REFUSED,
             },
-            Awaits::ClientFinal(challenge) => challenge.check(message).unwrap_or(REFUSED),
-            Awaits::Nothing => REFUSED,
+            ScramStage::ClientFinal(challenge) => challenge.check(message).unwrap_or(REFUSED),
+            ScramStage::Nothing => REFUSED,
         }
     }
 }

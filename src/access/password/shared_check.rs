@@ -29,13 +29,13 @@ pub struct PasswordQuestion {
 pub struct SharedCheck {
     /// The password.
     pub password: Zeroizing<Vec<u8>>,
-    progress: watch::Sender<Progress>,
+    progress: watch::Sender<CheckProgress>,
     /// The map that this check is entered in, and its question. `None` if it is not shared.
     entry: Option<(SharedChecks, PasswordQuestion)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Progress {
+enum CheckProgress {
     Waiting,
     Running,
     /// Whether the password is right; `None` if the check was aborted.
@@ -51,7 +51,7 @@ impl SharedChecks {
     pub fn enter(&self, question: Option<PasswordQuestion>, password: &[u8]) -> Arc<SharedCheck> {
         let new = |entry| {
             let password = Zeroizing::new(password.to_vec());
-            Arc::new(SharedCheck { password, progress: watch::Sender::new(Progress::Waiting), entry })
+            Arc::new(SharedCheck { password, progress: watch::Sender::new(CheckProgress::Waiting), entry })
         };
         let Some(question) = question else { return new(None) };
         let check = new(Some((self.clone(), question.clone())));
@@ -73,15 +73,15 @@ impl SharedChecks {
 impl SharedCheck {
     /// Returns whether the check is running or done.
     pub fn has_begun(&self) -> bool {
-        *self.progress.borrow() != Progress::Waiting
+        *self.progress.borrow() != CheckProgress::Waiting
     }
 
     /// Begins the check, unless it has begun already.
     pub fn begin(self: &Arc<Self>) -> Option<CheckRun> {
         let begins = self.progress.send_if_modified(|progress| {
-            let begins = *progress == Progress::Waiting;
+            let begins = *progress == CheckProgress::Waiting;
             if begins {
-                *progress = Progress::Running;
+                *progress = CheckProgress::Running;
             }
             begins
         });
@@ -91,9 +91,9 @@ impl SharedCheck {
     /// Waits for the result: whether the password is right, or `None` if the check was aborted.
     pub async fn outcome(&self) -> Option<bool> {
         let mut progress = self.progress.subscribe();
-        let done = progress.wait_for(|progress| matches!(progress, Progress::Done(_))).await;
+        let done = progress.wait_for(|progress| matches!(progress, CheckProgress::Done(_))).await;
         match done.as_deref() {
-            Ok(Progress::Done(outcome)) => *outcome,
+            Ok(CheckProgress::Done(outcome)) => *outcome,
             _ => None,
         }
     }
@@ -107,7 +107,7 @@ impl CheckRun {
 
     /// Reports to all waiting clients whether the password is right.
     pub fn finish(self, is_right: bool) {
-        self.0.progress.send_replace(Progress::Done(Some(is_right)));
+        self.0.progress.send_replace(CheckProgress::Done(Some(is_right)));
     }
 }
 
@@ -115,9 +115,9 @@ impl CheckRun {
 impl Drop for CheckRun {
     fn drop(&mut self) {
         self.0.progress.send_if_modified(|progress| {
-            let broken_off = *progress == Progress::Running;
+            let broken_off = *progress == CheckProgress::Running;
             if broken_off {
-                *progress = Progress::Done(None);
+                *progress = CheckProgress::Done(None);
             }
             broken_off
         });

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value};
 
-use super::{Rule, TokenRules};
+use super::{TokenRule, TokenRules};
 use crate::access::acl::{self, Effect, Permission};
 use crate::access::actions::Actions;
 use crate::access::emqx_topic::EmqxTopic;
@@ -20,7 +20,7 @@ const FIELDS: [&str; 6] = ["permission", "action", "topic", "topics", "qos", "re
 
 /// Reads the claim for this client.
 pub(super) fn read(claim: Value, subject: Subject<'_>) -> Option<TokenRules> {
-    let mut reader = Reader { subject, rules: Vec::new() };
+    let mut reader = AclClaimReader { subject, rules: Vec::new() };
     match &claim {
         Value::Object(lists) => reader.read_lists(lists)?,
         Value::Array(lines) if lines.iter().all(Value::is_string) => reader.read_lines(lines)?,
@@ -30,12 +30,12 @@ pub(super) fn read(claim: Value, subject: Subject<'_>) -> Option<TokenRules> {
     Some(TokenRules { rules: reader.rules, is_complete: claim.is_object() })
 }
 
-struct Reader<'a> {
+struct AclClaimReader<'a> {
     subject: Subject<'a>,
-    rules: Vec<Rule>,
+    rules: Vec<TokenRule>,
 }
 
-impl Reader<'_> {
+impl AclClaimReader<'_> {
     /// Reads rules that are written as in an ACL file.
     fn read_lines(&mut self, lines: &[Value]) -> Option<()> {
         let lines = lines.iter().map(|line| acl::permission("acl", line.as_str()?.trim()).ok());
@@ -50,7 +50,7 @@ impl Reader<'_> {
                 return None;
             }
             let topics = RuleFilter { filter: self.fill_pattern(&filter)?, includes_system: false };
-            self.add(Rule { allows: effect == Effect::Allow, actions, topics, is_exact })?;
+            self.add(TokenRule { allows: effect == Effect::Allow, actions, topics, is_exact })?;
         }
         Some(())
     }
@@ -118,7 +118,7 @@ impl Reader<'_> {
         // Without wildcards, `eq` is about one topic, like any other rule.
         let is_exact = topic.is_exact && filter.has_wildcards();
         let actions = if is_exact { actions.and(Actions::READ) } else { actions };
-        self.add(Rule {
+        self.add(TokenRule {
             allows,
             actions,
             topics: RuleFilter { filter, includes_system: !allows },
@@ -127,7 +127,7 @@ impl Reader<'_> {
         // `%c` and `%u` are text to EMQX 5, and were names to EMQX 4. A denial holds in both meanings.
         if !allows && !topic.is_exact && has_names(topic.text) {
             let filter = self.fill_pattern(&topic.fill(Some("%c"), Some("%u"))?)?;
-            self.add(Rule {
+            self.add(TokenRule {
                 allows,
                 actions,
                 topics: RuleFilter { filter, includes_system: true },
@@ -137,7 +137,7 @@ impl Reader<'_> {
         Some(())
     }
 
-    fn add(&mut self, mut rule: Rule) -> Option<()> {
+    fn add(&mut self, mut rule: TokenRule) -> Option<()> {
         if rule.allows && rule.is_exact {
             let wanted = as_topic(&rule.topics.filter);
             let denials =

@@ -4,7 +4,7 @@ use serde_json::json;
 use super::*;
 use crate::access::acl::Acl;
 use crate::access::identity::{Grant, Identity};
-use crate::access::rules::Rules;
+use crate::access::rules::ClientAccessRules;
 
 const SUBJECT: Subject<'static> = Subject { username: Some("u"), client_id: "c", conditional: &[] };
 
@@ -16,7 +16,7 @@ fn identity(claim: &Value) -> Identity {
 /// Answers `publish QOS TOPIC`, `retain QOS TOPIC`, `subscribe QOS FILTER` or `receive QOS FILTER TOPIC`.
 fn ask(file: &str, claim: &Value, question: &str) -> Result<(), Refusal> {
     let (acl, identity) = (Acl::parse(file).expect("rules"), identity(claim));
-    let rules = Rules::of(Some(&acl), &identity).expect("rules");
+    let rules = ClientAccessRules::of(Some(&acl), &identity).expect("rules");
     let words: Vec<&str> = question.split(' ').collect();
     let (qos, filter) = (words[1].parse().expect("a QoS"), TopicFilter::parse(words[2]).expect("a filter"));
     let topic = |at: usize| Topic::new(words[at]).expect("a topic");

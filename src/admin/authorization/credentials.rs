@@ -6,11 +6,11 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, Version, header};
 
 use super::guard::{Caller, bearer};
-use super::refused::Refused;
-use crate::access::jwt::Groups;
+use super::refused::AdminRefusal;
+use crate::access::jwt::ClaimedGroups;
 use crate::machine::clock;
 use crate::sensitive::Sensitive;
-use crate::team::{Login, Operator, OperatorRights, Operators, SignOn};
+use crate::team::{Operator, OperatorLogin, OperatorRights, Operators, SignOn};
 
 /// The beginning of the name of a login's cookie. The operator's identifier follows, because a browser sends the cookies
 /// of all clusters on one host to each of them.
@@ -33,7 +33,7 @@ pub(in crate::admin) struct Principal {
     pub name: String,
     /// The address of the sender; behind a trusted proxy, the address that the proxy names.
     pub address: Option<IpAddr>,
-    pub proof: Proof,
+    pub proof: CredentialProof,
     /// The groups from single sign-on, for the log.
     pub groups: Option<String>,
     /// Whether the node has had the time to learn of operators that were removed while it was down.
@@ -41,21 +41,21 @@ pub(in crate::admin) struct Principal {
 }
 
 /// The name that a credential claims, its check, and its [groups](Principal::groups).
-type Claimant = (Option<String>, Proof, Option<String>);
+type Claimant = (Option<String>, CredentialProof, Option<String>);
 
 /// The result of checking a request's credential.
 #[derive(Clone, Debug)]
-pub(in crate::admin) enum Proof {
+pub(in crate::admin) enum CredentialProof {
     /// The request names no operator.
     Unnamed,
     /// The request has an operator's API token.
     Token(Operator),
     /// The request has a login. A browser adds that by itself.
-    Login(Operator, Login),
+    Login(Operator, OperatorLogin),
     /// An identity provider vouches for the name. Its proxy adds the proof by itself. The person may have no role.
     SignOn(Option<OperatorRights>),
     /// The credential is not valid.
-    Invalid(Refused),
+    Invalid(AdminRefusal),
 }
 
 impl RequestHead {
@@ -106,8 +106,9 @@ impl RequestHead {
     ) -> Option<Claimant> {
         let token = bearer(&self.headers).and_then(|token| str::from_utf8(token).ok());
         if let Some((token, name)) = token.and_then(|token| Some((token, Operators::name_in_token(token)?))) {
-            let proof =
-                operators.with_token(token).map_or(Proof::Invalid(Refused::UnknownOperator), Proof::Token);
+            let proof = operators
+                .with_token(token)
+                .map_or(CredentialProof::Invalid(AdminRefusal::UnknownOperator), CredentialProof::Token);
             return Some((operators.has_had(&name).then_some(name), proof, None));
         }
         let given: Vec<&str> = sign_on.operator_header.iter().flat_map(|name| self.values(name)).collect();
@@ -116,22 +117,26 @@ impl RequestHead {
         let is_trusted = self.peer().is_some_and(|peer| sign_on.trusts(peer))
             && (is_own_host || !self.is_from_localhost());
         let signed_on = match (token.iter().chain(&given).find_map(|text| of_jwt(text)), &given[..]) {
-            (Some(checked), _) => checked.map_err(Refused::Jwt),
+            (Some(checked), _) => checked.map_err(AdminRefusal::Jwt),
             (None, [name]) if is_trusted => {
                 let groups = sign_on.role_header.as_ref().map(|name| sign_on.groups_in(self.values(name)));
                 Ok(((*name).to_owned(), groups))
             }
-            (None, [_, _, ..]) if is_trusted => Err(Refused::SignOnName),
+            (None, [_, _, ..]) if is_trusted => Err(AdminRefusal::SignOnName),
             (None, _) => return self.login(operators).filter(|_| token.is_none()),
         };
         Some(match signed_on {
             Ok((name, groups)) if Operators::is_name(&name) => {
-                let arrived = groups.as_ref().map(Groups::to_string);
-                let proof = Proof::SignOn(sign_on.rights(&name, groups.map(Groups::into_list), operators));
+                let arrived = groups.as_ref().map(ClaimedGroups::to_string);
+                let proof = CredentialProof::SignOn(sign_on.rights(
+                    &name,
+                    groups.map(ClaimedGroups::into_list),
+                    operators,
+                ));
                 (Some(name), proof, arrived)
             }
-            Ok(_) => (None, Proof::Invalid(Refused::SignOnName), None),
-            Err(refused) => (None, Proof::Invalid(refused), None),
+            Ok(_) => (None, CredentialProof::Invalid(AdminRefusal::SignOnName), None),
+            Err(refused) => (None, CredentialProof::Invalid(refused), None),
         })
     }
 
@@ -142,7 +147,7 @@ impl RequestHead {
             cookies.filter_map(|cookie| cookie.trim().strip_prefix(LOGIN_COOKIE)?.split_once('='));
         let (operator, login) =
             logins.find_map(|(_, text)| operators.with_login(text, clock::cluster_ms()))?;
-        Some((Some(operator.name.clone()), Proof::Login(operator, login), None))
+        Some((Some(operator.name.clone()), CredentialProof::Login(operator, login), None))
     }
 
     /// Returns the values of a header that are not empty.
@@ -162,9 +167,9 @@ impl Principal {
     /// Returns the rights of a named operator.
     pub fn rights(&self) -> Option<OperatorRights> {
         match &self.proof {
-            Proof::Token(operator) | Proof::Login(operator, _) => Some(operator.rights),
-            Proof::SignOn(rights) => *rights,
-            Proof::Unnamed | Proof::Invalid(_) => None,
+            CredentialProof::Token(operator) | CredentialProof::Login(operator, _) => Some(operator.rights),
+            CredentialProof::SignOn(rights) => *rights,
+            CredentialProof::Unnamed | CredentialProof::Invalid(_) => None,
         }
     }
 }

@@ -22,8 +22,8 @@ use axum::http::{HeaderMap, Method, Uri, header};
 use parking_lot::RwLock;
 use prometheus::IntCounter;
 
-use super::credentials::{Principal, Proof, RequestHead};
-use super::refused::Refused;
+use super::credentials::{CredentialProof, Principal, RequestHead};
+use super::refused::AdminRefusal;
 use crate::admin::Inspection;
 use crate::admin::proxy::is_forwarded;
 use crate::config::AdminToken;
@@ -45,7 +45,7 @@ pub(in crate::admin) struct Caller {
 
 /// The place from which a request comes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Source {
+enum RequestSource {
     /// A program on this machine, or a proxy on it that authenticates.
     Local,
     /// Any other proxy on this machine.
@@ -129,10 +129,12 @@ impl Guard {
             .filter(|_| of_token.is_none())
             .and_then(|node| head.operator(&sign_on, &node.team().operators, is_own_host));
         let (name, proof, groups) = named.unwrap_or_else(|| {
-            let is_local =
-                matches!(self.check(self.source_of(head), &head.headers), Ok(()) | Err(Refused::NotJson));
+            let is_local = matches!(
+                self.check(self.source_of(head), &head.headers),
+                Ok(()) | Err(AdminRefusal::NotJson)
+            );
             let place = is_local.then(|| if self.is_proxied(head) { "(proxy)" } else { "(local)" });
-            (of_token.or(place).map(str::to_owned), Proof::Unnamed, None)
+            (of_token.or(place).map(str::to_owned), CredentialProof::Unnamed, None)
         });
         let (name, is_current) = (
             name.filter(|it| !self.is_token(it)).unwrap_or_else(|| GUEST.to_owned()),
@@ -161,42 +163,47 @@ impl Guard {
         principal: &Principal,
         head: &RequestHead,
         right: Right,
-    ) -> Result<(), Refused> {
+    ) -> Result<(), AdminRefusal> {
         let is_read = matches!(head.method, Method::GET | Method::HEAD);
         let is_unasked = || match is_read {
             _ if is_from_elsewhere(&head.headers) && (!is_read || is_work(head.path.reveal())) => {
-                Err(Refused::FromElsewhere)
+                Err(AdminRefusal::FromElsewhere)
             }
-            false if !is_json(&head.headers) => Err(Refused::NotJson),
+            false if !is_json(&head.headers) => Err(AdminRefusal::NotJson),
             _ => Ok(()),
         };
         match principal.proof {
             _ if right == Right::None => return is_unasked(),
-            Proof::Unnamed => return self.allows_unnamed(principal, head, right),
-            Proof::Invalid(refused) => return Err(refused),
-            Proof::Token(_) => {}
+            CredentialProof::Unnamed => return self.allows_unnamed(principal, head, right),
+            CredentialProof::Invalid(refused) => return Err(refused),
+            CredentialProof::Token(_) => {}
             // A browser sends these for a page of any origin.
-            Proof::Login(..) | Proof::SignOn(_) => is_unasked()?,
+            CredentialProof::Login(..) | CredentialProof::SignOn(_) => is_unasked()?,
         }
         match principal.rights() {
-            None => Err(Refused::NoRole),
-            Some(rights) if !rights.include(right) => Err(Refused::Lacks(right)),
-            Some(_) if right > Right::Inspect && !principal.is_current => Err(Refused::Starting),
+            None => Err(AdminRefusal::NoRole),
+            Some(rights) if !rights.include(right) => Err(AdminRefusal::Lacks(right)),
+            Some(_) if right > Right::Inspect && !principal.is_current => Err(AdminRefusal::Starting),
             Some(_) => Ok(()),
         }
     }
 
-    fn allows_unnamed(&self, principal: &Principal, head: &RequestHead, right: Right) -> Result<(), Refused> {
+    fn allows_unnamed(
+        &self,
+        principal: &Principal,
+        head: &RequestHead,
+        right: Right,
+    ) -> Result<(), AdminRefusal> {
         let is_read = matches!(head.method, Method::GET | Method::HEAD);
         if is_read {
             self.check_read(head.caller, &head.headers)?;
             if is_work(head.path.reveal()) && is_from_elsewhere(&head.headers) {
-                return Err(Refused::FromElsewhere);
+                return Err(AdminRefusal::FromElsewhere);
             }
         }
         if right <= Right::Read {
             let is_allowed = principal.name != GUEST || self.team.read().0.includes(right);
-            return if is_allowed { Ok(()) } else { Err(Refused::NoGuests) };
+            return if is_allowed { Ok(()) } else { Err(AdminRefusal::NoGuests) };
         }
         let checked = match head.path.reveal().ends_with("/trace") {
             true => self.check_telling(self.source_of(head), &head.headers),
@@ -204,7 +211,7 @@ impl Guard {
         };
         match checked {
             // A page of another origin can send a GET, but cannot read its answer.
-            Err(Refused::NotJson) if is_read => Ok(()),
+            Err(AdminRefusal::NotJson) if is_read => Ok(()),
             checked => checked,
         }
     }
@@ -222,10 +229,12 @@ impl Guard {
         Some(error)
     }
 
-    fn source_of(&self, head: &RequestHead) -> Source {
-        match Source::of(head.peer()) {
-            Source::Local if self.is_proxied(head) && !self.proxy_authenticates.load(Ordering::Relaxed) => {
-                Source::Proxy
+    fn source_of(&self, head: &RequestHead) -> RequestSource {
+        match RequestSource::of(head.peer()) {
+            RequestSource::Local
+                if self.is_proxied(head) && !self.proxy_authenticates.load(Ordering::Relaxed) =>
+            {
+                RequestSource::Proxy
             }
             source => source,
         }
@@ -245,12 +254,12 @@ impl Guard {
     }
 
     /// Checks a request that only reads.
-    fn check_read(&self, caller: Option<Caller>, headers: &HeaderMap) -> Result<(), Refused> {
+    fn check_read(&self, caller: Option<Caller>, headers: &HeaderMap) -> Result<(), AdminRefusal> {
         let tokens = self.tokens.read();
         if let Some(token) = &tokens.read {
-            let given = bearer(headers).ok_or(Refused::NoReadToken)?;
+            let given = bearer(headers).ok_or(AdminRefusal::NoReadToken)?;
             let is_admin = tokens.change.as_ref().is_some_and(|token| token.is(given));
-            return if token.is(given) | is_admin { Ok(()) } else { Err(Refused::WrongReadToken) };
+            return if token.is(given) | is_admin { Ok(()) } else { Err(AdminRefusal::WrongReadToken) };
         }
         let on_loopback = caller.is_none_or(|caller| caller.reached.ip().to_canonical().is_loopback());
         match headers.get(header::HOST) {
@@ -258,9 +267,11 @@ impl Guard {
                 let known = host.to_str().is_ok_and(|host| self.is_own(host));
                 match (&tokens.change, bearer(headers)) {
                     _ if known => Ok(()),
-                    (Some(token), Some(given)) => token.is(given).then_some(()).ok_or(Refused::WrongToken),
-                    (Some(_), None) => Err(Refused::ForeignHostWithoutToken),
-                    (None, _) => Err(Refused::ForeignHostRead),
+                    (Some(token), Some(given)) => {
+                        token.is(given).then_some(()).ok_or(AdminRefusal::WrongToken)
+                    }
+                    (Some(_), None) => Err(AdminRefusal::ForeignHostWithoutToken),
+                    (None, _) => Err(AdminRefusal::ForeignHostRead),
                 }
             }
             _ => Ok(()),
@@ -268,12 +279,12 @@ impl Guard {
     }
 
     /// Checks a request that shows the data of clients. It must meet the conditions for changes and those for reading.
-    fn check_telling(&self, source: Source, headers: &HeaderMap) -> Result<(), Refused> {
+    fn check_telling(&self, source: RequestSource, headers: &HeaderMap) -> Result<(), AdminRefusal> {
         let tokens = self.tokens.read();
         if let (None, Some(token)) = (&tokens.change, &tokens.read) {
-            let given = bearer(headers).ok_or(Refused::NoReadToken)?;
+            let given = bearer(headers).ok_or(AdminRefusal::NoReadToken)?;
             if !token.is(given) {
-                return Err(Refused::WrongReadToken);
+                return Err(AdminRefusal::WrongReadToken);
             }
         }
         drop(tokens);
@@ -281,34 +292,34 @@ impl Guard {
     }
 
     /// Checks a request that makes changes.
-    fn check(&self, source: Source, headers: &HeaderMap) -> Result<(), Refused> {
+    fn check(&self, source: RequestSource, headers: &HeaderMap) -> Result<(), AdminRefusal> {
         if let Some(token) = &self.tokens.read().change {
             return check_token(token, bearer(headers));
         }
         match source {
-            Source::Local => {}
-            Source::Proxy => return Err(Refused::Forwarded),
-            Source::Remote => return Err(Refused::NotLocal),
+            RequestSource::Local => {}
+            RequestSource::Proxy => return Err(AdminRefusal::Forwarded),
+            RequestSource::Remote => return Err(AdminRefusal::NotLocal),
         }
         if !headers.get(header::HOST).is_some_and(|host| host.to_str().is_ok_and(is_loopback)) {
-            return Err(Refused::ForeignHost);
+            return Err(AdminRefusal::ForeignHost);
         }
-        if is_json(headers) { Ok(()) } else { Err(Refused::NotJson) }
+        if is_json(headers) { Ok(()) } else { Err(AdminRefusal::NotJson) }
     }
 }
 
-impl Source {
-    fn of(address: Option<IpAddr>) -> Source {
+impl RequestSource {
+    fn of(address: Option<IpAddr>) -> RequestSource {
         if address.is_some_and(|address| address.to_canonical().is_loopback()) {
-            Source::Local
+            RequestSource::Local
         } else {
-            Source::Remote
+            RequestSource::Remote
         }
     }
 }
 
-fn check_token(token: &AdminToken, given: Option<&[u8]>) -> Result<(), Refused> {
-    token.is(given.ok_or(Refused::NoToken)?).then_some(()).ok_or(Refused::WrongToken)
+fn check_token(token: &AdminToken, given: Option<&[u8]>) -> Result<(), AdminRefusal> {
+    token.is(given.ok_or(AdminRefusal::NoToken)?).then_some(()).ok_or(AdminRefusal::WrongToken)
 }
 
 /// Returns whether a request states that its content is JSON. A page of another origin cannot do that.
@@ -374,7 +385,7 @@ mod tests {
         let guard = Guard::default();
         let check = |caller: &str, host: &str, media_type: &str| {
             let headers = headers(&[(header::HOST, host), (header::CONTENT_TYPE, media_type)]);
-            guard.check(Source::of(caller.parse().ok()), &headers)
+            guard.check(RequestSource::of(caller.parse().ok()), &headers)
         };
         for caller in ["127.0.0.1", "127.3.2.1", "::1", "::ffff:127.0.0.1"] {
             for host in ["localhost", "LOCALHOST:18083", "127.0.0.1:18083", "[::1]:18083", "[::1]"] {
@@ -383,7 +394,11 @@ mod tests {
         }
         assert_eq!(check("127.0.0.1", "localhost", "Application/JSON; charset=utf-8"), Ok(()));
         for caller in ["10.0.0.1", "", "fe80::1", "::ffff:10.0.0.1"] {
-            assert_eq!(check(caller, "localhost", "application/json"), Err(Refused::NotLocal), "{caller}");
+            assert_eq!(
+                check(caller, "localhost", "application/json"),
+                Err(AdminRefusal::NotLocal),
+                "{caller}"
+            );
         }
         for host in [
             "evil.example",
@@ -394,13 +409,17 @@ mod tests {
             "[::1",
             "[::2]",
         ] {
-            let expected = if host == "[::1" { Ok(()) } else { Err(Refused::ForeignHost) };
+            let expected = if host == "[::1" { Ok(()) } else { Err(AdminRefusal::ForeignHost) };
             assert_eq!(check("127.0.0.1", host, "application/json"), expected, "{host}");
         }
         for media_type in ["text/plain", "", "application/jsonp", "application/x-www-form-urlencoded"] {
-            assert_eq!(check("127.0.0.1", "localhost", media_type), Err(Refused::NotJson), "{media_type}");
+            assert_eq!(
+                check("127.0.0.1", "localhost", media_type),
+                Err(AdminRefusal::NotJson),
+                "{media_type}"
+            );
         }
-        assert_eq!(guard.check(Source::Local, &HeaderMap::new()), Err(Refused::ForeignHost));
+        assert_eq!(guard.check(RequestSource::Local, &HeaderMap::new()), Err(AdminRefusal::ForeignHost));
     }
 
     #[test]
@@ -416,21 +435,25 @@ mod tests {
     fn with_a_token_the_address_does_not_matter() {
         let token = AdminToken::parse_file(b"0123456789abcdef\n").unwrap();
         let guard = Guard::new(Some(token), None);
-        let check = |value: &str| guard.check(Source::Remote, &headers(&[(header::AUTHORIZATION, value)]));
+        let check =
+            |value: &str| guard.check(RequestSource::Remote, &headers(&[(header::AUTHORIZATION, value)]));
         assert_eq!(check("Bearer 0123456789abcdef"), Ok(()));
         assert_eq!(check("bearer 0123456789abcdef"), Ok(()));
         for wrong in
             ["Bearer 0123456789abcdeX", "Bearer 0123456789abcde", "Bearer 0123456789abcdef0", "Bearer "]
         {
-            let expected = if wrong == "Bearer " { Refused::NoToken } else { Refused::WrongToken };
+            let expected = if wrong == "Bearer " { AdminRefusal::NoToken } else { AdminRefusal::WrongToken };
             let outcome = check(wrong);
-            assert!(outcome == Err(expected) || outcome == Err(Refused::WrongToken), "{wrong}: {outcome:?}");
+            assert!(
+                outcome == Err(expected) || outcome == Err(AdminRefusal::WrongToken),
+                "{wrong}: {outcome:?}"
+            );
         }
         for none in ["Basic 0123456789abcdef", "0123456789abcdef", ""] {
-            assert_eq!(check(none), Err(Refused::NoToken), "{none}");
+            assert_eq!(check(none), Err(AdminRefusal::NoToken), "{none}");
         }
         let local = headers(&[(header::HOST, "localhost"), (header::CONTENT_TYPE, "application/json")]);
-        assert_eq!(guard.check(Source::Local, &local), Err(Refused::NoToken));
+        assert_eq!(guard.check(RequestSource::Local, &local), Err(AdminRefusal::NoToken));
     }
 
     #[test]
@@ -448,11 +471,11 @@ mod tests {
         for reached in ["127.0.0.1", "::1", "::ffff:127.0.0.1"] {
             assert_eq!(
                 guard.check_read(caller(reached), &foreign),
-                Err(Refused::ForeignHostRead),
+                Err(AdminRefusal::ForeignHostRead),
                 "{reached}"
             );
         }
-        assert_eq!(guard.check_read(None, &foreign), Err(Refused::ForeignHostRead));
+        assert_eq!(guard.check_read(None, &foreign), Err(AdminRefusal::ForeignHostRead));
         let own = guard.clone().with_hosts(vec!["Rebound.example".to_owned()]);
         assert_eq!(own.check_read(None, &foreign), Ok(()), "its own name");
         assert_eq!(
@@ -470,20 +493,20 @@ mod tests {
         let check = |value: &str| guard.check_read(None, &headers(&[(header::AUTHORIZATION, value)]));
         assert_eq!(check("Bearer 0123456789abcdef-read"), Ok(()));
         assert_eq!(check("Bearer 0123456789abcdef-admin"), Ok(()));
-        assert_eq!(check("Bearer 0123456789abcdef-other"), Err(Refused::WrongReadToken));
-        assert_eq!(check("Basic abc"), Err(Refused::NoReadToken));
-        assert_eq!(guard.check_read(None, &HeaderMap::new()), Err(Refused::NoReadToken));
+        assert_eq!(check("Bearer 0123456789abcdef-other"), Err(AdminRefusal::WrongReadToken));
+        assert_eq!(check("Basic abc"), Err(AdminRefusal::NoReadToken));
+        assert_eq!(guard.check_read(None, &HeaderMap::new()), Err(AdminRefusal::NoReadToken));
         let reader = headers(&[(header::AUTHORIZATION, "Bearer 0123456789abcdef-read")]);
-        assert_eq!(guard.check(Source::Local, &reader), Err(Refused::WrongToken));
+        assert_eq!(guard.check(RequestSource::Local, &reader), Err(AdminRefusal::WrongToken));
     }
 
     #[test]
     fn a_client_that_may_not_read_gets_no_messages() {
         let guard = Guard::new(None, AdminToken::parse_file(b"0123456789abcdef-read").ok());
-        let local = Source::Local;
+        let local = RequestSource::Local;
         let request = [(header::HOST, "localhost"), (header::CONTENT_TYPE, "application/json")];
         assert_eq!(guard.check(local, &headers(&request)), Ok(()));
-        assert_eq!(guard.check_telling(local, &headers(&request)), Err(Refused::NoReadToken));
+        assert_eq!(guard.check_telling(local, &headers(&request)), Err(AdminRefusal::NoReadToken));
         let mut reader = headers(&request);
         reader.extend(headers(&[(header::AUTHORIZATION, "Bearer 0123456789abcdef-read")]));
         assert_eq!(guard.check_telling(local, &reader), Ok(()));

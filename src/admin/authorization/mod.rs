@@ -1,6 +1,6 @@
 //! Finds out who sends a request, decides whether it is allowed, and records it in the audit log.
 //!
-//! Every request passes [`authorize`] with the [`Rule`] of its path, so no path is without one. A credential that names
+//! Every request passes [`authorize`] with the [`EndpointPolicy`] of its path, so no path is without one. A credential that names
 //! an operator (`credentials`) decides by that operator's role. A request without such a credential is judged by the
 //! node's own tokens and by its address (`guard`).
 
@@ -16,7 +16,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use futures_util::StreamExt;
 
-pub(super) use credentials::{LOGIN_COOKIE, Proof};
+pub(super) use credentials::{CredentialProof, LOGIN_COOKIE};
 pub use guard::Guard;
 pub(super) use guard::{Caller, bearer};
 pub(super) use requester::Requester;
@@ -24,16 +24,16 @@ pub(super) use requester::Requester;
 use self::credentials::RequestHead;
 use super::body::whole;
 use super::refusal::ApiError;
-use super::shared::Shared;
+use super::shared::HandlerState;
 use crate::access::Denial;
 use crate::machine::spawn;
 use crate::sensitive::Sensitive;
 use crate::team::{AuditKind, Right};
-use refused::Refused;
+use refused::AdminRefusal;
 
 /// The treatment of the requests for a path.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Rule {
+pub(super) struct EndpointPolicy {
     /// The name of the request in the audit log.
     pub action: &'static str,
     /// The path with placeholders, for the log. The path of a request may have a secret.
@@ -46,14 +46,14 @@ pub(super) struct Rule {
 
 /// The middleware of all paths.
 pub(super) async fn authorize(
-    State((shared, rule)): State<(Shared, Rule)>,
+    State((shared, rule)): State<(HandlerState, EndpointPolicy)>,
     request: Request,
     next: Next,
 ) -> Response {
     let (mut parts, body) = request.into_parts();
     let (head, node) = (RequestHead::of(&parts), shared.view.inspection());
     let mut principal = shared.guard.identify(&head, node.as_deref());
-    if matches!(principal.proof, Proof::Invalid(Refused::Jwt(Denial::NoKeys))) {
+    if matches!(principal.proof, CredentialProof::Invalid(AdminRefusal::Jwt(Denial::NoKeys))) {
         shared.guard.keys_fetched().await;
         principal = shared.guard.identify(&head, node.as_deref());
     }

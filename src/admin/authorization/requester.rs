@@ -10,12 +10,12 @@ use axum::http::request::Parts;
 use axum::http::{Method, StatusCode};
 use parking_lot::Mutex;
 
-use super::Rule;
-use super::credentials::{Principal, Proof, RequestHead};
+use super::EndpointPolicy;
+use super::credentials::{CredentialProof, Principal, RequestHead};
 use super::guard::GUEST;
-use super::refused::Refused;
+use super::refused::AdminRefusal;
 use crate::admin::refusal::ApiError;
-use crate::admin::shared::Shared;
+use crate::admin::shared::HandlerState;
 use crate::machine::clock;
 use crate::sensitive::{Audience, Sensitive};
 use crate::team::{AuditEntry, AuditKind, AuditResult, Right};
@@ -32,8 +32,8 @@ const SAFE_WITHIN: Duration = Duration::from_secs(1);
 pub(in crate::admin) struct Requester(Arc<Inner>);
 
 struct Inner {
-    shared: Shared,
-    rule: Rule,
+    shared: HandlerState,
+    rule: EndpointPolicy,
     head: RequestHead,
     principal: Principal,
     /// Whether the path has a name that nothing has, and that may be a credential.
@@ -43,11 +43,11 @@ struct Inner {
 
 struct Draft {
     entry: AuditEntry,
-    stage: Stage,
+    stage: RequestStage,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Stage {
+enum RequestStage {
     /// The request is being checked.
     Checking,
     /// The request is being carried out.
@@ -60,8 +60,8 @@ enum Stage {
 
 impl Requester {
     pub(super) fn new(
-        shared: &Shared,
-        rule: Rule,
+        shared: &HandlerState,
+        rule: EndpointPolicy,
         (head, principal): (RequestHead, Principal),
         in_path: Sensitive,
     ) -> Requester {
@@ -81,7 +81,7 @@ impl Requester {
             status: None,
             count: 1,
         };
-        let stage = if rule.audit.is_some() { Stage::Checking } else { Stage::Reading };
+        let stage = if rule.audit.is_some() { RequestStage::Checking } else { RequestStage::Reading };
         Requester(Arc::new(Inner {
             shared: shared.clone(),
             rule,
@@ -136,7 +136,7 @@ impl Requester {
         if is_change && subject.len() > max {
             tracing::info!(target: "rumormq::audit", id = draft.entry.id, subject, "the whole subject of an entry");
         }
-        (draft.entry.subject, draft.stage) = (cut(subject, max), Stage::Begun);
+        (draft.entry.subject, draft.stage) = (cut(subject, max), RequestStage::Begun);
         if let Some(node) = self.0.shared.view.inspection().filter(|_| is_change) {
             node.write_team(vec![draft.entry.encoded()]);
         }
@@ -150,7 +150,7 @@ impl Requester {
 
     /// Notes that the request only reads, and needs no entry.
     pub fn only_reads(&self) {
-        self.0.draft.lock().stage = Stage::Reading;
+        self.0.draft.lock().stage = RequestStage::Reading;
     }
 
     /// Names the operator of a login.
@@ -165,7 +165,7 @@ impl Requester {
     }
 
     /// Logs and counts a refusal, and returns the answer.
-    pub(super) fn refuse(&self, refused: Refused) -> ApiError {
+    pub(super) fn refuse(&self, refused: AdminRefusal) -> ApiError {
         let (Inner { shared, head, principal, .. }, (status, error)) = (&*self.0, refused.reason());
         let address = principal.address.map(tracing::field::display);
         tracing::info!(
@@ -177,7 +177,7 @@ impl Requester {
             "HTTP request refused: {error}"
         );
         shared.guard.count_refusal();
-        let is_known = principal.name != GUEST && !matches!(principal.proof, Proof::Invalid(_));
+        let is_known = principal.name != GUEST && !matches!(principal.proof, CredentialProof::Invalid(_));
         self.mark_refused(if is_known { AuditKind::Refusal } else { AuditKind::Unauthenticated });
         ApiError(status, error)
     }
@@ -203,22 +203,22 @@ impl Requester {
     fn entry(&self, status: StatusCode) -> Option<AuditEntry> {
         let Draft { entry, stage } = &*self.0.draft.lock();
         let (kind, result) = match stage {
-            Stage::Reading => return None,
-            Stage::Refused => (entry.kind, AuditResult::Refused),
+            RequestStage::Reading => return None,
+            RequestStage::Refused => (entry.kind, AuditResult::Refused),
             _ if status.is_success() => (entry.kind, AuditResult::Done),
-            Stage::Begun => (entry.kind, AuditResult::Failed),
+            RequestStage::Begun => (entry.kind, AuditResult::Failed),
             // Requests that were never begun must not displace changes, and anybody may try to log in.
-            Stage::Checking if self.0.rule.right == Right::None => {
+            RequestStage::Checking if self.0.rule.right == Right::None => {
                 (AuditKind::Unauthenticated, AuditResult::Failed)
             }
-            Stage::Checking => (AuditKind::Refusal, AuditResult::Failed),
+            RequestStage::Checking => (AuditKind::Refusal, AuditResult::Failed),
         };
         Some(AuditEntry { kind, result, status: Some(status.as_u16()), ..entry.clone() })
     }
 
     fn mark_refused(&self, kind: AuditKind) {
         let mut draft = self.0.draft.lock();
-        (draft.entry.kind, draft.stage) = (kind, Stage::Refused);
+        (draft.entry.kind, draft.stage) = (kind, RequestStage::Refused);
     }
 }
 
@@ -231,7 +231,7 @@ impl<S: Send + Sync> FromRequestParts<S> for Requester {
 }
 
 /// Returns a subject for the audit log. Every subject has text that the sender has chosen.
-fn shown(shared: &Shared, subject: &Sensitive, is_hidden: bool) -> String {
+fn shown(shared: &HandlerState, subject: &Sensitive, is_hidden: bool) -> String {
     if is_hidden { String::new() } else { subject.without_secrets(|word| shared.guard.is_token(word)) }
 }
 

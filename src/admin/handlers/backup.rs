@@ -20,7 +20,7 @@ use crate::admin::shared::ApiView;
 use crate::admin::view::{BackupList, BackupPage, BackupRequest, ImportedView, SessionBackup};
 use crate::broker::session_beginning;
 use crate::machine::spawn_blocking;
-use crate::text_file::Kind;
+use crate::text_file::TextFileKind;
 
 /// A request for a page of another member's backup.
 pub struct MemberPageRequest {
@@ -90,7 +90,8 @@ pub(in crate::admin) async fn restore(
     requester: Requester,
     body: Body,
 ) -> Result<Json<ImportedView>, ApiError> {
-    let page: Arc<BackupPage> = read_page(&whole_of(body, Kind::BACKUP_PAGE.max_len()).await?)?.into();
+    let page: Arc<BackupPage> =
+        read_page(&whole_of(body, TextFileKind::BACKUP_PAGE.max_len()).await?)?.into();
     let BackupPage { sessions, retained, access, .. } = &*page;
     let counts = (sessions.len(), retained.len(), access.len());
     requester.begins(format_args!(
@@ -118,7 +119,7 @@ pub(in crate::admin) async fn restore(
 fn read_page(body: &[u8]) -> Result<BackupPage, ApiError> {
     let text = str::from_utf8(body).map_err(|error| ApiError::bad_request(format!("body: {error}")))?;
     let too_large = |error| ApiError(StatusCode::PAYLOAD_TOO_LARGE, format!("body: {error}"));
-    Kind::BACKUP_PAGE.check(text).map_err(too_large)?;
+    TextFileKind::BACKUP_PAGE.check(text).map_err(too_large)?;
     json(body)
 }
 

@@ -17,7 +17,7 @@ use crate::admin::inspection::{self};
 use crate::admin::parameters::Scope;
 use crate::admin::question::{CheckConfig, ask};
 use crate::admin::refusal::ApiError;
-use crate::admin::shared::{ApiView, Shared};
+use crate::admin::shared::{ApiView, HandlerState};
 use crate::admin::view::{AppliedView, ApplyRequest, ConfigView, Missing};
 use crate::broker::Revision;
 use crate::config::{COMMON_TEXT_MAX, TextChanges, merged, without_secrets};
@@ -65,7 +65,7 @@ pub(super) fn shown(requester: &Requester, text: &str) -> String {
 /// Replaces the cluster's configuration, if all nodes that answer would run with the new one. `restores` is the revision
 /// from which the text is.
 pub(super) async fn replace(
-    shared: &Shared,
+    shared: &HandlerState,
     requester: &Requester,
     ApplyRequest { text, by, dry_run, base, .. }: ApplyRequest,
     restores: Option<String>,
@@ -122,7 +122,7 @@ fn author(requester: &Requester, stated: Option<String>) -> String {
 }
 
 /// Has all nodes check a text. Returns those that have not answered.
-pub(super) async fn check(shared: &Shared, text: &str) -> Result<Vec<Missing>, ApiError> {
+pub(super) async fn check(shared: &HandlerState, text: &str) -> Result<Vec<Missing>, ApiError> {
     if text.len() > COMMON_TEXT_MAX {
         let why = format!(
             "the configuration has more than {COMMON_TEXT_MAX} bytes: use `pattern` in access rules, or give each node an acl_file"

@@ -8,9 +8,9 @@ use axum::body::Body;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 
-use crate::access::explanation::Attempt;
+use crate::access::explanation::AccessAttempt;
 use crate::access::origin::ClientOrigin;
-use crate::admin::authorization::{Proof, Requester};
+use crate::admin::authorization::{CredentialProof, Requester};
 use crate::admin::body::{json, whole};
 use crate::admin::inspection::{self};
 use crate::admin::parameters::{
@@ -20,7 +20,7 @@ use crate::admin::question::{
     self, Diagnose, GetDenied, GetMessages, GetSamples, Question, Replies, SearchClients,
 };
 use crate::admin::refusal::ApiError;
-use crate::admin::shared::{ApiView, Shared};
+use crate::admin::shared::{ApiView, HandlerState};
 use crate::admin::view::{
     AccessView, DiagnosisView, HistoryView, MeshView, MessagesView, OverviewView, RightsView,
     RuleTestRequest, RuleTestView, SearchView, TestMessage, TestResult,
@@ -34,13 +34,13 @@ use crate::topic::TopicFilter;
 /// The most messages for trying a statement, and the most rows that are shown of each.
 const TEST_MAX: (usize, usize) = (50, 20);
 
-type Answer<T> = Result<Json<T>, ApiError>;
+type JsonResult<T> = Result<Json<T>, ApiError>;
 
 pub(in crate::admin) async fn overview(
     State(shared): ApiView,
     requester: Requester,
     given: OverviewParameter,
-) -> Answer<OverviewView> {
+) -> JsonResult<OverviewView> {
     Ok(Json(
         inspection::of(&shared.view)?
             .overview(given.wait_ms.map(Duration::from_millis), requester.audience())
@@ -48,20 +48,23 @@ pub(in crate::admin) async fn overview(
     ))
 }
 
-pub(in crate::admin) async fn mesh(State(shared): ApiView) -> Answer<MeshView> {
+pub(in crate::admin) async fn mesh(State(shared): ApiView) -> JsonResult<MeshView> {
     Ok(Json(inspection::of(&shared.view)?.mesh().await))
 }
 
 pub(in crate::admin) async fn history(
     State(shared): ApiView,
     given: HistoryParameters,
-) -> Answer<HistoryView> {
+) -> JsonResult<HistoryView> {
     let question = GetSamples { after: given.after.unwrap_or(0) };
     let Replies { replies, missing } = ask(&shared, question, given.scope).await?;
     Ok(Json(HistoryView { nodes: replies.into_iter().collect(), missing }))
 }
 
-pub(in crate::admin) async fn search(State(shared): ApiView, given: SearchParameters) -> Answer<SearchView> {
+pub(in crate::admin) async fn search(
+    State(shared): ApiView,
+    given: SearchParameters,
+) -> JsonResult<SearchView> {
     let (text, limit, node) =
         (given.text.unwrap_or_default(), part(given.limit, None)?.limit, inspection::of(&shared.view)?);
     let question = SearchClients { text: text.clone(), limit };
@@ -82,7 +85,7 @@ pub(in crate::admin) async fn diagnose(
     State(shared): ApiView,
     id: Result<Path<String>, PathRejection>,
     given: DiagnosisParameter,
-) -> Answer<DiagnosisView> {
+) -> JsonResult<DiagnosisView> {
     let question = Diagnose { id: id?.0, topic: given.topic.clone() };
     let Replies { replies, missing } = ask(&shared, question, Scope::Cluster).await?;
     let mut parts: Vec<_> = replies.into_iter().map(|(_, part)| part).collect();
@@ -113,16 +116,19 @@ pub(in crate::admin) async fn diagnose(
 pub(in crate::admin) async fn waiting_messages(
     State(shared): ApiView,
     id: Result<Path<String>, PathRejection>,
-) -> Answer<MessagesView> {
+) -> JsonResult<MessagesView> {
     let replies = ask(&shared, GetMessages { id: id?.0 }, Scope::Cluster).await?.replies;
     let messages = replies.into_iter().flat_map(|(_, messages)| messages);
     Ok(Json(MessagesView { messages: messages.collect() }))
 }
 
-pub(in crate::admin) async fn access(State(shared): ApiView, given: AccessParameters) -> Answer<AccessView> {
+pub(in crate::admin) async fn access(
+    State(shared): ApiView,
+    given: AccessParameters,
+) -> JsonResult<AccessView> {
     let (filter, node) = (filter_of("topic", &given.topic)?, inspection::of(&shared.view)?);
     blocking(move || {
-        let attempt = Attempt {
+        let attempt = AccessAttempt {
             client_id: given.client.as_deref().unwrap_or_default(),
             username: given.username.as_deref(),
             roles: node.roles_of(given.username.as_deref()),
@@ -146,12 +152,12 @@ pub(in crate::admin) async fn rights(requester: Requester) -> Json<RightsView> {
         may_publish: requester.lacks(Right::Publish).is_none(),
         operator: principal.name.clone(),
         role: principal.rights().map(|rights| rights.role),
-        has_login: matches!(principal.proof, Proof::Login(..)),
-        has_token: matches!(principal.proof, Proof::Token(_)),
+        has_login: matches!(principal.proof, CredentialProof::Login(..)),
+        has_token: matches!(principal.proof, CredentialProof::Token(_)),
     })
 }
 
-pub(in crate::admin) async fn test_rule(body: Body) -> Answer<RuleTestView> {
+pub(in crate::admin) async fn test_rule(body: Body) -> JsonResult<RuleTestView> {
     let RuleTestRequest { sql, messages } = json(&whole(body).await?)?;
     if messages.len() > TEST_MAX.0 {
         return Err(ApiError::bad_request(format!("messages has at most {} entries", TEST_MAX.0)));
@@ -186,7 +192,7 @@ pub(in crate::admin) async fn test_rule(body: Body) -> Answer<RuleTestView> {
 }
 
 async fn ask<Q: Question>(
-    shared: &Shared,
+    shared: &HandlerState,
     question: Q,
     scope: Scope,
 ) -> Result<Replies<Q::Response>, ApiError> {

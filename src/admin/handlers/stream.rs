@@ -57,17 +57,17 @@ pub(in crate::admin) async fn watch(
     // A browser that reconnects by itself sends the last event that it has.
     let last = headers.get("last-event-id").and_then(|value| value.to_str().ok()?.parse().ok());
     let now = Instant::now();
-    let watcher = Watcher {
+    let watcher = EventWatcher {
         newest: shared.view.watch_events(),
         view: shared.view,
         after: last.or(given.after).unwrap_or(0),
-        next: Next::Greeting,
+        next: NextStreamItem::Greeting,
         not_before: now,
         beat: now,
         ends: now + WATCH_MAX,
         _permit: permit,
     };
-    let body = Body::from_stream(stream::unfold(watcher, Watcher::tell));
+    let body = Body::from_stream(stream::unfold(watcher, EventWatcher::tell));
     Ok(event_stream(body))
 }
 
@@ -79,12 +79,12 @@ pub(in crate::admin) fn event_stream(body: Body) -> Response {
 }
 
 /// A client that watches events.
-struct Watcher {
+struct EventWatcher {
     view: Arc<dyn NodeView>,
     newest: watch::Receiver<Newest>,
     /// The number of the last event that was sent.
     after: u64,
-    next: Next,
+    next: NextStreamItem,
     /// The end of the pause after the last message.
     not_before: Instant,
     /// The time of the next message if nothing happens.
@@ -94,22 +94,22 @@ struct Watcher {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Next {
+enum NextStreamItem {
     Greeting,
     News,
     Nothing,
 }
 
-impl Watcher {
+impl EventWatcher {
     /// Waits for the next message. Returns `None` at the end.
-    async fn tell(mut self) -> Option<(Result<String, Infallible>, Watcher)> {
-        if self.next == Next::Nothing || Instant::now() >= self.ends {
+    async fn tell(mut self) -> Option<(Result<String, Infallible>, EventWatcher)> {
+        if self.next == NextStreamItem::Nothing || Instant::now() >= self.ends {
             return None;
         }
         let mut text = String::new();
-        if self.next == Next::Greeting {
+        if self.next == NextStreamItem::Greeting {
             append(&mut text, format_args!("retry: {RETRY_MS}\n"));
-            self.next = Next::News;
+            self.next = NextStreamItem::News;
         } else {
             sleep_until(self.not_before).await;
             tokio::select! {
@@ -127,7 +127,7 @@ impl Watcher {
         message(&mut text, "cluster", &cluster);
         if newest == Newest::End {
             message(&mut text, "end", &serde_json::json!({}));
-            self.next = Next::Nothing;
+            self.next = NextStreamItem::Nothing;
         }
         let members = u32::try_from(cluster.members.len()).unwrap_or(u32::MAX);
         let now = Instant::now();

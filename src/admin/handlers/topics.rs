@@ -4,7 +4,7 @@ use axum::Json;
 use axum::extract::State;
 
 use super::diagnosis::{blocking, filter_of};
-use crate::admin::inspection::{self, RetainedSearch};
+use crate::admin::inspection::{self, RetainedTextSearch};
 use crate::admin::parameters::{RetainedMessagesParameters, RetainedTopicsParameters, ScopeParameter, part};
 use crate::admin::question::{GetSystemTopics, Replies, ask};
 use crate::admin::refusal::ApiError;
@@ -55,7 +55,7 @@ fn search_of(
     text: Option<String>,
     limit: Option<usize>,
     payload_max: usize,
-) -> Result<RetainedSearch, ApiError> {
+) -> Result<RetainedTextSearch, ApiError> {
     let (filter, limit) = (filter_of("filter", filter)?, part(limit, None)?.limit);
     let most = PAYLOAD_MAX.min(PAYLOADS_MAX / limit);
     if payload_max > most {
@@ -63,5 +63,5 @@ fn search_of(
             "with a limit of {limit}, payload is from 0 to {most} bytes"
         )));
     }
-    Ok(RetainedSearch { filter, text: text.unwrap_or_default(), limit, payload_max })
+    Ok(RetainedTextSearch { filter, text: text.unwrap_or_default(), limit, payload_max })
 }

@@ -98,7 +98,7 @@ pub(in crate::admin) async fn trace(
     let mut text = String::new();
     let (node, trace) = (shared.view.name(), question.trace.clone());
     message(&mut text, "trace", &TraceView { trace, node: node.clone(), seconds: question.seconds });
-    let mut watcher = Watcher {
+    let mut watcher = TraceWatcher {
         view: shared.view,
         others: matches!(given.scope, Scope::Cluster),
         ends: now + Duration::from_secs(question.seconds),
@@ -115,7 +115,7 @@ pub(in crate::admin) async fn trace(
     };
     watcher.tell_events(None, first.events);
     watcher.begin_on_others().await;
-    let body = Body::from_stream(stream::unfold(watcher, Watcher::tell));
+    let body = Body::from_stream(stream::unfold(watcher, TraceWatcher::tell));
     Ok(event_stream(body))
 }
 
@@ -125,7 +125,7 @@ fn is_full(events: &[TraceEvent]) -> bool {
 }
 
 /// A client that reads a trace.
-struct Watcher {
+struct TraceWatcher {
     view: Arc<dyn NodeView>,
     node: String,
     question: TraceQuestion,
@@ -147,9 +147,9 @@ struct Watcher {
     text: String,
 }
 
-impl Watcher {
+impl TraceWatcher {
     /// Waits for the next text. Returns `None` at the end.
-    async fn tell(mut self) -> Option<(Result<String, Infallible>, Watcher)> {
+    async fn tell(mut self) -> Option<(Result<String, Infallible>, TraceWatcher)> {
         while self.text.is_empty() && !self.over {
             let now = Instant::now();
             if now >= self.ends {
@@ -196,7 +196,7 @@ impl Watcher {
     /// Collects the last events of other nodes, if they answer at once.
     async fn ask_for_the_last(&mut self) {
         let begun = self.asking.take();
-        let last = |watcher: &Watcher| watcher.ask_others(Instant::now());
+        let last = |watcher: &TraceWatcher| watcher.ask_others(Instant::now());
         for asking in [begun, None] {
             let asking = asking.unwrap_or_else(|| last(self));
             if let Ok(answers) = timeout(LAST, asking).await {

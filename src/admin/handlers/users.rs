@@ -18,7 +18,7 @@ use crate::admin::body::{json, whole, whole_of};
 use crate::admin::inspection;
 use crate::admin::parameters::{PageParameters, part};
 use crate::admin::refusal::ApiError;
-use crate::admin::shared::{ApiView, Shared};
+use crate::admin::shared::{ApiView, HandlerState};
 use crate::admin::view::{
     ChangedUsersView, Confirmed, RemovedUserView, UserChange, UserChanges, UserDetailsPage, UserDetailsView,
     UserView, UsersPage,
@@ -92,7 +92,7 @@ pub(in crate::admin) async fn change(
 }
 
 async fn change_all(
-    shared: &Shared,
+    shared: &HandlerState,
     requester: &Requester,
     edits: Vec<UserEdit>,
 ) -> Result<Vec<String>, ApiError> {
@@ -112,7 +112,7 @@ fn subject_of(edits: &[UserEdit]) -> String {
     names.into_iter().map(describe).collect::<Vec<_>>().join("; ")
 }
 
-async fn edit_of(shared: &Shared, change: UserChange) -> Result<UserEdit, ApiError> {
+async fn edit_of(shared: &HandlerState, change: UserChange) -> Result<UserEdit, ApiError> {
     let UserChange { name, password, verifiers, roles, disabled, max_connections } = change;
     if name.trim() != name
         && disabled != Some(true)

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::lanes::{LanePlan, LaneStates};
 use super::{BridgeLane, RunError};
 use crate::access::edge::EdgeTopics;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::bridge::config::{BridgeConfig, BridgeTopic};
 use crate::bridge::gate::OutboundGate;
 use crate::bridge::greeting::ConnAckLimits;
@@ -125,17 +125,17 @@ impl BridgeLane {
         let known = &mut self.bridge_state.subscriptions.known;
         known.clear();
         match lane {
-            Lane::Urgent => known.extend(urgent.filter(|it| !it.1.is_empty()).map(|it| it.1.to_owned())),
-            Lane::Ordinary if states.has_urgent => {}
-            Lane::Ordinary if !self.topics.urgent.is_empty() => return Err(RunError::NoEdge),
-            Lane::Ordinary if urgent.next().is_some() => return Err(RunError::UrgentSession),
-            Lane::Ordinary if let messages @ 1.. = self.session(Lane::Urgent).backlog() => {
+            EdgeLane::Urgent => known.extend(urgent.filter(|it| !it.1.is_empty()).map(|it| it.1.to_owned())),
+            EdgeLane::Ordinary if states.has_urgent => {}
+            EdgeLane::Ordinary if !self.topics.urgent.is_empty() => return Err(RunError::NoEdge),
+            EdgeLane::Ordinary if urgent.next().is_some() => return Err(RunError::UrgentSession),
+            EdgeLane::Ordinary if let messages @ 1.. = self.session(EdgeLane::Urgent).backlog() => {
                 tracing::warn!(
                     messages,
                     "urgent messages wait, because the hub has no lane for them: upgrade the hub"
                 );
             }
-            Lane::Ordinary => {}
+            EdgeLane::Ordinary => {}
         }
         let mut accepted =
             ConnAckLimits::of(&connack, ProtocolVersion::V500, KEEP_ALIVE, limits.session.max_inflight);

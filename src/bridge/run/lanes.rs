@@ -15,7 +15,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::{BridgeLane, RunError, hub, random};
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::backoff::Backoff;
 use crate::bridge::BridgeContext;
 use crate::bridge::config::{BridgeConfig, BridgeOptions, OptionsByBridge};
@@ -131,7 +131,7 @@ impl BridgeTask {
                 LanePlan::new(options.mappings(config), options.urgent.clone())
             }
         };
-        if !plan.urgent_filters.is_empty() || self.ordinary.session(Lane::Urgent).exists() {
+        if !plan.urgent_filters.is_empty() || self.ordinary.session(EdgeLane::Urgent).exists() {
             self.urgent.get_or_insert_with(|| self.ordinary.urgent());
         }
         for lane in self.lanes() {
@@ -188,7 +188,8 @@ impl BridgeTask {
             } else if let Some(uplink) = &self.uplink {
                 tracing::warn!(hub = uplink.address(), retry_in = ?pause, "{error}; the edge tries again: check its WAN link and any proxy, and `rumormq edges` at the hub");
             } else {
-                let client = self.urgent.as_ref().filter(|_| lane == Lane::Urgent).map(|it| &it.client_id);
+                let client =
+                    self.urgent.as_ref().filter(|_| lane == EdgeLane::Urgent).map(|it| &it.client_id);
                 tracing::warn!(bridge = name, client, retry_in = ?pause, "{error}; the bridge tries again: check [[bridge]] and the other broker");
             }
             tokio::time::sleep(pause).await;
@@ -197,7 +198,7 @@ impl BridgeTask {
 
     /// Connects for urgent and ordinary topics, and forwards until either connection fails. Returns which, and the
     /// error.
-    async fn connect_and_relay(&mut self) -> (Lane, RunError) {
+    async fn connect_and_relay(&mut self) -> (EdgeLane, RunError) {
         let BridgeTask { ordinary, urgent, uplink, .. } = self;
         let mut opened = None;
         if let Some(urgent) = urgent {
@@ -206,7 +207,7 @@ impl BridgeTask {
                 // A hub of an earlier release refuses a connection for urgent topics. The ordinary connection goes on
                 // to the same address, and learns that from its grant.
                 Err(RunError::NoEdge) => uplink.iter_mut().for_each(Uplink::keep_address),
-                Err(error) => return (Lane::Urgent, error),
+                Err(error) => return (EdgeLane::Urgent, error),
             }
         }
         let states =
@@ -239,8 +240,8 @@ impl BridgeTask {
             ordinary.serve(opened, uplink.as_mut(), states).await.inspect_err(end)
         };
         match tokio::join!(urgent_lane, ordinary_lane) {
-            (Err(error), Err(RunError::OtherLane)) => (Lane::Urgent, error),
-            (_, ended) => (Lane::Ordinary, ended.expect_err("the ordinary lane is always needed")),
+            (Err(error), Err(RunError::OtherLane)) => (EdgeLane::Urgent, error),
+            (_, ended) => (EdgeLane::Ordinary, ended.expect_err("the ordinary lane is always needed")),
         }
     }
 }
@@ -271,15 +272,16 @@ impl LanePlan {
 
 impl LaneStates {
     /// Records whether the other broker has granted the subscriptions of `lane`. Returns whether the value has changed.
-    pub fn note_granted(&mut self, lane: Lane, are_granted: Option<bool>) -> bool {
-        let known = if lane == Lane::Urgent { &mut self.urgent_granted } else { &mut self.ordinary_granted };
+    pub fn note_granted(&mut self, lane: EdgeLane, are_granted: Option<bool>) -> bool {
+        let known =
+            if lane == EdgeLane::Urgent { &mut self.urgent_granted } else { &mut self.ordinary_granted };
         std::mem::replace(known, are_granted) != are_granted
     }
 
     /// Returns whether the session of `lane` (urgent or ordinary) may end its former subscriptions. The bridge's other
     /// session must have subscribed first, so that a moved topic has no gap.
-    pub fn may_unsubscribe(&self, lane: Lane) -> bool {
-        let other = if lane == Lane::Urgent { self.ordinary_granted } else { self.urgent_granted };
+    pub fn may_unsubscribe(&self, lane: EdgeLane) -> bool {
+        let other = if lane == EdgeLane::Urgent { self.ordinary_granted } else { self.urgent_granted };
         !self.has_urgent || other == Some(true)
     }
 }

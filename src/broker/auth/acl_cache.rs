@@ -8,7 +8,7 @@ use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
 use crate::access::edge::edge_name;
-use crate::access::rules::Rules;
+use crate::access::rules::ClientAccessRules;
 use crate::broker::client::{Attachment, Client, ClientState};
 use crate::broker::naming::{MemoValue, TopicMemo, is_own_bridge_state};
 use crate::broker::record::SessionRecord;
@@ -51,7 +51,7 @@ impl AclCache {
         }
         let identity = permissions.identity_for_rules(client);
         let acl = permissions.access_of(&identity).acl().cloned();
-        Rules::of(acl.as_deref(), &identity)?;
+        ClientAccessRules::of(acl.as_deref(), &identity)?;
         Some(Box::new(AclCache { acl, identity, last: None, decisions: TopicMemo::default() }))
     }
 
@@ -80,7 +80,7 @@ impl AclCache {
             return allowed.overlaps(publish);
         }
         let allowed = self.decisions.look_up(topic, || {
-            let rules = Rules::of(self.acl.as_deref(), &self.identity);
+            let rules = ClientAccessRules::of(self.acl.as_deref(), &self.identity);
             rules.map_or(Actions::PUBLISH, |rules| rules.publishes(client_id, topic))
         });
         self.last = Some((topic.as_str().into(), allowed));
@@ -129,7 +129,9 @@ impl Permissions {
             return if is_granted { Ok(()) } else { Err(Refusal::NotGranted) };
         }
         let access = self.access_of(identity);
-        let Some(rules) = Rules::of(access.acl().map(Arc::as_ref), identity) else { return Ok(()) };
+        let Some(rules) = ClientAccessRules::of(access.acl().map(Arc::as_ref), identity) else {
+            return Ok(());
+        };
         match operation {
             Operation::Publish(topic, _) if is_own_bridge_state(topic.as_str(), id) => Ok(()),
             Operation::Publish(topic, publish) => rules.check_publish(id, topic, publish),

@@ -8,9 +8,9 @@ use super::Permissions;
 use super::refused::ConnectRefused;
 use crate::access::edge::edge_name;
 use crate::access::jwt::looks_like_token;
-use crate::access::method::{AuthStep, Exchange};
+use crate::access::method::{AuthExchange, AuthStep};
 use crate::access::password::hashing::Verification;
-use crate::access::{Credentials, Denial, Identity, Verdict};
+use crate::access::{AccessVerdict, ClientCredentials, Denial, Identity};
 use crate::broker::client::Attachment;
 use crate::broker::context::IncidentKind;
 use crate::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
@@ -30,7 +30,7 @@ pub(crate) enum Authentication {
     /// The client's identity is known.
     Proved(ProvedIdentity),
     /// The client has to answer this challenge with an AUTH packet.
-    Asking(Box<dyn Exchange>, Vec<u8>),
+    Asking(Box<dyn AuthExchange>, Vec<u8>),
     /// The client's password is being checked.
     Hashing(Verification),
 }
@@ -73,11 +73,13 @@ impl Permissions {
         let (username, password) = (connect.username, connect.password);
         let peer_ip = peer.map(|peer| peer.ip());
         let client_id = connect.client_id;
-        let credentials = Credentials { client_id, username, password, certificate, peer: peer_ip };
+        let credentials = ClientCredentials { client_id, username, password, certificate, peer: peer_ip };
         match access.check(credentials) {
-            Verdict::Known(identity) => Ok(Authentication::Proved(ProvedIdentity { identity, said: None })),
-            Verdict::Denied(denial) => Err(self.deny(denial, connect, peer)),
-            Verdict::Hashing(verification) => Ok(Authentication::Hashing(verification)),
+            AccessVerdict::Known(identity) => {
+                Ok(Authentication::Proved(ProvedIdentity { identity, said: None }))
+            }
+            AccessVerdict::Denied(denial) => Err(self.deny(denial, connect, peer)),
+            AccessVerdict::Hashing(verification) => Ok(Authentication::Hashing(verification)),
         }
     }
 
@@ -170,7 +172,7 @@ impl Permissions {
 }
 
 /// Lets an Authentication Method answer the client's data.
-pub(crate) fn answer(exchange: &mut dyn Exchange, data: Option<&[u8]>) -> Result<AuthAnswer, Denial> {
+pub(crate) fn answer(exchange: &mut dyn AuthExchange, data: Option<&[u8]>) -> Result<AuthAnswer, Denial> {
     match exchange.step(data) {
         AuthStep::Continue(data) => Ok(AuthAnswer::Ask(data)),
         AuthStep::Done(identity, said) => {

@@ -7,7 +7,7 @@ use super::Permissions;
 use super::acl_cache::AclCache;
 use super::authz_callout::AuthzCallout;
 use crate::access::acl::Refusal;
-use crate::access::callout::actions::Action;
+use crate::access::callout::actions::CalloutAction;
 use crate::broker::client::Client;
 use crate::topic::Topic;
 
@@ -59,7 +59,7 @@ impl Authorizer {
         &mut self,
         permissions: &Permissions,
         client: &Client,
-        action: Action,
+        action: CalloutAction,
         target: AuthzTarget<'_>,
     ) -> AuthzDecision {
         if let Some(callout) = &self.callout
@@ -92,7 +92,7 @@ impl Authorizer {
     /// packet has to wait.
     pub fn request<'a>(
         &mut self,
-        actions: impl Iterator<Item = (Action, &'a str)> + Clone,
+        actions: impl Iterator<Item = (CalloutAction, &'a str)> + Clone,
         now: Instant,
     ) -> bool {
         self.callout.as_mut().is_some_and(|callout| callout.request(actions, now))

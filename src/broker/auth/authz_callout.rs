@@ -14,10 +14,10 @@ use super::authorizer::AuthzDecision;
 use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
-use crate::access::callout::actions::{Action, ActionService, Actor, ServiceVerdict};
+use crate::access::callout::actions::{ActionService, Actor, AuthzVerdict, CalloutAction};
 use crate::access::callout::reads::ServiceReads;
 use crate::access::edge::edge_name;
-use crate::access::rules::Rules;
+use crate::access::rules::ClientAccessRules;
 use crate::broker::client::{Attachment, Client};
 use crate::broker::naming::is_own_bridge_state;
 use crate::codec::packet::{Connect, ReasonCode};
@@ -42,7 +42,8 @@ pub(super) struct AuthzCallout {
 }
 
 /// The future of the authorization service's verdicts about one packet. `None` stands for a failed request.
-type PendingVerdicts = Pin<Box<dyn Future<Output = Vec<(Box<str>, Action, Option<ServiceVerdict>)>> + Send>>;
+type PendingVerdicts =
+    Pin<Box<dyn Future<Output = Vec<(Box<str>, CalloutAction, Option<AuthzVerdict>)>> + Send>>;
 
 /// The verdicts about a topic or filter.
 struct CachedVerdicts {
@@ -77,7 +78,7 @@ impl AuthzCallout {
                 client_id: client_id.into(),
                 username: identity.username().map(Into::into),
                 origin: attachment.map(Attachment::origin).unwrap_or_default(),
-                has_rules: Rules::of(access.acl().map(Arc::as_ref), identity).is_some(),
+                has_rules: ClientAccessRules::of(access.acl().map(Arc::as_ref), identity).is_some(),
             }),
             is_mounted: !identity.mountpoint().is_empty(),
             known: HashMap::new(),
@@ -89,8 +90,8 @@ impl AuthzCallout {
 
     /// Decides about an action of the current packet by the cached verdicts. If the request to the service has failed
     /// and there is no earlier verdict, the action is denied.
-    pub fn decide(&self, action: Action, topic: &str) -> AuthzDecision {
-        let is_publish = matches!(action, Action::Publish { .. });
+    pub fn decide(&self, action: CalloutAction, topic: &str) -> AuthzDecision {
+        let is_publish = matches!(action, CalloutAction::Publish { .. });
         if is_publish && !self.is_mounted && is_own_bridge_state(topic, &self.actor.client_id) {
             return AuthzDecision::Allow;
         }
@@ -107,7 +108,7 @@ impl AuthzCallout {
     /// [`AuthzCallout::poll`].
     pub fn request<'a>(
         &mut self,
-        actions: impl Iterator<Item = (Action, &'a str)> + Clone,
+        actions: impl Iterator<Item = (CalloutAction, &'a str)> + Clone,
         now: Instant,
     ) -> bool {
         self.packet_time = (!std::mem::take(&mut self.is_answered)).then_some(now);
@@ -118,7 +119,7 @@ impl AuthzCallout {
             self.known.clear();
         }
         let unknown = actions.filter(|(action, topic)| self.decide(*action, topic) == AuthzDecision::Wait);
-        let unknown: Vec<(Box<str>, Action)> =
+        let unknown: Vec<(Box<str>, CalloutAction)> =
             unknown.map(|(action, topic)| (topic.into(), action)).collect();
         let (service, actor) = (self.service.clone(), self.actor.clone());
         self.answers = Some(Box::pin(async move {
@@ -153,7 +154,7 @@ impl AuthzCallout {
 }
 
 impl CachedVerdicts {
-    fn note(&mut self, actions: Actions, verdict: ServiceVerdict, now: Instant) {
+    fn note(&mut self, actions: Actions, verdict: AuthzVerdict, now: Instant) {
         let until = now + verdict.max_age;
         if self.until <= now {
             self.asked = Actions::NONE;
@@ -190,7 +191,7 @@ impl Permissions {
     ) -> Option<impl Future<Output = Result<(), ReasonCode>> + Send + use<>> {
         let will = connect.will.as_ref()?;
         let callout = AuthzCallout::new(self, connect.client_id, identity, Some(attachment))?;
-        let action = Action::Publish { qos: will.qos as u8, retain: will.retain };
+        let action = CalloutAction::Publish { qos: will.qos as u8, retain: will.retain };
         if callout.decide(action, will.topic.as_str()) == AuthzDecision::Allow {
             return None;
         }

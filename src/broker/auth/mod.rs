@@ -28,7 +28,7 @@ use crate::access::{Access, AccessConfig, DenialLog, Identity};
 use crate::broker::context::BrokerContext;
 use crate::broker::sessions::Sessions;
 use crate::broker::tables::ClusterTables;
-use crate::pki::revocation::Revoked;
+use crate::pki::revocation::RevokedCertificates;
 pub(crate) use acl_cache::Operation;
 use acl_denials::Denials;
 pub(crate) use authentication::{AuthAnswer, Authentication, ProvedIdentity, answer, auth};
@@ -49,7 +49,7 @@ pub struct Permissions {
     generation: Arc<AtomicU64>,
     /// The client certificates that have been revoked since the start. Handshakes refuse those that were revoked
     /// before.
-    revoked: RwLock<Arc<Revoked>>,
+    revoked: RwLock<Arc<RevokedCertificates>>,
     /// The replicated tables with the users, bans and edges that operators have added on any node.
     pub(super) tables: Arc<ClusterTables>,
     /// Held while changed users are given to the access control. Taken before any other lock.
@@ -100,7 +100,7 @@ impl Permissions {
     }
 
     /// Returns the client certificates that have been revoked since the start.
-    pub(super) fn revoked(&self) -> RwLockReadGuard<'_, Arc<Revoked>> {
+    pub(super) fn revoked(&self) -> RwLockReadGuard<'_, Arc<RevokedCertificates>> {
         self.revoked.read()
     }
 
@@ -115,7 +115,7 @@ impl Permissions {
 
     /// Disconnects the clients whose certificates are revoked. Returns their number. It looks at every session, so it
     /// takes some time.
-    pub fn replace_revoked(&self, revoked: Arc<Revoked>) -> usize {
+    pub fn replace_revoked(&self, revoked: Arc<RevokedCertificates>) -> usize {
         // A client that connects meanwhile is either found here, or sees the new list.
         *self.revoked.write() = revoked.clone();
         if revoked.is_empty() {

@@ -2,7 +2,7 @@
 
 use super::Permissions;
 use super::authentication::{AuthAnswer, answer};
-use crate::access::method::Exchange;
+use crate::access::method::AuthExchange;
 use crate::access::{Denial, Identity};
 use crate::broker::client::Client;
 use crate::codec::packet::{Auth, ReasonCode};
@@ -12,7 +12,7 @@ use crate::machine::clock;
 pub(crate) struct ReAuthentication {
     method: Box<str>,
     /// The current exchange, if there is one. Other packets are handled meanwhile.
-    exchange: Option<Box<dyn Exchange>>,
+    exchange: Option<Box<dyn AuthExchange>>,
 }
 
 /// The answer to an AUTH packet.

@@ -11,7 +11,7 @@ use crate::cluster::Cluster;
 use crate::cluster::host::{GroupEntry, SharedMessage};
 use crate::cluster::shared::BacklogKey;
 use crate::codec::packet::QoS;
-use crate::history::Page;
+use crate::history::HistoryPage;
 use crate::machine::clock::{self, Clocks};
 use crate::message::{DeliveryToken, QueuedMessage};
 use crate::session::saved::SavedQueued;
@@ -109,7 +109,7 @@ impl Imports {
         let share = messages.peek().and_then(|(_, queued)| Some(queued.token.as_ref()?.share().clone()));
         let Some((share, cluster)) = share.zip(self.context.cluster()) else { return };
         if let BacklogKey::Records(part) = BacklogKey::from_stored(share.clone()) {
-            let pages = messages.map(|(last, it)| (Page(it.message.payload().clone()), last));
+            let pages = messages.map(|(last, it)| (HistoryPage(it.message.payload().clone()), last));
             return cluster
                 .shared
                 .with_backlogs(|it| pages.for_each(|(page, last)| it.import_page(&part, page, last)));

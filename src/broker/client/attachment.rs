@@ -12,7 +12,7 @@ use smol_str::SmolStr;
 use tokio::sync::oneshot;
 
 use crate::access::origin::ClientOrigin;
-use crate::pki::revocation::{Revoked, ShownCertificate};
+use crate::pki::revocation::{RevokedCertificates, ShownCertificate};
 
 /// Writes to a connection's socket from any task, without waiting. Only plain TCP supports this. With other transports,
 /// the connection's own task writes.
@@ -156,7 +156,7 @@ impl Attachment {
     }
 
     /// Ends the connection if the client's certificate is revoked. Returns whether it is.
-    pub(in crate::broker) fn end_if_revoked(&self, revoked: &Revoked) -> bool {
+    pub(in crate::broker) fn end_if_revoked(&self, revoked: &RevokedCertificates) -> bool {
         let is_revoked = self.certificate.as_ref().is_some_and(|shown| revoked.has_any(&shown.chain));
         if is_revoked {
             self.signal.close(Close::CertificateRevoked);

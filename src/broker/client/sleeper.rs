@@ -19,8 +19,8 @@ use crate::broker::record::PackedRecord;
 use crate::message::QueuedMessage;
 use crate::session::frames::Frames;
 use crate::session::image::MessageProgress;
-use crate::session::version::Version;
-use crate::session::{Delivery, PackedProgress, PackedQueue, Session};
+use crate::session::version::SessionVersion;
+use crate::session::{DeliveryOptions, PackedProgress, PackedQueue, Session};
 
 /// The persistent session of an offline client, packed to save memory.
 pub struct Sleeper {
@@ -38,13 +38,13 @@ pub struct NewMessages {
     pub messages: SmallVec<[QueuedMessage; 1]>,
     /// The session's delivery progress, its version, and whether packet identifiers are reserved. Set only if the
     /// messages begin a new branch of the version, which has to be saved.
-    pub progress: Option<Box<(MessageProgress, Version, bool)>>,
+    pub progress: Option<Box<(MessageProgress, SessionVersion, bool)>>,
 }
 
 /// The fields of a packed offline session that have to be decoded to save a new message.
 #[derive(Serialize, Deserialize)]
 struct SleeperHead {
-    version: Version,
+    version: SessionVersion,
     progress: PackedProgress,
     epoch: u64,
     number: u64,
@@ -74,7 +74,7 @@ impl Sleeper {
         &mut self,
         client: &Arc<Client>,
         frames: &mut Frames<'_>,
-        delivery: Delivery<'_>,
+        delivery: DeliveryOptions<'_>,
     ) -> Option<&Arc<DurabilityGate>> {
         let (before, is_noted) = (self.counts(0), self.has_new());
         if !self.queue.push(frames, delivery, self.sleepers.blocks()) {

@@ -16,7 +16,7 @@ use crate::backlog::{Blocks, PackedBacklog};
 use crate::cluster::Cluster;
 use crate::machine::clock;
 use crate::message::QueuedMessage;
-use crate::session::saved::SavedMessages;
+use crate::session::saved::SavedSessionState;
 
 /// The shared bookkeeping of a node's packed offline sessions, and the context for unpacking them. Its locks are taken
 /// under a client's lock.
@@ -72,7 +72,7 @@ impl Sleepers {
         self: &Arc<Self>,
         client: Weak<Client>,
         number: u64,
-        messages: SavedMessages,
+        messages: SavedSessionState,
         replicated: u64,
     ) -> SessionSaveState {
         SessionSaveState {

@@ -11,7 +11,7 @@ use super::sleepers::Sleepers;
 use super::unsaved_turn::UnsavedTurn;
 use super::{Client, ClientState};
 use crate::custody::id_reserve::{IdReserve, IdSupply};
-use crate::session::saved::SavedMessages;
+use crate::session::saved::SavedSessionState;
 
 /// If a subscriber has more unacknowledged messages than this, a publisher does not wait for its acknowledgement, and
 /// the new message is saved instead.
@@ -32,7 +32,7 @@ pub struct SessionSaveState {
     pub needs_messages: bool,
     /// Whether the session has unsaved changes other than messages, such as subscriptions or its will.
     pub is_record_changed: bool,
-    pub messages: SavedMessages,
+    pub messages: SavedSessionState,
     /// The number of the last replica of this node that was sent the whole session.
     pub replicated: u64,
     pub parts: StoredParts,

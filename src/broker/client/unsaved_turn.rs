@@ -15,7 +15,7 @@ use super::attachment::Close;
 use super::gated_output::DurabilityGate;
 use crate::cluster::host::{Confirm, Receipt};
 use crate::machine::clock;
-use crate::session::ack_ring::Slot;
+use crate::session::ack_ring::AckSlot;
 
 /// The kind of sender that waits until its messages to persistent sessions are acknowledged or saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub enum WaiterKind {
 #[derive(Debug)]
 pub enum Waiter {
     /// A publisher on this node, with the acknowledgement slot of its first publish that went to a persistent session.
-    Publisher(Arc<Client>, Slot),
+    Publisher(Arc<Client>, AckSlot),
     /// Another node, with the receipt for its first forwarded message that went to a persistent session.
     Origin(Receipt),
 }
@@ -160,7 +160,7 @@ impl Confirm for Client {
     fn confirm(&self, receipts: &[Receipt], now: Instant) {
         let mut state = self.lock();
         for receipt in receipts {
-            state.session.confirm(Slot(receipt.slot));
+            state.session.confirm(AckSlot(receipt.slot));
         }
         state.note_confirmed();
         drop(state);

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use super::attachment::{Attachment, Close, Signal};
 use super::guard::ClientGuard;
 use super::{Client, ClientState};
-use crate::session::Sent;
+use crate::session::SentPacketCounts;
 use crate::session::outbox::{MAX_SLICES, Outbox};
 
 /// Most times in a row that a task writes an outbox which other tasks keep filling.
@@ -19,7 +19,7 @@ pub struct WriteStats {
     /// Number of bytes that the socket accepted.
     pub bytes: u64,
     /// Number of packets that were put into the outbox.
-    pub packets: Sent,
+    pub packets: SentPacketCounts,
     /// The time from reading a message to writing it, if the connection's task had to write it.
     pub delay: Option<Duration>,
     /// Whether nothing is left to write.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::ClientConnector;
 use crate::access::edge::{edge_name, edge_session};
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::access::{Denial, Identity};
 use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason};
 use crate::broker::auth::{ConnectRefused, ProvedIdentity};
@@ -371,7 +371,7 @@ impl ClientConnector {
     fn greeting(&self, edge: &EdgeRights) -> Vec<(&'static str, String)> {
         let mut properties = vec![(EDGE_GRANT, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
         properties.push((EDGE_CERTIFICATES, String::new()));
-        let urgent = edge_session(&edge.name, Lane::Urgent);
+        let urgent = edge_session(&edge.name, EdgeLane::Urgent);
         properties.extend(self.sessions.exists(&urgent).then(|| (EDGE_URGENT, String::new())));
         properties.extend(self.sessions.filters_of(&urgent).into_iter().map(|filter| (EDGE_URGENT, filter)));
         properties

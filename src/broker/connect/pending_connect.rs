@@ -9,7 +9,7 @@ use super::ClientConnector;
 use super::open::Connected;
 use super::takeover_order::QueuedConnect;
 use crate::access::Identity;
-use crate::access::method::Exchange;
+use crate::access::method::AuthExchange;
 use crate::access::password::hashing::Verification;
 use crate::broker::auth::{AuthAnswer, ConnectRefused, ProvedIdentity, answer, auth};
 use crate::broker::client::Attachment;
@@ -46,7 +46,7 @@ pub(super) enum ConnectStage {
     /// The client's password is being checked.
     Hashing(Verification),
     /// The client authenticates with AUTH packets, and the next one is awaited.
-    Exchanging(Box<dyn Exchange>),
+    Exchanging(Box<dyn AuthExchange>),
     /// The client's identity is known.
     Known(ProvedIdentity),
     /// The CONNECT waits for the client's former connections to handle their input, and for the session to move here.

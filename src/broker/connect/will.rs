@@ -7,7 +7,7 @@ use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::access::edge::edge_name;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::broker::auth::ConnectRefused;
 use crate::broker::naming::edge_topic;
 use crate::broker::record::PendingWill;
@@ -59,7 +59,7 @@ impl ClientConnector {
     /// the hub sets the will itself: a retained `0` on the edge node's `state` topic.
     pub(super) fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
         if let Some(topic) = edge_name(connect.client_id).map(|name| edge_topic(name, "state")) {
-            (Lane::of_session(connect.client_id).0 == Lane::Ordinary).then_some(())?;
+            (EdgeLane::of_session(connect.client_id).0 == EdgeLane::Ordinary).then_some(())?;
             let (topic, qos) = (Topic::new(&topic).ok()?, QoS::AtLeastOnce);
             let will = Will { topic, payload: b"0", qos, retain: true, properties: Properties::NONE };
             return Some(Box::new(PendingWill::of(&will)));

@@ -12,7 +12,7 @@ use crate::broker::client::{
 use crate::cluster::stream::grace_period::GraceGuard;
 use crate::codec::packet::QoS;
 use crate::observation::trace::{Happening, TraceEvent};
-use crate::session::{Delivered, DropReason, Sent};
+use crate::session::{Delivered, DropReason, SentPacketCounts};
 
 /// Collects the clients to flush and the metric counts during one turn: the work that the task of a connection, a link
 /// or a timer does before it yields.
@@ -45,7 +45,7 @@ pub struct TurnBatch {
     /// Bytes that were read from the client.
     pub bytes_in: u64,
     bytes_out: u64,
-    packets_out: Sent,
+    packets_out: SentPacketCounts,
     packets_in: [u64; 16],
     received: [u64; 3],
     delivered: [u64; 3],
@@ -104,7 +104,7 @@ impl TurnBatch {
             keeps_own: false,
             bytes_in: 0,
             bytes_out: 0,
-            packets_out: Sent::default(),
+            packets_out: SentPacketCounts::default(),
             packets_in: [0; 16],
             received: [0; 3],
             delivered: [0; 3],
@@ -393,7 +393,12 @@ impl TurnBatch {
     }
 }
 
-fn count(written: &WriteStats, bytes: &mut u64, packets: &mut Sent, delay: &mut Option<Duration>) {
+fn count(
+    written: &WriteStats,
+    bytes: &mut u64,
+    packets: &mut SentPacketCounts,
+    delay: &mut Option<Duration>,
+) {
     *bytes += written.bytes;
     packets.add(written.packets);
     *delay = (*delay).max(written.delay);

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use super::BrokerContext;
 use crate::backlog::Run;
 use crate::message::{DeliveryToken, Message, PortableToken};
-use crate::session::image::Accept;
+use crate::session::image::MessageAcceptor;
 
 /// Lets sessions share equal messages. It finds them by the hash of their publish identifier, or else of their content.
 #[derive(Debug, Default)]
@@ -46,7 +46,7 @@ impl MessageInterner {
     }
 }
 
-impl Accept for BrokerContext {
+impl MessageAcceptor for BrokerContext {
     fn accept_token(&self, token: PortableToken) -> DeliveryToken {
         match self.cluster.get() {
             Some(cluster) => cluster.shared.accept_token(token),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{Deliverer, DeliveryCause, is_diverted};
 use crate::access::edge::edge_name;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::backlog::{BacklogReceiver, EndReason, Exit, LoadedRun, LossReason};
 use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::{BrokerContext, TurnBatch};
@@ -73,7 +73,7 @@ impl Deliverer {
             let record = &state.record;
             let is_wanted = |topic: Topic<'_>| {
                 // The urgent session of a bridge or an edge keeps a message even if its topic is no longer urgent.
-                let is_subscribed = lane_of(client.id()) == Some(Lane::Urgent)
+                let is_subscribed = lane_of(client.id()) == Some(EdgeLane::Urgent)
                     || record
                         .subscriptions
                         .keys()

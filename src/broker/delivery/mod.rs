@@ -30,7 +30,7 @@ use crate::message::{ApplicationMessage, DeliveryToken, Message, PublishId, Queu
 use crate::router::{CombinedOptions, Local, Match, MatchOptions};
 use crate::rules::RuleEvent;
 use crate::session::frames::Frames;
-use crate::session::{Delivered, Delivery, DropReason, MessageSource, Session};
+use crate::session::{Delivered, DeliveryOptions, DropReason, MessageSource, Session};
 use crate::topic::Topic;
 pub use corrector::Corrector;
 pub(super) use late::exit_of_unreadable;
@@ -171,7 +171,7 @@ impl Deliverer {
             ),
             DeliveryCause::Live | DeliveryCause::Shared(..) => return Err(Skipped::Unfit),
         };
-        let delivery = Delivery { qos: granted, retain, identifiers, token };
+        let delivery = DeliveryOptions { qos: granted, retain, identifiers, token };
         let delivered = match occasion {
             DeliveryCause::Late(source, _) => state.session.deliver_from(source, frames, delivery),
             _ => state.session.deliver(frames, delivery),
@@ -273,7 +273,7 @@ impl Deliverer {
     ) {
         let (client, application) = (&local.subscriber.0, frames.application());
         let (qos, retain) = (application.qos.min(local.qos), application.retain && local.retain_as_published);
-        let delivery = Delivery { qos, retain, identifiers: &local.identifiers, token: None };
+        let delivery = DeliveryOptions { qos, retain, identifiers: &local.identifiers, token: None };
         match (local.restricted || local.identifiers.len() > 1, qos) {
             (false, QoS::AtMostOnce) if !self.rules.listen_to(RuleEvent::DeliveryDropped) => {
                 batch.count_delivered(Delivered::Dropped(DropReason::Offline), qos);

@@ -16,7 +16,7 @@ use crate::custody::SessionPart;
 use crate::machine::clock::{self, Clocks};
 use crate::session::Session;
 use crate::session::image::NUMBER_MAX;
-use crate::session::saved::SavedMessages;
+use crate::session::saved::SavedSessionState;
 use crate::session::version::Rank;
 use crate::thin::ThinCollect;
 use crate::topic::SubscriptionFilter;
@@ -27,7 +27,7 @@ const RESTORED_WILL_WAITS: Duration = Duration::from_secs(3);
 /// Where the snapshot of a session comes from.
 pub enum ImageSource<'a> {
     /// This node's disk, with the session's number there and the messages that are saved for it.
-    Disk(u64, Box<SavedMessages>),
+    Disk(u64, Box<SavedSessionState>),
     /// The session's former owner. Messages of the origins in the list may still be on their way here.
     Move(&'a [u64]),
     /// The replica of a lost node, with the positions from which the session has to read the publishes sent to that

@@ -14,7 +14,7 @@ use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_of;
 use crate::custody::SessionPart;
 use crate::machine::clock::Clocks;
-use crate::session::saved::SavedMessages;
+use crate::session::saved::SavedSessionState;
 
 impl Installer {
     pub(crate) fn restore_session(&self, restored: RestoredSession) -> Result<(), MalformedSession> {
@@ -23,8 +23,10 @@ impl Installer {
         let connected = Stamp(image.rank().connected);
         let is_changed = reserves_ids || is_damaged || !image.ancestry.version.is_known();
         let may_be_behind = image.body.progress.positions.is_some();
-        let (client, source) =
-            (image.head.client.clone(), ImageSource::Disk(number, Box::new(SavedMessages::of(&image.body))));
+        let (client, source) = (
+            image.head.client.clone(),
+            ImageSource::Disk(number, Box::new(SavedSessionState::of(&image.body))),
+        );
         self.create_from_image(image, Stamp(claim), source)?;
         let installed = self.sessions.find(&client);
         if let Some(client) = installed.as_ref().filter(|_| is_changed || may_be_behind) {

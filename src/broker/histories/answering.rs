@@ -2,12 +2,12 @@
 
 use super::Histories;
 use crate::cluster::shared::StoredPage;
-use crate::history::{Answer, LOST, NextPage, Page, Part, Query, scan};
+use crate::history::{HistoryPage, HistoryPart, LOST, NextPage, Query, ScanAnswer, scan};
 
 impl Histories {
     /// Answers a query from this node's history records. `is_far` means that the reader is in another site, so
     /// `local_topics` are withheld. Blocks the thread to read the disk.
-    pub fn answer(&self, query: &Query, is_far: bool) -> Answer {
+    pub fn answer(&self, query: &Query, is_far: bool) -> ScanAnswer {
         let now = self.now();
         let keys: Vec<_> = self.context.with_groups(|backlogs| {
             backlogs.close_pages();
@@ -26,15 +26,16 @@ impl Histories {
     }
 
     /// Reads the first page (group of history records) in `part` that ends after this timestamp. Blocks the thread.
-    pub(super) fn read_page_after(&self, part: &Part, stamp: u64) -> NextPage {
+    pub(super) fn read_page_after(&self, part: &HistoryPart, stamp: u64) -> NextPage {
         match self.context.with_groups(|it| it.page_after(part, stamp)) {
             None => NextPage::End,
             Some(StoredPage { last, content: Ok(page), .. }) => NextPage::Page(page, last),
             Some(StoredPage { last, content: Err(run), .. }) => match self.context.blocks.load_now(&run) {
                 None => NextPage::Missing,
-                Some(loaded) => {
-                    NextPage::Page(loaded.first_payload().map_or_else(|| Page::tombstone(LOST), Page), last)
-                }
+                Some(loaded) => NextPage::Page(
+                    loaded.first_payload().map_or_else(|| HistoryPage::tombstone(LOST), HistoryPage),
+                    last,
+                ),
             },
         }
     }

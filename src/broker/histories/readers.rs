@@ -15,7 +15,10 @@ use crate::broker::delivery::{ReadRights, StoredAccess, StoredSource};
 use crate::broker::record::ReplayProgress;
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::history::POSSIBLY_LOST;
-use crate::history::{AFTERLIFE, Content, Found, History, Position, Record, Request, Start, gap_topic};
+use crate::history::{
+    AFTERLIFE, FoundSpan, History, HistoryPosition, HistoryRecord, ReplayRequest, ReplayStart, SpanContent,
+    gap_topic,
+};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::MatchOptions;
@@ -43,7 +46,7 @@ pub struct HistoryReader {
     epoch: u64,
     /// Whether the subscription has no filter of its own, and so reads all that the history has ever recorded.
     reads_all: bool,
-    /// See [`Request::prefix`].
+    /// See [`ReplayRequest::prefix`].
     prefix: String,
     rights: Option<ReadRights>,
     /// Whether the client was told of a gap, and has got no record since.
@@ -78,7 +81,7 @@ impl HistoryReader {
     }
 
     /// Returns which records the reader has received, after forgetting the recordings that have expired by `now`.
-    pub fn position(&self, max_age: u64, now: u64) -> Option<Position> {
+    pub fn position(&self, max_age: u64, now: u64) -> Option<HistoryPosition> {
         self.with_reading(|reading| {
             reading.position.forget_through(now.saturating_sub(max_age + 2 * AFTERLIFE));
             reading.position.clone()
@@ -104,9 +107,9 @@ impl Histories {
         client: &Client,
         filter: &TopicFilter,
         offset: Option<&str>,
-    ) -> Result<Start, (ReasonCode, String)> {
+    ) -> Result<ReplayStart, (ReasonCode, String)> {
         let invalid = |reason: &str| (ReasonCode::TopicFilterInvalid, reason.to_owned());
-        let request = Request::parse(filter.as_str())
+        let request = ReplayRequest::parse(filter.as_str())
             .ok_or(invalid("write $replay/NAME/FROM/FILTER, such as $replay/farm/1h/farm/#"))?;
         let start =
             request.start(offset, self.now(), &jiff::tz::TimeZone::system()).map_err(|why| invalid(&why))?;
@@ -137,7 +140,7 @@ impl Histories {
         for (text, reading) in record.readings.if_allocated().into_iter().flatten() {
             if let Some((_, room)) = reading.task.as_ref().filter(|(of, _)| *of == epoch) {
                 room.notify_one();
-            } else if let Some(request) = Request::parse(text.as_str())
+            } else if let Some(request) = ReplayRequest::parse(text.as_str())
                 && let Some(filter) = request.whole_filter(record.identity.mountpoint())
             {
                 let (history, room) = (request.history.to_owned(), Arc::new(Notify::new()));
@@ -171,7 +174,7 @@ impl Histories {
 
     /// Empties a record that the service at `acl_url` denies to a reader. Returns `false` until the service has answered, which
     /// notifies [`HistoryReader::room`]. The access rules are applied later, in [`Histories::deliver`].
-    pub fn screen(&self, reader: &mut HistoryReader, history: &History, found: &mut Found) -> bool {
+    pub fn screen(&self, reader: &mut HistoryReader, history: &History, found: &mut FoundSpan) -> bool {
         let source = StoredSource {
             subscription: &reader.subscription,
             qos: QoS::AtLeastOnce,
@@ -179,12 +182,12 @@ impl Histories {
             answered: &reader.room,
         };
         let rights = self.delivery.present_rights(&reader.client, source, &mut reader.rights);
-        let (true, Content::Record(body)) = (rights.has_service(), &found.content) else { return true };
-        let Some(record) = Record::read(body) else { return true };
+        let (true, SpanContent::Record(body)) = (rights.has_service(), &found.content) else { return true };
+        let Some(record) = HistoryRecord::read(body) else { return true };
         let access = self.delivery.check_stored(&reader.client, source, &mut reader.rights, record.topic);
         drop(record);
         if access == StoredAccess::Denied {
-            found.content = Content::Nothing;
+            found.content = SpanContent::Nothing;
         }
         !matches!(access, StoredAccess::Unknown | StoredAccess::Unanswered)
     }
@@ -194,7 +197,7 @@ impl Histories {
         &self,
         reader: &mut HistoryReader,
         history: &History,
-        mut next: impl FnMut() -> Option<Found>,
+        mut next: impl FnMut() -> Option<FoundSpan>,
     ) -> ReplayOutcome {
         let (mut batch, mut text, client) =
             (TurnBatch::new(clock::now()), String::new(), reader.client.clone());
@@ -217,7 +220,7 @@ impl Histories {
                 break;
             }
             let Some(found) = has_room.then(&mut next) else { break };
-            let Some(Found { track, after, stamp, content }) = found else {
+            let Some(FoundSpan { track, after, stamp, content }) = found else {
                 turn = ReplayOutcome::Done;
                 break;
             };
@@ -225,8 +228,8 @@ impl Histories {
                 (reading.awaits_last || reading.position.wants(track, stamp), reading.began);
             // Records deleted before `max_age` are a gap, unless the replay is just starting at the first or last
             // available record.
-            let is_hole =
-                stamp > oldest && (reader.has_begun || !matches!(reading.start, Start::At(0) | Start::Last));
+            let is_hole = stamp > oldest
+                && (reader.has_begun || !matches!(reading.start, ReplayStart::At(0) | ReplayStart::Last));
             let is_missed = |ended: u64| {
                 is_hole
                     || began
@@ -238,7 +241,7 @@ impl Histories {
             };
             reading.position.add(track, after, stamp);
             match &content {
-                Content::Record(body) if is_new && let Some(record) = Record::read(body) => {
+                SpanContent::Record(body) if is_new && let Some(record) = HistoryRecord::read(body) => {
                     if options.no_local && record.client == client.own_id() {
                         continue;
                     }
@@ -270,7 +273,7 @@ impl Histories {
                         );
                     }
                 }
-                Content::Gap(ended) if is_new && is_missed(*ended) && !reader.is_in_gap => {
+                SpanContent::Gap(ended) if is_new && is_missed(*ended) && !reader.is_in_gap => {
                     let is_possible = *ended == POSSIBLY_LOST;
                     reader.is_in_gap = !is_possible;
                     self.tell_of_gap(&client, state, history, (options, stamp, is_possible), &mut batch);

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use super::Histories;
-use crate::history::{NextPage, Part};
+use crate::history::{HistoryPart, NextPage};
 
 /// The most pages (groups of history records) that get corrected timestamps in one call. Other periodic work waits
 /// meanwhile.
@@ -15,8 +15,8 @@ const PAGES_A_TURN: usize = 16;
 
 /// The progress of moving history records with timestamps in the future to a new sequence with corrected timestamps.
 pub(super) struct Redating {
-    from: Arc<Part>,
-    to: Part,
+    from: Arc<HistoryPart>,
+    to: HistoryPart,
     /// The timestamp up to which the records in `from` have been moved.
     reached: u64,
 }
@@ -59,7 +59,7 @@ impl Histories {
             "records that were made while the time was ahead get earlier timestamps"
         );
         Some(Redating {
-            to: Part::begin(&from.history, from.recorder, from.born - shift),
+            to: HistoryPart::begin(&from.history, from.recorder, from.born - shift),
             reached: from.born,
             from,
         })

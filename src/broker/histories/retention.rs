@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::Histories;
 use crate::backlog::{BacklogReceiver, Exit, KeptBy, LossReason, Publishes, Retention};
-use crate::history::{AFTERLIFE, HistoryConfig, LOST, POSSIBLY_LOST, Page, Part};
+use crate::history::{AFTERLIFE, HistoryConfig, HistoryPage, HistoryPart, LOST, POSSIBLY_LOST};
 use crate::machine::clock;
 use crate::thin::{ThinCollect, ThinSort};
 
@@ -23,7 +23,7 @@ pub struct HistorySize {
 
 /// The current size and time range of a part: the records that this node holds of one process's recording of a history.
 pub(super) struct SizedPart {
-    pub key: Arc<Part>,
+    pub key: Arc<HistoryPart>,
     pub bytes: usize,
     /// The last timestamp in the oldest page of records. `None` if only a marker for deleted records is left.
     pub oldest: Option<u64>,
@@ -92,8 +92,8 @@ impl Histories {
     pub(in crate::broker) fn mark_gap(&self, lacks_replica: bool) {
         let ended = if lacks_replica { LOST } else { POSSIBLY_LOST };
         for history in self.router.histories().iter() {
-            let (part, now) = (Part::begin(&history.config.name, 0, 0), self.now());
-            self.context.with_groups(|it| it.import_page(&part, Page::tombstone(ended), now));
+            let (part, now) = (HistoryPart::begin(&history.config.name, 0, 0), self.now());
+            self.context.with_groups(|it| it.import_page(&part, HistoryPage::tombstone(ended), now));
         }
     }
 
@@ -182,7 +182,7 @@ impl Histories {
     }
 
     /// Deletes the oldest page of records in `key`. Returns the bytes freed, and the last timestamp of the next page.
-    pub(super) fn end_oldest_page(&self, key: &Arc<Part>, ended: u64) -> (usize, Option<u64>) {
+    pub(super) fn end_oldest_page(&self, key: &Arc<HistoryPart>, ended: u64) -> (usize, Option<u64>) {
         self.context
             .with_groups(|it| (it.end_oldest_page(key, ended), it.oldest_page(key).map(|page| page.last)))
     }

@@ -6,10 +6,10 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId};
 
 use super::entries::{for_each, write};
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table with the number of the last saved batch of each incarnation of the node.
-pub(super) const BATCHES: Table = Table("batches");
+pub(super) const BATCHES: StoreTable = StoreTable("batches");
 /// The most earlier incarnations whose last batch is remembered. The replica of an older incarnation is merged session
 /// by session.
 const STARTS_MAX: usize = 16;
@@ -65,7 +65,7 @@ impl Batches {
     }
 
     /// Gives a batch of the incarnation `me` its number.
-    pub fn number(&self, me: &IncarnationId, changes: &mut Changes) {
+    pub fn number(&self, me: &IncarnationId, changes: &mut StoreChanges) {
         let mut numbers = self.0.lock();
         (numbers.last, numbers.start) = (numbers.last + 1, Some(me.incarnation));
         changes.put(BATCHES, &write(me), write(&numbers.last));

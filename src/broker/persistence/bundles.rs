@@ -11,11 +11,11 @@ use serde::{Deserialize, Serialize};
 
 use super::entries::{for_each_raw, read_number, write_after};
 use super::sessions::{PROGRESS, QUEUED, queued_key};
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of bundles, each with the new messages of several offline sessions. The key is the bundle's
 /// [number](bundle_of), and the value is its [`BundledMessage`]s, one after the other.
-pub(super) const BUNDLES: Table = Table("bundles");
+pub(super) const BUNDLES: StoreTable = StoreTable("bundles");
 /// The most sessions whose new messages share one store entry (a bundle). The entry is rewritten whenever one of them
 /// changes.
 const SESSIONS_MAX: u64 = 64;
@@ -83,7 +83,7 @@ impl Bundles {
 
     /// Moves a session's messages from the entry that it shares with other sessions into entries of their own. Call
     /// this before any other change of the session is written.
-    pub fn take_out(&mut self, session: u64, changes: &mut Changes) {
+    pub fn take_out(&mut self, session: u64, changes: &mut StoreChanges) {
         let number = bundle_of(session);
         if self.stored.get_mut(&number).is_some_and(|bundle| take_out(bundle, session, changes)) {
             self.new.entry(number).or_default();
@@ -95,7 +95,7 @@ impl Bundles {
 
     /// Ends a batch: splits some older bundles into an entry for each message, and writes the bundles that have
     /// changed.
-    pub fn finish_batch(&mut self, changes: &mut Changes) {
+    pub fn finish_batch(&mut self, changes: &mut StoreChanges) {
         let mut unpacked = 0;
         while unpacked < TURN_BYTES
             && let Some((number, bundle)) = self.stored.pop_first()
@@ -117,7 +117,7 @@ impl Bundles {
 }
 
 impl BundledMessage<'_> {
-    fn put(&self, changes: &mut Changes) {
+    fn put(&self, changes: &mut StoreChanges) {
         changes.put(QUEUED, &queued_key(self.session, self.number), self.queued.to_vec());
         self.progress
             .inspect(|progress| changes.put(PROGRESS, &self.session.to_be_bytes(), progress.to_vec()));
@@ -125,7 +125,7 @@ impl BundledMessage<'_> {
 }
 
 /// Moves the messages of `session` from `bundle` into entries of their own. Returns whether there were any.
-fn take_out(bundle: &mut Vec<u8>, session: u64, changes: &mut Changes) -> bool {
+fn take_out(bundle: &mut Vec<u8>, session: u64, changes: &mut StoreChanges) -> bool {
     let taken = additions(bundle).filter(|it| it.session == session).inspect(|it| it.put(changes)).count();
     if taken > 0 {
         let others = additions(bundle).filter(|it| it.session != session);
@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     /// Returns what a start finds after these changes.
-    fn unpacked(disk: &Changes) -> Vec<(Table, Vec<u8>, Vec<u8>)> {
+    fn unpacked(disk: &StoreChanges) -> Vec<(StoreTable, Vec<u8>, Vec<u8>)> {
         let mut all = disk.clone();
         let bundles = disk.iter().filter(|(table, ..)| *table == BUNDLES).filter_map(|(.., bundle)| bundle);
         bundles.flat_map(additions).for_each(|it| it.put(&mut all));
@@ -152,7 +152,7 @@ mod tests {
     fn each_batch_leaves_the_state_that_single_entries_would() {
         for seed in 1..=3_u64 {
             println!("seed {seed}");
-            let (mut bundles, mut disk, mut model) = <(Bundles, Changes, Changes)>::default();
+            let (mut bundles, mut disk, mut model) = <(Bundles, StoreChanges, StoreChanges)>::default();
             let (mut state, mut numbers) = (seed, [0; 500]);
             let mut random = |below: u64| {
                 state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
@@ -191,7 +191,7 @@ mod tests {
             bundles.add(BundledMessage { session, number: 1, queued: &[0; 6], progress: None })
         });
         for _ in 0..30 {
-            let mut changes = Changes::default();
+            let mut changes = StoreChanges::default();
             bundles.finish_batch(&mut changes);
             assert!(changes.iter().count() < 1500);
         }

@@ -13,7 +13,7 @@ use crate::cluster::SavedStreams;
 use crate::cluster::forward::StreamKey;
 use crate::cluster::replicas::ReplicaScope;
 use crate::machine::clock::Clocks;
-use crate::store::Changes;
+use crate::store::StoreChanges;
 
 impl BrokerStorage {
     /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.
@@ -32,7 +32,7 @@ impl BrokerStorage {
     }
 
     /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`.
-    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut Changes) -> CollectedBatch {
+    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut StoreChanges) -> CollectedBatch {
         let number = self.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
         let awaited = std::mem::take(&mut *self.unsaved.awaited.lock());
         if !awaited.is_empty() || full_sync.sessions() > 0 {
@@ -67,7 +67,7 @@ impl BrokerStorage {
             cluster.shared.store_copies(&streams.copies);
             self.take_shares(cluster, job_turns.is_some(), changes, clocks);
         }
-        let mut sleepers = Changes::default();
+        let mut sleepers = StoreChanges::default();
         let (positions, turns) =
             self.take_unsaved_sessions(number, full_sync, (changes, &mut sleepers), clocks, atomic);
         passed_on.extend(write_changes(&sleepers, ReplicaScope::Sessions));

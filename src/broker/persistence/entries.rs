@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::store::{StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreError, StoreTable};
 
 /// Encodes a value.
 pub fn write(value: &impl Serialize) -> Vec<u8> {
@@ -22,7 +22,7 @@ pub fn write_after(bytes: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
 /// accept.
 pub fn for_each<T: DeserializeOwned>(
     state: &StateFile,
-    table: Table,
+    table: StoreTable,
     unreadable: &mut usize,
     mut take: impl FnMut(&[u8], T) -> Option<()>,
 ) -> Result<(), StoreError> {
@@ -38,7 +38,7 @@ pub fn read_both<A: DeserializeOwned, B: DeserializeOwned + Default>(bytes: &[u8
 /// Like [`for_each`], for values that `take` decodes itself.
 pub fn for_each_raw(
     state: &StateFile,
-    table: Table,
+    table: StoreTable,
     unreadable: &mut usize,
     mut take: impl FnMut(&[u8], &[u8]) -> Option<()>,
 ) -> Result<(), StoreError> {

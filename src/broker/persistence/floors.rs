@@ -7,18 +7,18 @@ use super::BrokerStorage;
 use super::entries::{for_each_raw, read_both, write};
 use crate::cluster::Cluster;
 use crate::custody::Pin;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use crate::topic::TopicFilter;
 
 /// The table of pins: the stream positions from which origins keep messages for a session. The key is the client
 /// identifier. The value is a zero byte, the pins, and the session's routes. Earlier releases wrote a non-empty list
 /// instead, in which each pin also names its origin's incarnation.
-const SLOTS: Table = Table("slots");
+const SLOTS: StoreTable = StoreTable("slots");
 
 impl BrokerStorage {
     /// Adds the changed pins to `changes`. A pin is the stream position from which an origin keeps messages for a
     /// session.
-    pub(super) fn take_floors(&self, cluster: &Cluster, changes: &mut Changes) {
+    pub(super) fn take_floors(&self, cluster: &Cluster, changes: &mut StoreChanges) {
         let mut floors = cluster.streams.floors();
         self.unsaved.begin(floors.unsaved());
         for (client, pins) in floors.take_unsaved() {

@@ -13,20 +13,20 @@ use crate::cluster::stream::SavedForward;
 use crate::cluster::wire::forward::Publication;
 use crate::machine::clock::Clocks;
 use crate::message::Message;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of messages that this node has to forward: a [`SavedBuffered`] by the destination's name and the position
 /// in the stream.
-pub(super) const BUFFERED: Table = Table("buffered");
+pub(super) const BUFFERED: StoreTable = StoreTable("buffered");
 /// The table of messages that this node forwards on behalf of an unreachable or ended origin: a [`SavedBuffered`] by
 /// the [`StreamName`] and the position in the stream.
-pub(super) const INHERITED: Table = Table("inherited");
+pub(super) const INHERITED: StoreTable = StoreTable("inherited");
 
 /// The table of the paged-out parts (runs) of this node's streams to other nodes, with keys like those of [`BUFFERED`].
-pub(super) const BUFFERED_RUNS: Table = Table("buffered_runs");
+pub(super) const BUFFERED_RUNS: StoreTable = StoreTable("buffered_runs");
 /// The table of the paged-out parts (runs) of streams taken over from other origins, with keys like those of
 /// [`INHERITED`].
-pub(super) const INHERITED_RUNS: Table = Table("inherited_runs");
+pub(super) const INHERITED_RUNS: StoreTable = StoreTable("inherited_runs");
 
 /// The saved entry of a message that waits to be forwarded to another node.
 #[derive(Serialize, Deserialize)]
@@ -58,7 +58,7 @@ impl BrokerStorage {
     /// Adds a change of a stream to `changes`.
     pub(super) fn put_stream_change(
         &self,
-        changes: &mut Changes,
+        changes: &mut StoreChanges,
         stream: StreamKey<'_>,
         change: StreamChange,
         clocks: Clocks,

@@ -9,11 +9,11 @@ use parking_lot::Mutex;
 use super::BrokerStorage;
 use super::entries::{for_each_raw, write};
 use crate::custody::NodePhase;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use crate::topic::SubscriptionFilter;
 
 /// The table of groups that have members on other nodes. The key is the shared subscription, and the value is empty.
-const GROUPS: Table = Table("groups");
+const GROUPS: StoreTable = StoreTable("groups");
 
 /// The groups that the disk lists as having members on other nodes, and the groups to check again. No other lock is
 /// taken while either lock is held.
@@ -44,7 +44,7 @@ impl BrokerStorage {
     }
 
     /// Adds to `changes` the groups that have got their first member on another node, or have lost the last one.
-    pub(super) fn take_groups(&self, changes: &mut Changes) {
+    pub(super) fn take_groups(&self, changes: &mut StoreChanges) {
         if self.context.phase() < NodePhase::Serving {
             return;
         }

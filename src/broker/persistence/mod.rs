@@ -50,7 +50,7 @@ use crate::broker::sessions::Sessions;
 use crate::cluster::host::WhenStored;
 use crate::custody::SessionStreamPosition;
 use crate::router::{Match, Router, ShareGroup};
-use crate::store::{Changes, Table};
+use crate::store::{StoreChanges, StoreTable};
 use batches::Batches;
 pub use durability_gate::BatchWaiters;
 pub use entries::{read_both, write};
@@ -66,9 +66,9 @@ use wills::OrphanedWills;
 
 /// The table of operators' access entries, such as bans. The value is the entry's timestamp (8 bytes, little endian),
 /// followed by its value in the replicated set.
-const ACCESS: Table = Table("access");
+const ACCESS: StoreTable = StoreTable("access");
 /// Delayed messages: a [`SavedDelayed`] by number.
-const DELAYED: Table = Table("delayed");
+const DELAYED: StoreTable = StoreTable("delayed");
 
 /// Collects this node's changes for its disk and its keeper, and holds the replicas of other nodes.
 pub struct BrokerStorage {
@@ -226,7 +226,7 @@ impl UnsavedChanges {
     }
 
     /// Adds the access entries, such as bans, that have changed since the last call to `changes`.
-    fn take_access(&self, changes: &mut Changes) {
+    fn take_access(&self, changes: &mut StoreChanges) {
         let entries = {
             let mut changed = self.access.lock();
             self.begin(changed.len());

@@ -9,10 +9,10 @@ use rumormq_gossip::IncarnationId;
 use super::BrokerStorage;
 use super::entries::{for_each, write};
 use crate::custody::SessionStreamPosition;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// A [`SessionStreamPosition`] by the origin of the stream.
-pub(super) const POSITIONS: Table = Table("positions");
+pub(super) const POSITIONS: StoreTable = StoreTable("positions");
 
 /// The positions that are on disk or about to be written. `None` stands for a position that must be written again.
 #[derive(Debug, Default)]
@@ -23,7 +23,7 @@ impl SavedPositions {
     pub(super) fn take(
         &self,
         positions: &BTreeMap<IncarnationId, SessionStreamPosition>,
-        changes: &mut Changes,
+        changes: &mut StoreChanges,
     ) {
         let mut saved = self.0.lock();
         for origin in saved.keys().filter(|origin| !positions.contains_key(origin)) {

@@ -18,7 +18,7 @@ use crate::broker::record::SessionImage;
 use crate::cluster::host::MalformedSession;
 use crate::machine::clock::Clocks;
 use crate::message::{Message, QueuedMessage};
-use crate::store::{PackedMap, StateFile, StoreError, Table};
+use crate::store::{PackedMap, StateFile, StoreError, StoreTable};
 
 /// A session from the disk.
 pub struct RestoredSession {
@@ -194,7 +194,7 @@ impl BrokerStorage {
     }
 }
 
-fn packed(state: &StateFile, table: Table) -> Result<PackedMap, StoreError> {
+fn packed(state: &StateFile, table: StoreTable) -> Result<PackedMap, StoreError> {
     let mut entries = PackedMap::default();
     state.for_each(table, |key, value| entries.insert(key, value, |_| 0))?;
     Ok(entries)
@@ -207,7 +207,7 @@ fn borrow((key, value, stamp): &SavedEntry) -> (&[u8], &[u8], Stamp) {
 /// Returns the entries of a replicated set from a table.
 pub(super) fn entries(
     state: &StateFile,
-    table: Table,
+    table: StoreTable,
     unreadable: &mut usize,
 ) -> Result<Vec<SavedEntry>, StoreError> {
     let mut entries = Vec::new();

@@ -13,11 +13,11 @@ use super::restore::{Restored, entries};
 use crate::broker::retained::summary;
 use crate::codec::packet::QoS;
 use crate::machine::clock;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in the replicated set.
 /// A tombstone has only the stamp.
-const RETAINED: Table = Table("retained");
+const RETAINED: StoreTable = StoreTable("retained");
 /// The time between two searches for stored tombstones that the replicated set has no longer.
 const SWEEP_EVERY: Duration = Duration::from_secs(600);
 
@@ -91,7 +91,7 @@ impl BrokerStorage {
     }
 
     /// Adds the changed retained messages to `changes`, if it is time to write them.
-    pub(super) fn take_retained(&self, changes: &mut Changes, now: Instant) {
+    pub(super) fn take_retained(&self, changes: &mut StoreChanges, now: Instant) {
         let changed = {
             let mut pending = self.unsaved.retained.0.lock();
             let Some(_) = pending.due.take_if(|due| *due <= now) else { return };

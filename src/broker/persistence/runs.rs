@@ -6,18 +6,23 @@ use super::BrokerStorage;
 use super::entries::{for_each_raw, write};
 use crate::backlog::{Run, RunChanges, UnseenLosses};
 use crate::broker::context::TurnBatch;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of message losses that no operator has seen yet: one [`UnseenLosses`] under an empty key.
-const LOSSES: Table = Table("losses");
+const LOSSES: StoreTable = StoreTable("losses");
 
 /// The table of the wall clock's jumps: one [`ClockSteps`](crate::backlog::ClockSteps) under an empty key.
-const CLOCK_STEPS: Table = Table("clock_steps");
+const CLOCK_STEPS: StoreTable = StoreTable("clock_steps");
 
 impl BrokerStorage {
     /// Adds a backlog's new and removed runs (paged-out ranges of messages) to `changes`. A key is the backlog's name,
     /// followed by the number of the run's first message.
-    pub(super) fn put_runs(&self, changes: &mut Changes, (table, name): (Table, &[u8]), runs: RunChanges) {
+    pub(super) fn put_runs(
+        &self,
+        changes: &mut StoreChanges,
+        (table, name): (StoreTable, &[u8]),
+        runs: RunChanges,
+    ) {
         let key = |run: &Run| [name, &run.first().to_be_bytes()].concat();
         runs.removed.iter().for_each(|run| changes.remove(table, &key(run)));
         for run in &runs.added {
@@ -43,7 +48,7 @@ impl BrokerStorage {
         }
     }
 
-    pub(super) fn take_losses(&self, changes: &mut Changes) {
+    pub(super) fn take_losses(&self, changes: &mut StoreChanges) {
         let losses = self
             .context
             .blocks
@@ -53,7 +58,7 @@ impl BrokerStorage {
         losses.into_iter().for_each(|it| changes.set(LOSSES, &[], (it.messages > 0).then(|| write(&it))));
     }
 
-    pub(super) fn take_clock_steps(&self, changes: &mut Changes) {
+    pub(super) fn take_clock_steps(&self, changes: &mut StoreChanges) {
         let steps = self
             .context
             .blocks

@@ -27,33 +27,33 @@ use crate::broker::record::{ForkNotes, SessionHead};
 use crate::cluster::origin_of;
 use crate::custody::SessionStreamPosition;
 use crate::machine::clock::Clocks;
-use crate::message::{Message, QueuedMessage, Unneeded};
+use crate::message::{DeletableMessages, Message, QueuedMessage};
 use crate::session::image::MessageProgress;
-use crate::session::saved::{Difference, SavedMessages, SavedQueued};
-use crate::session::version::Version;
-use crate::store::{Changes, Table};
+use crate::session::saved::{SavedQueued, SavedSessionState, SessionDiff};
+use crate::session::version::SessionVersion;
+use crate::store::{StoreChanges, StoreTable};
 
 /// The table of sessions without their messages: a [`SessionHead`] and its [`ForkNotes`] by session number.
-pub(super) const SESSIONS: Table = Table("sessions");
-/// The progress of sessions with their messages, by number: a [`MessageProgress`], the [`Version`], and whether the
+pub(super) const SESSIONS: StoreTable = StoreTable("sessions");
+/// The progress of sessions with their messages, by number: a [`MessageProgress`], the [`SessionVersion`], and whether the
 /// next packet identifiers are [reserved](crate::custody::id_reserve).
-pub(super) const PROGRESS: Table = Table("progress");
+pub(super) const PROGRESS: StoreTable = StoreTable("progress");
 /// The table that says which session has which message queued. The key is the session's number and the message's number
 /// in the session. The value is the number of the message in [`MESSAGES`] and a [`SavedQueued`]. For a message of a
 /// shared subscription, the origin that also holds the message follows.
-pub(super) const QUEUED: Table = Table("queued");
+pub(super) const QUEUED: StoreTable = StoreTable("queued");
 /// The table of sessions' paged-out messages: a [run](crate::backlog::Run) by the session's number and the number of
 /// the run's first message.
-pub(super) const RUNS: Table = Table("runs");
+pub(super) const RUNS: StoreTable = StoreTable("runs");
 /// The messages of sessions: a [`SavedMessage`] by number.
-pub(super) const MESSAGES: Table = Table("messages");
+pub(super) const MESSAGES: StoreTable = StoreTable("messages");
 
 /// The sessions that have changed since they were last saved, and the bookkeeping for saving them.
 #[derive(Default)]
 pub(in crate::broker) struct UnsavedSessions {
     pub(super) changed: Arc<Mutex<Vec<Arc<Client>>>>,
     /// Messages on disk that no session has any more.
-    unneeded: Unneeded,
+    unneeded: DeletableMessages,
     /// Wills on disk that are published or no longer needed.
     wills_over: Mutex<Vec<u64>>,
     /// The last numbers that were assigned to a session and to a message as their store keys.
@@ -87,11 +87,11 @@ impl UnsavedSessions {
         &self,
         client: &Arc<Client>,
         sleepers: &Arc<Sleepers>,
-        known: Option<(u64, SavedMessages)>,
+        known: Option<(u64, SavedSessionState)>,
     ) -> Box<SessionSaveState> {
         let (number, messages) = match known {
             Some(known) => known,
-            None => (self.sessions.fetch_add(1, Ordering::Relaxed) + 1, SavedMessages::default()),
+            None => (self.sessions.fetch_add(1, Ordering::Relaxed) + 1, SavedSessionState::default()),
         };
         Box::new(sleepers.tie(Arc::downgrade(client), number, messages, self.series()))
     }
@@ -122,13 +122,13 @@ impl UnsavedSessions {
         self.messages.fetch_max(message, Ordering::Relaxed);
     }
 
-    pub(super) fn unneeded(&self) -> &Unneeded {
+    pub(super) fn unneeded(&self) -> &DeletableMessages {
         &self.unneeded
     }
 
     /// Encodes a session's reference to a queued message, as a value in [`QUEUED`]. Adds the message itself to
     /// `changes` if it is not saved yet.
-    fn write_queued(&self, changes: &mut Changes, queued: &QueuedMessage, clocks: Clocks) -> Vec<u8> {
+    fn write_queued(&self, changes: &mut StoreChanges, queued: &QueuedMessage, clocks: Clocks) -> Vec<u8> {
         let how = (self.put_message(changes, &queued.message, clocks), SavedQueued::of(queued));
         match queued.token.as_ref().and_then(|token| token.origin()) {
             None => write(&how),
@@ -138,7 +138,7 @@ impl UnsavedSessions {
 
     pub(super) fn add_to_bundle(
         &self,
-        changes: &mut Changes,
+        changes: &mut StoreChanges,
         session: u64,
         new: NewMessages,
         clocks: Clocks,
@@ -156,7 +156,7 @@ impl UnsavedSessions {
     }
 
     /// Writes a message if the disk or the keeper does not have it yet. Returns its number there.
-    pub(super) fn put_message(&self, changes: &mut Changes, message: &Message, clocks: Clocks) -> u64 {
+    pub(super) fn put_message(&self, changes: &mut StoreChanges, message: &Message, clocks: Clocks) -> u64 {
         let known = message.on_disk.number();
         let number = known.unwrap_or_else(|| {
             let number = self.messages.fetch_add(1, Ordering::Relaxed) + 1;
@@ -183,7 +183,7 @@ impl BrokerStorage {
         client: &Arc<Client>,
         state: &mut ClientState,
         number: u64,
-        saved: SavedMessages,
+        saved: SavedSessionState,
     ) {
         state.stored_copy = Some(self.unsaved.sessions.tie(client, &self.sleepers, Some((number, saved))));
     }
@@ -226,7 +226,7 @@ impl BrokerStorage {
         &self,
         batch: u64,
         full_sync: &mut FullSync,
-        (changes, for_keeper): (&mut Changes, &mut Changes),
+        (changes, for_keeper): (&mut StoreChanges, &mut StoreChanges),
         clocks: Clocks,
         atomic: RwLockWriteGuard<'_, ()>,
     ) -> (PositionsByOrigin, Vec<Arc<UnsavedTurn>>) {
@@ -296,10 +296,10 @@ impl BrokerStorage {
         client: &Arc<Client>,
         session: u64,
         change: SessionChange,
-        changes: &mut Changes,
+        changes: &mut StoreChanges,
         clocks: Clocks,
     ) {
-        let (Difference { progress, added, removed, runs }, record, version, reserves_ids) = match change {
+        let (SessionDiff { progress, added, removed, runs }, record, version, reserves_ids) = match change {
             SessionChange::Asleep(new) => {
                 return self.unsaved.sessions.add_to_bundle(changes, session, new, clocks);
             }
@@ -347,12 +347,12 @@ enum SessionChange {
     /// saved.
     Unstored { will: Option<Option<SavedWill>>, jobs: Vec<MemberMessage> },
     /// The session has ended, or ends with its present connection.
-    Ended(SavedMessages, Vec<MemberMessage>),
+    Ended(SavedSessionState, Vec<MemberMessage>),
     Changed {
-        difference: Difference,
+        difference: SessionDiff,
         record: Option<Box<(SessionHead, ForkNotes)>>,
         /// The session's version for merges. It is set only if the delivery progress is written, too.
-        version: Version,
+        version: SessionVersion,
         /// Whether the session has to skip the next packet identifiers if it is restored.
         reserves_ids: bool,
         /// Whether the session is offline and the disk has it as it is, so that only a new keeper needs it.
@@ -440,7 +440,7 @@ fn compare(
     if difference.progress.is_none() && (begins_series || is_record_changed) {
         difference.progress = copy.messages.progress().cloned();
     }
-    let version = if difference.progress.is_some() { ancestry.version.clone() } else { Version::NONE };
+    let version = if difference.progress.is_some() { ancestry.version.clone() } else { SessionVersion::NONE };
     let record = is_record_changed.then(|| {
         let head = SessionHead {
             ends_ms: state.record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
@@ -484,7 +484,7 @@ fn compare_unstored(
 }
 
 /// Returns the three parts of a value in [`PROGRESS`]. Earlier releases have written only the first one or two.
-pub(super) fn read_progress(value: &[u8]) -> Option<(MessageProgress, Version, bool)> {
+pub(super) fn read_progress(value: &[u8]) -> Option<(MessageProgress, SessionVersion, bool)> {
     let (progress, rest) = postcard::take_from_bytes(value).ok()?;
     let (version, reserves_ids) = if rest.is_empty() { Default::default() } else { read_both(rest)? };
     Some((progress, version, reserves_ids))

@@ -19,16 +19,16 @@ use crate::machine::clock::Clocks;
 use crate::message::Message;
 use crate::router::Choice;
 use crate::session::Session;
-use crate::session::saved::SavedMessages;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::session::saved::SavedSessionState;
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use crate::topic::SubscriptionFilter;
 
 /// The table of messages that wait for groups: a [`SavedShare`] and its position in the backlog, by entry number. For a
 /// [`MemberMessage`], the origin that also holds the message follows.
-pub(super) const SHARES: Table = Table("shares");
+pub(super) const SHARES: StoreTable = StoreTable("shares");
 /// The table of the paged-out parts (runs) of groups' backlogs, by the shared subscription and the position of the
 /// run's first message.
-pub(super) const SHARED_RUNS: Table = Table("shared_runs");
+pub(super) const SHARED_RUNS: StoreTable = StoreTable("shared_runs");
 
 #[derive(Serialize, Deserialize)]
 struct SavedShare {
@@ -76,7 +76,7 @@ impl ReplicatedJobs {
 /// Returns the messages that a session has got through shared subscriptions since the last call, for saving.
 pub(super) fn take_jobs(
     session: &mut Session,
-    saved: &mut SavedMessages,
+    saved: &mut SavedSessionState,
     context: &BrokerContext,
 ) -> Vec<MemberMessage> {
     let Some(cluster) = context.cluster() else { return Vec::new() };
@@ -183,7 +183,7 @@ impl BrokerStorage {
         &self,
         cluster: &Cluster,
         with_awaited_jobs: bool,
-        changes: &mut Changes,
+        changes: &mut StoreChanges,
         clocks: Clocks,
     ) {
         let save = |change: BacklogChange<'_>| {
@@ -204,14 +204,14 @@ impl BrokerStorage {
         });
     }
 
-    pub(super) fn put_jobs(&self, jobs: Vec<MemberMessage>, changes: &mut Changes, clocks: Clocks) {
+    pub(super) fn put_jobs(&self, jobs: Vec<MemberMessage>, changes: &mut StoreChanges, clocks: Clocks) {
         jobs.iter().for_each(|job| self.put_share((job.number, &job.kept, job.origin), changes, clocks));
     }
 
     fn put_share(
         &self,
         (number, SharedMessage { share, entry }, origin): (u64, &SharedMessage, Option<u64>),
-        changes: &mut Changes,
+        changes: &mut StoreChanges,
         clocks: Clocks,
     ) {
         let message = self.unsaved.sessions.put_message(changes, &entry.message, clocks);

@@ -9,14 +9,14 @@ use std::sync::Arc;
 use super::BrokerStorage;
 use crate::broker::client::Client;
 use crate::machine::clock::Clocks;
-use crate::store::Changes;
+use crate::store::StoreChanges;
 
 /// How many changed sessions are examined before the task yields to others.
 const TURN: usize = 256;
 
 impl BrokerStorage {
     /// Adds the new messages of packed offline sessions to `changes`. Pass `changes` to [`BrokerStorage::take_unsaved`] next.
-    pub async fn bundle_sleepers(&self, changes: &mut Changes) {
+    pub async fn bundle_sleepers(&self, changes: &mut StoreChanges) {
         if self.sleepers.counts().loose_bytes == 0 {
             return;
         }

@@ -16,10 +16,10 @@ use crate::broker::client::{Client, ClientState};
 use crate::broker::record::{PendingWill, PortableWill};
 use crate::custody::NodePhase;
 use crate::machine::clock;
-use crate::store::{Changes, StateFile, StoreError, Table};
+use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// A [`SavedWill`] by the number of the session.
-pub(super) const WILLS: Table = Table("wills");
+pub(super) const WILLS: StoreTable = StoreTable("wills");
 /// The least time that a client has to reconnect after its node restarts from a crash, before its will is published.
 const GRACE: Duration = Duration::from_secs(10);
 
@@ -124,6 +124,6 @@ impl BrokerStorage {
 }
 
 /// Writes a client's will, or removes it.
-pub(super) fn put_will(number: u64, will: Option<SavedWill>, changes: &mut Changes) {
+pub(super) fn put_will(number: u64, will: Option<SavedWill>, changes: &mut StoreChanges) {
     changes.set(WILLS, &number.to_be_bytes(), will.map(|will| write(&will)));
 }

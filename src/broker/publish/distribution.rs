@@ -14,7 +14,7 @@ use crate::codec::packet::{PacketId, Publish, QoS, ReasonCode};
 use crate::message::ApplicationMessage;
 use crate::router::Match;
 use crate::session::Incoming;
-use crate::session::ack_ring::{Owed, Slot};
+use crate::session::ack_ring::{AckSlot, OwedAck};
 
 /// A publisher that has to get a PUBACK or PUBREC.
 pub(crate) struct Publisher<'a> {
@@ -184,8 +184,8 @@ impl Publisher<'_> {
         reason: ReasonCode,
         pending: u32,
         batch: &mut TurnBatch,
-    ) -> Option<Slot> {
-        let owed = Owed { packet_id: self.packet_id, qos, reason };
+    ) -> Option<AckSlot> {
+        let owed = OwedAck { packet_id: self.packet_id, qos, reason };
         if qos == QoS::ExactlyOnce {
             batch.note_unsaved(state);
         }
@@ -208,7 +208,7 @@ impl Publisher<'_> {
     #[cold]
     fn store_with_identifier(
         &self,
-        slot: Slot,
+        slot: AckSlot,
         destinations: &[(Arc<Peer>, Option<Box<Shares>>)],
     ) -> Option<Vec<Arc<Peer>>> {
         let mut state = self.client.lock();

@@ -9,7 +9,7 @@ use super::claims::with_claims;
 use super::distribution::{Publisher, acknowledge};
 use super::resolved_topic::{ResolvedTopic, TopicResolver};
 use crate::access::acl::Refusal;
-use crate::access::callout::actions::Action;
+use crate::access::callout::actions::CalloutAction;
 use crate::broker::auth::{Authorizer, AuthzDecision, AuthzTarget};
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::TurnBatch;
@@ -384,7 +384,7 @@ impl<'a> PublishSource<'a> {
     ) -> Result<(), PublishRejection> {
         match self {
             PublishSource::Connection { client, authorizer, written, .. } => {
-                let action = Action::Publish { qos: message.qos as u8, retain: message.retain };
+                let action = CalloutAction::Publish { qos: message.qos as u8, retain: message.retain };
                 let target = AuthzTarget { written, resolved: Some(message.topic) };
                 match authorizer.authorize(&publishing.permissions, client, action, target) {
                     AuthzDecision::Allow => {}

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::router::MatchOptions;
 use crate::session::Session;
-use crate::session::version::{Rank, Version};
+use crate::session::version::{Rank, SessionVersion};
 use crate::sparse::{Empty, Sparse};
 use crate::thin::ThinSort;
 use crate::topic::SubscriptionFilter;
@@ -33,7 +33,7 @@ pub struct Lineage {
 /// The data for merging two instances of one session that have diverged, for example during a partition.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Ancestry {
-    pub version: Version,
+    pub version: SessionVersion,
     pub notes: ForkNotes,
     /// Set if the session was recovered from a disk or a replica, until its client connects or it is merged with an
     /// instance from another node.
@@ -89,7 +89,7 @@ pub struct RecoveryPoint {
 
 impl Empty for Ancestry {
     const EMPTY: &'static Ancestry = &Ancestry {
-        version: Version::NONE,
+        version: SessionVersion::NONE,
         notes: ForkNotes { since: None, changed: BTreeMap::new(), will_of: 0, had_below: BTreeMap::new() },
         fresh: None,
         is_served: false,

@@ -78,7 +78,7 @@ pub struct RetainedCursor {
     pub(crate) live: u64,
     /// Messages that were found and not sent yet. Their number is limited.
     pub(crate) found: VecDeque<RetainedSlot>,
-    pub(crate) rest: router::Search,
+    pub(crate) rest: router::RetainedTreeSearch,
 }
 
 impl RetainedCursor {

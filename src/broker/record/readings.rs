@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
 use super::SessionRecord;
-use crate::history::{Position, Request, Start};
+use crate::history::{HistoryPosition, ReplayRequest, ReplayStart};
 use crate::sparse::Empty;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
@@ -19,11 +19,11 @@ pub type SessionReplays = BTreeMap<TopicFilter, ReplayProgress>;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ReplayProgress {
     /// The point in the history from which the client has asked to replay.
-    pub start: Start,
+    pub start: ReplayStart,
     /// The timestamp of the subscription. Records that the history had dropped by then do not count as missed.
     pub began: u64,
     /// Which records of the history the session has already got.
-    pub position: Position,
+    pub position: HistoryPosition,
     /// Whether the subscriber has still to get the newest record of each topic.
     pub awaits_last: bool,
     /// The task that reads the history, if any: the number (epoch) of the connection that it serves, and its waker.
@@ -37,9 +37,9 @@ impl Empty for SessionReplays {
 
 impl ReplayProgress {
     /// Creates the progress of a subscription to a history that is made at `now`.
-    pub fn new(start: Start, now: u64) -> ReplayProgress {
-        let position = Position::above(start.floor(now));
-        ReplayProgress { start, began: now, position, awaits_last: start == Start::Last, task: None }
+    pub fn new(start: ReplayStart, now: u64) -> ReplayProgress {
+        let position = HistoryPosition::above(start.floor(now));
+        ReplayProgress { start, began: now, position, awaits_last: start == ReplayStart::Last, task: None }
     }
 }
 
@@ -47,7 +47,7 @@ impl SessionRecord {
     /// Returns whether a subscription reads a history, and wants the records of this topic.
     pub fn reads(&self, subscription: &SubscriptionFilter, topic: Topic<'_>) -> bool {
         let filter =
-            || Request::parse(subscription.filter.as_str())?.whole_filter(self.identity.mountpoint());
+            || ReplayRequest::parse(subscription.filter.as_str())?.whole_filter(self.identity.mountpoint());
         self.readings.contains_key(&subscription.filter)
             && filter().is_some_and(|filter| filter.matches(topic) || self.recorded_topic(topic).is_some())
     }
@@ -57,7 +57,7 @@ impl SessionRecord {
     pub fn recorded_topic(&self, topic: Topic<'_>) -> Option<String> {
         let mountpoint = self.identity.mountpoint();
         let seen = topic.as_str().strip_prefix(mountpoint).filter(|it| it.starts_with('$'))?;
-        let prefixes = self.readings.keys().filter_map(|it| Some(Request::parse(it.as_str())?.prefix));
+        let prefixes = self.readings.keys().filter_map(|it| Some(ReplayRequest::parse(it.as_str())?.prefix));
         prefixes
             .filter(|it| !it.is_empty())
             .find_map(|it| Some(format!("{mountpoint}{}", seen.strip_prefix(it)?)))

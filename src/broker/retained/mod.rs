@@ -255,7 +255,7 @@ impl RetainedMessages {
         RetainedCursor {
             live: self.kept.read().live,
             found: VecDeque::new(),
-            rest: router::Search::default(),
+            rest: router::RetainedTreeSearch::default(),
         }
     }
 
@@ -317,9 +317,9 @@ impl RetainedMessages {
         now: Instant,
         mut visit: impl FnMut(&IndexedRetained),
     ) {
-        let (all, mut rest) = (TopicFilter::everything(), router::Search::default());
+        let (all, mut rest) = (TopicFilter::everything(), router::RetainedTreeSearch::default());
         if filter.is_none() {
-            rest = router::Search::unhidden();
+            rest = router::RetainedTreeSearch::unhidden();
         }
         let mut found = Vec::new();
         while !rest.is_over() {

@@ -8,13 +8,13 @@ use std::time::Instant;
 use super::Routing;
 use crate::access::acl::Refusal;
 use crate::access::edge::edge_name;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::broker::auth::Operation;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::naming::JOBS;
 use crate::broker::naming::{ClientNames, RewrittenTopic, is_system};
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
-use crate::history::{Request, history_named_in};
+use crate::history::{ReplayRequest, history_named_in};
 use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter};
@@ -86,7 +86,7 @@ impl Routing {
     /// Applies the `[[rewrite]]` rules to the FILTER of a subscription to a history. The result has to stay within the mountpoint.
     fn renamed_replay(&self, client: &Client, replay: TopicFilter) -> Result<TopicFilter, ReasonCode> {
         let Some(written) =
-            Request::parse(replay.as_str()).and_then(|it| TopicFilter::parse(it.filter?).ok())
+            ReplayRequest::parse(replay.as_str()).and_then(|it| TopicFilter::parse(it.filter?).ok())
         else {
             return Ok(replay);
         };
@@ -134,7 +134,7 @@ impl Routing {
     /// Returns the filter, with the mountpoint, of the topics that a subscription replays. `None` if it reads no
     /// history.
     fn read_filter(&self, client: &Client, text: &str) -> Option<TopicFilter> {
-        let request = Request::parse(text).filter(|_| self.reads_history(client, text))?;
+        let request = ReplayRequest::parse(text).filter(|_| self.reads_history(client, text))?;
         let identity = client.lock().record.identity.clone();
         let recorded = self.router.history(request.history).map(|it| it.config.filter.clone());
         let all =
@@ -288,7 +288,7 @@ impl Routing {
                 .permissions
                 .tables
                 .edge_rights(name)
-                .filter(|_| Lane::of_session(client.id()).0 == Lane::Ordinary);
+                .filter(|_| EdgeLane::of_session(client.id()).0 == EdgeLane::Ordinary);
             let Some(rights) = rights else { return Vec::new() };
             return rights
                 .topics

@@ -7,7 +7,7 @@ use crate::broker::client::Client;
 use crate::broker::record::{ConnectionRecord, protocol};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
-use crate::rules::{EVENT_MARK, Input, PublishFields, RuleEvent, Value};
+use crate::rules::{EVENT_MARK, PublishFields, RuleEvent, RuleInput, Value};
 use crate::session::DropReason;
 
 /// The data of a client that SQL rules can select: its identifier with its mountpoint, its identity and its connection.
@@ -51,7 +51,11 @@ impl RuleRunner {
             None if name == "node" => self.context.node_name().into(),
             None => client.get(name),
         };
-        self.run_all(self.set().of_event(event), &Input::new(event, &[], &field, clock::cluster_ns()), None);
+        self.run_all(
+            self.set().of_event(event),
+            &RuleInput::new(event, &[], &field, clock::cluster_ns()),
+            None,
+        );
     }
 
     /// Runs the SQL rules for a delivery that was dropped. The client's lock must not be held.
@@ -74,7 +78,7 @@ impl RuleRunner {
         let event = RuleEvent::DeliveryDropped;
         self.run_all(
             self.set().of_event(event),
-            &Input::new(event, message.payload, &field, clock::cluster_ns()),
+            &RuleInput::new(event, message.payload, &field, clock::cluster_ns()),
             None,
         );
     }

@@ -22,7 +22,7 @@ use crate::broker::context::BrokerContext;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
 use crate::router::Router;
-use crate::rules::{RowIds, RuleConfig, RuleEvent, RuleSet};
+use crate::rules::{RowIds, RuleConfig, RuleEvent, SqlRuleSet};
 pub use backlogs::StoredRow;
 use births::Certificates;
 pub(super) use events::ClientFields;
@@ -33,7 +33,7 @@ pub struct RuleRunner {
     router: Arc<Router<Subscriber>>,
     storage: Arc<BrokerStorage>,
     certificates: Certificates,
-    set: RwLock<Arc<RuleSet>>,
+    set: RwLock<Arc<SqlRuleSet>>,
     /// A bit for each event that has a rule.
     events: AtomicU8,
     ids: Mutex<RowIds>,
@@ -62,7 +62,7 @@ impl RuleRunner {
     }
 
     /// Returns the rules that are in force.
-    pub fn set(&self) -> Arc<RuleSet> {
+    pub fn set(&self) -> Arc<SqlRuleSet> {
         self.set.read().clone()
     }
 
@@ -80,7 +80,7 @@ impl RuleRunner {
     /// Puts these rules into force, in place of all others. Rows that wait stay. `keeping` names the sinks that need
     /// the properties of each publish.
     pub fn replace_rules(&self, rules: impl IntoIterator<Item = RuleConfig>, keeping: &[&str]) {
-        let set = Arc::new(RuleSet::new(rules, keeping, &self.set()));
+        let set = Arc::new(SqlRuleSet::new(rules, keeping, &self.set()));
         self.storage.gate.sync_for_rows(!set.all().is_empty());
         let heard = RuleEvent::NAMED.into_iter().filter(|event| !set.of_event(*event).is_empty());
         self.events.store(heard.map(|event| 1 << event as u8).sum(), Ordering::Relaxed);

@@ -18,8 +18,8 @@ use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::Match;
 use crate::rules::{
-    Births, EDGE_CLIENT, EDGE_TIME, Input, PublishFields, PublishProperties, Row, RowId, RowOrigin, Rule,
-    RuleEvent, RuleFailure, Value,
+    Births, EDGE_CLIENT, EDGE_TIME, PublishFields, Row, RowId, RowOrigin, RuleEvent, RuleFailure, RuleInput,
+    RulePublishProperties, SqlRule, Value,
 };
 use crate::sparkplug::Birth;
 
@@ -61,14 +61,14 @@ impl RuleRunner {
             "edge_timestamp" => claim(EDGE_TIME).and_then(|time| time.parse::<u64>().ok()).into(),
             _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(from, name)),
         };
-        let input =
-            Input::new(event, message.payload, &field, clock::cluster_ns()).with_births(&self.certificates);
+        let input = RuleInput::new(event, message.payload, &field, clock::cluster_ns())
+            .with_births(&self.certificates);
         let verdicts = self.run_all(rules, &input, cause);
         if verdicts.iter().any(|verdict| *verdict != Ok(0)) {
             batch.note_change(&self.storage.gate, true);
         }
         let summary = || {
-            let describe = |(rule, verdict): (&Arc<Rule>, &RuleRunResult)| match verdict {
+            let describe = |(rule, verdict): (&Arc<SqlRule>, &RuleRunResult)| match verdict {
                 Ok(1) => format!("{}: 1 row", rule.name),
                 Ok(rows) => format!("{}: {rows} rows", rule.name),
                 Err(failure) => format!("{}: failed, {failure}", rule.name),
@@ -95,7 +95,7 @@ impl RuleRunner {
         let rule = set.all().iter().find(|rule| rule.name == letter.rule());
         let Some((rule, event)) = rule.zip(letter.origin.failed_on) else { return false };
         let sinks = rule.sinks.iter().filter(|keys| keys.sink() == sink).cloned().collect();
-        let rule = Rule {
+        let rule = SqlRule {
             name: rule.name.clone(),
             statement: rule.statement.clone(),
             sinks,
@@ -105,7 +105,7 @@ impl RuleRunner {
         let field = |name: &str| letter.fields.get(name).cloned().unwrap_or_default();
         let (payload, origin) = (field("payload"), RowOrigin { failed_on: None, ..letter.origin.clone() });
         let births = CertificatesAt(&self.certificates, letter.id.at_ns / 1_000_000);
-        let input = Input::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns)
+        let input = RuleInput::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns)
             .with_births(&births);
         let mut ids = letter.id.derived();
         let _ = self.run_one(&rule, &input, origin, || ids.next().unwrap_or_default());
@@ -115,12 +115,12 @@ impl RuleRunner {
     /// Runs SQL rules on an input. Skips the rules that have caused this input, so that republishing cannot loop.
     pub(super) fn run_all(
         &self,
-        rules: &[Arc<Rule>],
-        input: &Input<'_>,
+        rules: &[Arc<SqlRule>],
+        input: &RuleInput<'_>,
         cause: Option<&RowOrigin>,
     ) -> SmallVec<[RuleRunResult; 4]> {
         let client = if let Value::Text(id) = input.field("clientid") { id } else { Default::default() };
-        let run = |rule: &Arc<Rule>| {
+        let run = |rule: &Arc<SqlRule>| {
             let mut origin = cause
                 .cloned()
                 .unwrap_or_else(|| RowOrigin { client: client.clone(), ..RowOrigin::default() });
@@ -140,15 +140,15 @@ impl RuleRunner {
     /// with the input instead.
     fn run_one(
         &self,
-        rule: &Rule,
-        input: &Input<'_>,
+        rule: &SqlRule,
+        input: &RuleInput<'_>,
         origin: RowOrigin,
         mut next_id: impl FnMut() -> RowId,
     ) -> RuleRunResult {
         rule.counts.matched.fetch_add(1, Relaxed);
         let (mut rows, mut bytes) = (SmallVec::<[Bytes; 1]>::new(), 0);
         let origin = RowOrigin {
-            properties: rule.keeps_properties.then(|| PublishProperties::of(input).into()),
+            properties: rule.keeps_properties.then(|| RulePublishProperties::of(input).into()),
             ..origin
         };
         let mut row = Row { id: Default::default(), origin, fields: Default::default(), reason: None };

@@ -18,7 +18,7 @@ use crate::broker::client::{Client, ClientState, Close, Handled, Registry};
 use crate::broker::context::BrokerContext;
 use crate::broker::record::Timers;
 use crate::machine::clock;
-use crate::observation::trace::{Order, Part, Selector, TracerFull};
+use crate::observation::trace::{Order, Selector, TracePart, TracerFull};
 
 /// All sessions of this node.
 pub struct Sessions {
@@ -142,7 +142,7 @@ impl Sessions {
 
     /// Begins a trace, or continues the one with this identifier. Returns the events after number `after`, with at most
     /// `bytes_max` bytes. Beginning a trace may take a while, because the clients that match are looked up.
-    pub fn trace(&self, order: Order, after: u64, bytes_max: usize) -> Result<Part, TracerFull> {
+    pub fn trace(&self, order: Order, after: u64, bytes_max: usize) -> Result<TracePart, TracerFull> {
         let now = clock::now();
         let (trace, begun) = self.context.tracer.begin(order, after, now, clock::cluster_ms())?;
         if begun && let Selector::Client(pattern) = trace.selector() {

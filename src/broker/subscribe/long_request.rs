@@ -12,7 +12,7 @@ use super::unsubscription::UnsubscribeProgress;
 use crate::broker::client::Client;
 use crate::broker::context::{CHANGES_A_TURN, TurnBatch};
 use crate::codec::packet::{Subscribe, Unsubscribe};
-use crate::history::Request;
+use crate::history::ReplayRequest;
 
 /// A partly handled SUBSCRIBE or UNSUBSCRIBE: its answer so far, and the filters that are left.
 pub(crate) enum LongRequest {
@@ -38,7 +38,7 @@ impl SubscriptionManager {
         let subscribed = SubscribeProgress {
             identifier: subscribe.properties.subscription_identifiers.first().copied(),
             offset: (subscribe.properties.user_properties.iter())
-                .find_map(|(name, value)| (*name == Request::OFFSET).then(|| (*value).into())),
+                .find_map(|(name, value)| (*name == ReplayRequest::OFFSET).then(|| (*value).into())),
             surplus: subscribe.filters.len() - filters.len(),
             ..SubscribeProgress::new(client, epoch, Some(subscribe.packet_id))
         };

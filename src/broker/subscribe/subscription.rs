@@ -8,7 +8,7 @@ use super::SubscriptionManager;
 use super::declared::reads_in_other_form;
 use crate::access::acl::Refusal;
 use crate::access::edge::edge_name;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::broker::client::{Client, Close, Subscriber};
 use crate::broker::context::IncidentKind;
 use crate::broker::context::TurnBatch;
@@ -177,7 +177,7 @@ impl SubscriptionManager {
         // The hub subscribes an edge node to its grant. The edge node itself may only subscribe to its urgent filters.
         let lane = lane_of(subscribed.client.id());
         if let Some(name) = edge_name(subscribed.client.id()).filter(|_| subscribed.packet_id.is_some()) {
-            let rights = self.permissions.tables.edge_rights(name).filter(|_| lane == Some(Lane::Urgent));
+            let rights = self.permissions.tables.edge_rights(name).filter(|_| lane == Some(EdgeLane::Urgent));
             if !rights.is_some_and(|it| it.topics.urgent_downward().iter().any(|urgent| urgent == text)) {
                 self.permissions.report_denied(&subscribed.client, "subscribe", text, Refusal::NotGranted);
                 return Err(ReasonCode::NotAuthorized);

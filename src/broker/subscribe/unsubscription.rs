@@ -9,7 +9,7 @@ use parking_lot::MutexGuard;
 use super::SubscriptionManager;
 use super::declared::reads_in_other_form;
 use crate::access::edge::edge_name;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::broker::client::{Client, Close};
 use crate::broker::context::{CHANGES_A_TURN, TurnBatch};
 use crate::broker::naming::lane_of;
@@ -43,9 +43,9 @@ impl SubscriptionManager {
             let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
                 match edge_name(client.id()).and(lane_of(client.id())) {
                     // The hub manages the subscriptions of an edge node's ordinary session.
-                    Some(Lane::Ordinary) => return Err(ReasonCode::NotAuthorized),
+                    Some(EdgeLane::Ordinary) => return Err(ReasonCode::NotAuthorized),
                     // Other nodes still replay messages that need the subscription. The edge node will retry.
-                    Some(Lane::Urgent) if client.lock().session.positions().is_some() => {
+                    Some(EdgeLane::Urgent) if client.lock().session.positions().is_some() => {
                         return Err(ReasonCode::ImplementationSpecificError);
                     }
                     _ => {}

@@ -7,7 +7,7 @@ use crate::access::Identity;
 use crate::access::acl::Refusal;
 use crate::access::actions::Actions;
 use crate::access::edge::edge_name;
-use crate::access::rules::Rules;
+use crate::access::rules::ClientAccessRules;
 use crate::broker::auth::Operation;
 use crate::broker::client::Client;
 use crate::broker::naming::{ClientNames, RewrittenTopic};
@@ -25,7 +25,7 @@ impl SubscriptionManager {
     ) -> Result<(), Refusal> {
         let check = |topic| self.permissions.check(identity, client_id, Operation::Publish(topic, publish));
         let access = self.permissions.access_of(identity);
-        if Rules::of(access.acl().map(Arc::as_ref), identity).is_none() {
+        if ClientAccessRules::of(access.acl().map(Arc::as_ref), identity).is_none() {
             return Ok(());
         }
         let (topic, renamed) =

@@ -5,7 +5,7 @@ use std::task::{Context, Waker};
 use super::unsaved::{collect, release};
 use crate::backlog::BacklogBudget;
 use crate::broker::endings::Kick;
-use crate::store::Table;
+use crate::store::StoreTable;
 
 use super::*;
 
@@ -76,7 +76,7 @@ fn a_publish_for_sleepers_wakes_none_and_is_written_once_before_its_puback() {
 fn a_publish_to_all_is_saved_in_turns_between_which_sessions_wake_and_get_more() {
     let (broker, clients, mut publisher) = fleet(1000);
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
-    let (mut changes, mut context) = (Changes::default(), Context::from_waker(Waker::noop()));
+    let (mut changes, mut context) = (StoreChanges::default(), Context::from_waker(Waker::noop()));
     let mut bundling = Box::pin(broker.storage.bundle_sleepers(&mut changes));
     assert!(bundling.as_mut().poll(&mut context).is_pending());
     let devices: Vec<_> = clients.iter().step_by(50).map(|client| return_as(&broker, client.id())).collect();
@@ -85,7 +85,7 @@ fn a_publish_to_all_is_saved_in_turns_between_which_sessions_wake_and_get_more()
     drop(bundling);
 
     let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut changes);
-    let values = |name| changes.iter().filter(move |it| it.0 == Table(name)).filter_map(|it| it.2);
+    let values = |name| changes.iter().filter(move |it| it.0 == StoreTable(name)).filter_map(|it| it.2);
     let mut entries = values("queued").count();
     for mut bundle in values("bundles") {
         while let Ok((_, rest)) = postcard::take_from_bytes::<(u64, u64, &[u8], Option<&[u8]>)>(bundle) {

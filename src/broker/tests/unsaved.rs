@@ -3,7 +3,7 @@
 use super::*;
 use crate::broker::persistence::CollectedBatch;
 use crate::custody::id_reserve::RESERVED;
-use crate::store::Table;
+use crate::store::StoreTable;
 
 /// Returns a broker with a disk, a subscriber with a persistent session, and a publisher.
 fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
@@ -22,11 +22,14 @@ fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
 
 /// Collects a batch, and returns it with the number of messages that it adds.
 pub fn collect(broker: &Broker) -> (CollectedBatch, usize) {
-    let mut changes = Changes::default();
+    let mut changes = StoreChanges::default();
     let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut changes);
     (
         saving,
-        changes.iter().filter(|(table, _, value)| *table == Table("messages") && value.is_some()).count(),
+        changes
+            .iter()
+            .filter(|(table, _, value)| *table == StoreTable("messages") && value.is_some())
+            .count(),
     )
 }
 

@@ -8,16 +8,16 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::file::{BackupCoverage, Entries, Writer};
+use super::file::{BackupCoverage, BackupEntryCounts, BackupWriter};
 use super::file::{FORMAT, FORMAT_WITH_HISTORIES, FORMAT_WITH_WITHDRAWALS};
 use super::sessions::SessionSaver;
-use super::source::{Source, cluster};
+use super::source::{BackupSource, cluster};
 use crate::admin::next_page;
 use crate::admin::view::HistoriesView;
 use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
 use crate::broker::BackupKey;
 use crate::cli::client::{AskedNode, AskedNodes, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::{print, tell};
 use crate::cluster::shared::BacklogKey;
 use crate::machine::clock;
@@ -39,7 +39,7 @@ pub(in crate::cli) struct Export {
 }
 
 impl Export {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let before = cluster(&self.target)?;
         let sources = self.sources(&before);
         let file = match self.is_piped() {
@@ -48,12 +48,12 @@ impl Export {
         };
         let file = file.map_err(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => {
-                Failure::Usage(format!("{} exists already: name another file", self.file.display()))
+                CommandFailure::Usage(format!("{} exists already: name another file", self.file.display()))
             }
             _ => self.failed(error),
         })?;
         // A part of a backup would stand in the way of the next try.
-        let (Entries { sessions, retained, access }, note) = self
+        let (BackupEntryCounts { sessions, retained, access }, note) = self
             .save(&sources, &before, &file)
             .inspect_err(|_| _ = (!self.is_piped()).then(|| fs::remove_file(&self.file)))?;
         if let Some(note) = note {
@@ -95,10 +95,10 @@ impl Export {
     /// Writes the whole file. Returns its entries, and a note if nodes are missing.
     fn save(
         &self,
-        sources: &[Source],
+        sources: &[BackupSource],
         before: &ClusterView,
         file: &File,
-    ) -> Result<(Entries, Option<String>), Failure> {
+    ) -> Result<(BackupEntryCounts, Option<String>), CommandFailure> {
         let failed = |error| self.failed(error);
         let access: Vec<BackupPage> =
             pages(&sources[0], BackupList::Access, None).collect::<Result<_, _>>()?;
@@ -109,7 +109,8 @@ impl Export {
             true => FORMAT_WITH_HISTORIES,
             false => FORMAT,
         };
-        let mut writer = Writer::begin(BufWriter::new(file), clock::cluster_ms(), format).map_err(failed)?;
+        let mut writer =
+            BackupWriter::begin(BufWriter::new(file), clock::cluster_ms(), format).map_err(failed)?;
         for page in pages(&sources[0], BackupList::Retained, None).chain(access.into_iter().map(Ok)) {
             writer.add(&page?).map_err(failed)?;
         }
@@ -138,26 +139,30 @@ impl Export {
     }
 
     /// Returns the nodes in the scope that are not away. The first is the node that is asked.
-    fn sources(&self, view: &ClusterView) -> Vec<Source> {
+    fn sources(&self, view: &ClusterView) -> Vec<BackupSource> {
         let present =
             view.members.iter().filter(|it| matches!(it.state, MemberState::Alive | MemberState::Suspect));
         let others = present
             .map(|it| &it.name)
             .filter(|name| self.scope == AskedNodes::Cluster && **name != view.node);
-        [&view.node].into_iter().chain(others).map(|name| Source::new(name, &self.target, view)).collect()
+        [&view.node]
+            .into_iter()
+            .chain(others)
+            .map(|name| BackupSource::new(name, &self.target, view))
+            .collect()
     }
 
-    fn failed(&self, error: io::Error) -> Failure {
-        Failure::File { path: self.file.clone(), error }
+    fn failed(&self, error: io::Error) -> CommandFailure {
+        CommandFailure::File { path: self.file.clone(), error }
     }
 }
 
 /// Fetches the pages of a list, from a cursor on.
 fn pages(
-    source: &Source,
+    source: &BackupSource,
     list: BackupList,
     cursor: Option<String>,
-) -> impl Iterator<Item = Result<BackupPage, Failure>> {
+) -> impl Iterator<Item = Result<BackupPage, CommandFailure>> {
     let mut next = Some(cursor);
     std::iter::from_fn(move || {
         let mut page = source.page(list, next.take()?);
@@ -168,7 +173,7 @@ fn pages(
 
 /// Returns which members were asked and which were not. A node that has left has no sessions.
 fn coverage(
-    sources: &[Source],
+    sources: &[BackupSource],
     views: [&ClusterView; 2],
     silent: impl Iterator<Item = String>,
 ) -> BackupCoverage {

@@ -20,7 +20,7 @@ use serde_json::json;
 
 use crate::admin::view::BackupPage;
 use crate::broker::BackupKey;
-use crate::text_file::{Kind, Lines};
+use crate::text_file::{TextFileKind, TextLines};
 
 /// The version of the format that is written without histories.
 pub const FORMAT: u32 = 2;
@@ -66,14 +66,14 @@ impl BackupCoverage {
 
 /// The number of entries in a backup.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Entries {
+pub(super) struct BackupEntryCounts {
     pub sessions: usize,
     pub retained: usize,
     /// Users and bans.
     pub access: usize,
 }
 
-impl Entries {
+impl BackupEntryCounts {
     fn add(&mut self, page: &BackupPage) {
         // An entry without a client has a further part of a backlog.
         self.sessions += page.sessions.iter().filter(|it| !it.client.is_empty()).count();
@@ -82,9 +82,9 @@ impl Entries {
     }
 }
 
-impl fmt::Display for Entries {
+impl fmt::Display for BackupEntryCounts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Entries { sessions, retained, access } = self;
+        let BackupEntryCounts { sessions, retained, access } = self;
         write!(f, "{sessions} sessions, {retained} retained messages, {access} users and bans")
     }
 }
@@ -123,17 +123,17 @@ impl Checksum {
 }
 
 /// Writes a backup.
-pub(super) struct Writer<W> {
+pub(super) struct BackupWriter<W> {
     to: W,
     checksum: Checksum,
-    entries: Entries,
+    entries: BackupEntryCounts,
 }
 
-impl<W: Write> Writer<W> {
+impl<W: Write> BackupWriter<W> {
     /// Writes the first line.
-    pub fn begin(mut to: W, exported_ms: u64, format: u32) -> io::Result<Writer<W>> {
+    pub fn begin(mut to: W, exported_ms: u64, format: u32) -> io::Result<BackupWriter<W>> {
         writeln!(to, r#"{{"rumormq_backup":{format},"exported_ms":{exported_ms}}}"#)?;
-        Ok(Writer { to, checksum: Checksum::new(), entries: Entries::default() })
+        Ok(BackupWriter { to, checksum: Checksum::new(), entries: BackupEntryCounts::default() })
     }
 
     /// Writes a page, unless it is empty. Refuses a page that no import would read.
@@ -142,14 +142,14 @@ impl<W: Write> Writer<W> {
             return Ok(());
         }
         let line = serde_json::to_string(page)?;
-        Kind::BACKUP_PAGE.check(&line)?;
+        TextFileKind::BACKUP_PAGE.check(&line)?;
         self.checksum.add(page);
         self.entries.add(page);
         writeln!(self.to, "{line}")
     }
 
     /// Writes the end mark. Returns the number of entries.
-    pub fn finish(mut self, coverage: BackupCoverage) -> io::Result<Entries> {
+    pub fn finish(mut self, coverage: BackupCoverage) -> io::Result<BackupEntryCounts> {
         let mark = EndMark { pages: self.checksum.pages, sha256: self.checksum.hex(), coverage };
         writeln!(self.to, "{}", json!({ "rumormq_backup_end": mark }))?;
         self.to.flush()?;
@@ -189,7 +189,7 @@ pub(super) enum ReadError {
 /// The facts about the lines that were read.
 #[derive(Debug, Default)]
 pub(super) struct BackupSummary {
-    pub entries: Entries,
+    pub entries: BackupEntryCounts,
     pub coverage: BackupCoverage,
     /// Whether the file has a backup of format 1.
     pub is_unchecked: bool,
@@ -197,14 +197,14 @@ pub(super) struct BackupSummary {
 
 /// Reads and checks a backup, page by page.
 pub(super) struct BackupReader<R> {
-    lines: Lines<R>,
-    state: State,
+    lines: TextLines<R>,
+    state: BackupReadState,
     /// The last line that is not empty.
     line: usize,
     summary: BackupSummary,
 }
 
-enum State {
+enum BackupReadState {
     Start,
     /// In a backup of format 1.
     Unmarked,
@@ -217,8 +217,8 @@ enum State {
 impl<R: Read> BackupReader<R> {
     pub fn new(source: R) -> BackupReader<R> {
         BackupReader {
-            lines: Lines::new(source),
-            state: State::Start,
+            lines: TextLines::new(source),
+            state: BackupReadState::Start,
             line: 0,
             summary: BackupSummary::default(),
         }
@@ -241,32 +241,37 @@ impl<R: Read> BackupReader<R> {
             let former = std::mem::replace(&mut self.line, self.lines.number());
             let marks = self.parse::<Marks>(&text);
             match (marks, &self.state) {
-                (Ok(Marks { rumormq_backup: Some(_), .. }), State::Marked(_)) => {
+                (Ok(Marks { rumormq_backup: Some(_), .. }), BackupReadState::Marked(_)) => {
                     return Err(ReadError::NoEndMark(former));
                 }
                 (Ok(Marks { rumormq_backup: Some(format), .. }), _) => self.begin(format)?,
-                (_, State::Start) => return Err(ReadError::NoBackup(self.line)),
-                (_, State::Ended) => return Err(ReadError::Misplaced(self.line)),
+                (_, BackupReadState::Start) => return Err(ReadError::NoBackup(self.line)),
+                (_, BackupReadState::Ended) => return Err(ReadError::Misplaced(self.line)),
                 (Ok(Marks { rumormq_backup_end: Some(mark), .. }), _) => self.end(mark)?,
                 (Ok(_), _) => return self.count(&text).map(|()| Some(text)),
                 (Err(error), _) => return Err(error),
             }
         }
         match self.state {
-            State::Start => Err(ReadError::NoBackup(1)),
-            State::Marked(_) => Err(ReadError::NoEndMark(self.line)),
-            State::Unmarked | State::Ended => Ok(None),
+            BackupReadState::Start => Err(ReadError::NoBackup(1)),
+            BackupReadState::Marked(_) => Err(ReadError::NoEndMark(self.line)),
+            BackupReadState::Unmarked | BackupReadState::Ended => Ok(None),
         }
     }
 
     /// Returns the next line that is not empty. The first one is short, so that another huge file is refused at once.
     fn next_text(&mut self) -> Result<Option<String>, ReadError> {
-        let kind = if matches!(self.state, State::Start) { Kind::LINE } else { Kind::BACKUP_PAGE };
+        let kind = if matches!(self.state, BackupReadState::Start) {
+            TextFileKind::LINE
+        } else {
+            TextFileKind::BACKUP_PAGE
+        };
         for _ in 0..=EMPTY_LINES_MAX {
             match self.lines.next_line(kind) {
                 Ok(Some(text)) if text.trim().is_empty() => {}
                 Err(error)
-                    if error.kind() == io::ErrorKind::FileTooLarge && matches!(self.state, State::Start) =>
+                    if error.kind() == io::ErrorKind::FileTooLarge
+                        && matches!(self.state, BackupReadState::Start) =>
                 {
                     return Err(ReadError::NoBackup(self.lines.number() + 1));
                 }
@@ -286,11 +291,11 @@ impl<R: Read> BackupReader<R> {
 
     fn begin(&mut self, format: u32) -> Result<(), ReadError> {
         self.state = match format {
-            ..=1 => State::Unmarked,
-            FORMAT..=FORMAT_WITH_WITHDRAWALS => State::Marked(Box::new(Checksum::new())),
+            ..=1 => BackupReadState::Unmarked,
+            FORMAT..=FORMAT_WITH_WITHDRAWALS => BackupReadState::Marked(Box::new(Checksum::new())),
             _ => return Err(ReadError::Newer(self.line)),
         };
-        self.summary.is_unchecked |= matches!(self.state, State::Unmarked);
+        self.summary.is_unchecked |= matches!(self.state, BackupReadState::Unmarked);
         Ok(())
     }
 
@@ -300,7 +305,7 @@ impl<R: Read> BackupReader<R> {
         if page == BackupPage::default() {
             return Err(ReadError::Misplaced(self.line));
         }
-        if let State::Marked(checksum) = &mut self.state {
+        if let BackupReadState::Marked(checksum) = &mut self.state {
             checksum.add(&page);
         }
         self.summary.entries.add(&page);
@@ -309,7 +314,8 @@ impl<R: Read> BackupReader<R> {
 
     fn end(&mut self, mark: EndMark) -> Result<(), ReadError> {
         let line = self.line;
-        let State::Marked(checksum) = std::mem::replace(&mut self.state, State::Ended) else {
+        let BackupReadState::Marked(checksum) = std::mem::replace(&mut self.state, BackupReadState::Ended)
+        else {
             return Err(ReadError::Misplaced(line));
         };
         if mark.pages != checksum.pages {

@@ -8,10 +8,10 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::PAGE_TIME;
-use super::file::{BackupReader, BackupSummary, Entries};
+use super::file::{BackupEntryCounts, BackupReader, BackupSummary};
 use crate::admin::view::{ImportedView, RestoredView};
 use crate::cli::client::{AskedNode, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::{print, tell};
 
 /// Arguments of `rumormq import backup`.
@@ -31,9 +31,9 @@ pub(in crate::cli) struct ImportBackup {
 }
 
 impl ImportBackup {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let path = self.file.display();
-        let failed = |error| Failure::File { path: self.file.clone(), error };
+        let failed = |error| CommandFailure::File { path: self.file.clone(), error };
         let file = match self.file.as_os_str() == "-" {
             true => std::io::stdin().as_fd().try_clone_to_owned().map(File::from),
             false => File::open(&self.file),
@@ -42,7 +42,7 @@ impl ImportBackup {
         if self.check {
             let summary = BackupReader::new(&file)
                 .finish()
-                .map_err(|error| Failure::Usage(format!("{path}: {error}")))?;
+                .map_err(|error| CommandFailure::Usage(format!("{path}: {error}")))?;
             self.tell_notes(&summary);
             return print(&format!("{path} has {}", summary.entries));
         }
@@ -55,7 +55,7 @@ impl ImportBackup {
     }
 
     /// Reads the whole file before anything is changed.
-    fn check_first(&self, mut reader: BackupReader<&File>) -> Result<(), Failure> {
+    fn check_first(&self, mut reader: BackupReader<&File>) -> Result<(), CommandFailure> {
         let mut hint = "";
         loop {
             match reader.next_page() {
@@ -63,13 +63,13 @@ impl ImportBackup {
                 Ok(None) => return Ok(()),
                 Err(error) => {
                     let path = self.file.display();
-                    return Err(Failure::Usage(format!("{path}: {error}. Nothing is imported{hint}")));
+                    return Err(CommandFailure::Usage(format!("{path}: {error}. Nothing is imported{hint}")));
                 }
             }
         }
     }
 
-    fn import(&self, mut reader: BackupReader<&File>) -> Result<(), Failure> {
+    fn import(&self, mut reader: BackupReader<&File>) -> Result<(), CommandFailure> {
         let path = self.file.display();
         // `None` until the node has taken a page.
         let (mut all, mut replaced): (Option<RestoredView>, _) = (None, 0);
@@ -77,17 +77,17 @@ impl ImportBackup {
             Some(all) => format!("The lines before are imported:\n{}", report(all)),
             None => "No line before is imported".to_owned(),
         };
-        let unread = |error, all| Failure::Usage(format!("{path}: {error}. {}", so_far(all)));
+        let unread = |error, all| CommandFailure::Usage(format!("{path}: {error}. {}", so_far(all)));
         while let Some(page) = reader.next_page().map_err(|error| unread(error, all))? {
             let answer = self.target.post_for("/api/v1/restore", &page, PAGE_TIME);
             let ImportedView { restored, sessions_replaced } =
                 answer.and_then(|answer| parse(&answer)).map_err(|failure| match failure {
-                    Failure::Answer(why) => Failure::Answer(format!(
+                    CommandFailure::Answer(why) => CommandFailure::Answer(format!(
                         "{path}: line {}: {why}. This line may be imported in part. {}",
                         reader.line(),
                         so_far(all)
                     )),
-                    failure if all.is_some() => Failure::Usage(format!("{failure}. {}", so_far(all))),
+                    failure if all.is_some() => CommandFailure::Usage(format!("{failure}. {}", so_far(all))),
                     failure => failure,
                 })?;
             replaced += sessions_replaced.unwrap_or(restored.sessions_kept);
@@ -130,6 +130,6 @@ fn report(all: RestoredView) -> String {
     format!(
         "back: {}\n\
          left out, because they exist already or have expired: {sessions_kept}, {retained_kept} and {access_kept}",
-        Entries { sessions, retained, access }
+        BackupEntryCounts { sessions, retained, access }
     )
 }

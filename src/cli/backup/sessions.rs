@@ -5,11 +5,11 @@ use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
 use super::PAGE_TIME;
-use super::source::Source;
+use super::source::BackupSource;
 use crate::admin::view::{BackupList, BackupPage};
-use crate::admin::{Cursor, next_page};
+use crate::admin::{PageCursor, next_page};
 use crate::cli::client::{AskedNode, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::tell;
 
 /// The time without progress after which claimed sessions count as not to be found.
@@ -21,18 +21,18 @@ pub(super) struct SessionSaver<W> {
     saved: HashSet<String>,
 }
 
-impl<W: FnMut(&BackupPage) -> Result<(), Failure>> SessionSaver<W> {
+impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> SessionSaver<W> {
     pub fn new(write: W) -> Self {
         SessionSaver { write, saved: HashSet::new() }
     }
 
     /// Saves the sessions of a node, or `only` that of one client.
-    pub fn save(&mut self, node: &Source, only: Option<&str>) -> Result<(), Failure> {
+    pub fn save(&mut self, node: &BackupSource, only: Option<&str>) -> Result<(), CommandFailure> {
         let (mut cursor, mut unfinished) = (only.map(|id| next_page(&format!("{id}\0"))), None);
         loop {
             let mut page = node.page(BackupList::Sessions, cursor)?;
             if let Some(id) = unfinished.filter(|_| page.sessions.is_empty()) {
-                return Err(Failure::Answer(format!(
+                return Err(CommandFailure::Answer(format!(
                     "the session of {id:?} has moved or ended while its backlog was saved: export again"
                 )));
             }
@@ -52,12 +52,12 @@ impl<W: FnMut(&BackupPage) -> Result<(), Failure>> SessionSaver<W> {
     pub fn save_moved(
         &mut self,
         target: &AskedNode,
-        nodes: impl Fn() -> Result<Vec<Source>, Failure>,
-    ) -> Result<(), Failure> {
+        nodes: impl Fn() -> Result<Vec<BackupSource>, CommandFailure>,
+    ) -> Result<(), CommandFailure> {
         let claimed =
             || parse::<HashSet<String>>(&target.ask_after(PAGE_TIME, "/api/v1/backup/clients", &[])?);
         let mut left = match claimed() {
-            Err(Failure::Answer(_)) => {
+            Err(CommandFailure::Answer(_)) => {
                 tell(
                     "rumormq: this node does not tell of sessions that have moved meanwhile, so they may be missing",
                 );
@@ -93,6 +93,6 @@ impl<W: FnMut(&BackupPage) -> Result<(), Failure>> SessionSaver<W> {
 
 /// Returns the client whose backlog goes on at a cursor.
 fn client_with_further_part(cursor: &str) -> Option<String> {
-    let Cursor(place) = Cursor::decode(cursor)?;
+    let PageCursor(place) = PageCursor::decode(cursor)?;
     Some(place.split_once('\0')?.0.to_owned()).filter(|client| !client.is_empty())
 }

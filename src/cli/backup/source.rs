@@ -3,10 +3,10 @@
 use super::PAGE_TIME;
 use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView};
 use crate::cli::client::{AskedNode, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 
 /// A node whose pages are saved.
-pub(super) struct Source {
+pub(super) struct BackupSource {
     pub name: String,
     /// The node that the command was given.
     through: AskedNode,
@@ -14,24 +14,24 @@ pub(super) struct Source {
     path: String,
 }
 
-impl Source {
+impl BackupSource {
     /// Creates the source for a member of the cluster that `through` has shown in `view`.
-    pub fn new(name: &str, through: &AskedNode, view: &ClusterView) -> Source {
+    pub fn new(name: &str, through: &AskedNode, view: &ClusterView) -> BackupSource {
         let path = match name == view.node {
             true => "/api/v1/backup".to_owned(),
             false => format!("/api/v1/backup/nodes/{}", percent_encoded(name)),
         };
-        Source { name: name.to_owned(), through: through.clone(), path }
+        BackupSource { name: name.to_owned(), through: through.clone(), path }
     }
 
     /// Asks for a page.
-    pub fn page(&self, list: BackupList, cursor: Option<String>) -> Result<BackupPage, Failure> {
+    pub fn page(&self, list: BackupList, cursor: Option<String>) -> Result<BackupPage, CommandFailure> {
         let request = unparse(&BackupRequest { list, cursor })?;
         parse(&self.through.post_for(&self.path, &request, PAGE_TIME)?)
     }
 }
 
 /// Returns a node's view of its cluster.
-pub(super) fn cluster(target: &AskedNode) -> Result<ClusterView, Failure> {
+pub(super) fn cluster(target: &AskedNode) -> Result<ClusterView, CommandFailure> {
     parse(&target.ask("/api/v1/cluster", &[])?)
 }

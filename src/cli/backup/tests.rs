@@ -1,6 +1,6 @@
 use std::io::{self, Read};
 
-use super::file::{BackupCoverage, BackupReader, BackupSummary, Entries, Writer};
+use super::file::{BackupCoverage, BackupEntryCounts, BackupReader, BackupSummary, BackupWriter};
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RetainedBackup, SessionBackup};
 
 /// A backup with the pages of [`written`], as it is stored. Later versions must accept its checksum.
@@ -27,7 +27,7 @@ fn written(node: &str, missing: &str) -> String {
         },
     ];
     let mut file = Vec::new();
-    let mut writer = Writer::begin(&mut file, 7, super::FORMAT).expect("written");
+    let mut writer = BackupWriter::begin(&mut file, 7, super::FORMAT).expect("written");
     pages.iter().for_each(|page| writer.add(page).expect("written"));
     writer
         .finish(BackupCoverage { nodes: [node.into()].into(), missing: [missing.into()].into() })
@@ -57,7 +57,7 @@ fn a_backup_is_read_however_it_was_saved_again() {
         windows.into_bytes(),
     ] {
         let summary = read(&bytes[..]).expect("a backup");
-        assert_eq!(summary.entries, Entries { sessions: 1, retained: 1, access: 1 });
+        assert_eq!(summary.entries, BackupEntryCounts { sessions: 1, retained: 1, access: 1 });
         assert_eq!(summary.coverage.note().as_deref(), Some("the sessions of n2 are not in the backup"));
         assert!(!summary.is_unchecked);
     }
@@ -99,7 +99,7 @@ fn faults_are_told_with_their_line() {
 fn format_1_is_read_and_known_to_be_unchecked() {
     let summary = read(format_1().as_bytes()).expect("a backup");
     assert!(summary.is_unchecked);
-    assert_eq!(summary.entries, Entries { sessions: 1, retained: 1, access: 1 });
+    assert_eq!(summary.entries, BackupEntryCounts { sessions: 1, retained: 1, access: 1 });
 }
 
 #[test]

@@ -18,10 +18,10 @@ use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-use super::lines::Lines;
+use super::lines::WanLinkQuality;
 use super::network::{CableDatagram, EmulatedNetwork, StreamDirection};
 use super::owner;
-use super::shape::Shape;
+use super::shape::CableLayout;
 use crate::emulation::NetworkProfile;
 use crate::machine::{spawn_blocking, spawn_in};
 
@@ -42,7 +42,7 @@ pub(super) struct Cables {
     /// The rate, delay and loss of all cables.
     pub network: Arc<EmulatedNetwork>,
     /// The WAN links between the sites.
-    pub lines: Arc<Lines>,
+    pub lines: Arc<WanLinkQuality>,
     /// The tasks that carry the traffic. They end when this is dropped.
     _carriers: JoinSet<()>,
 }
@@ -65,8 +65,8 @@ impl Cables {
     /// Creates a plug for each node. `nodes` are the addresses at which they listen.
     pub(super) async fn lay(
         nodes: impl Iterator<Item = SocketAddr>,
-        shape: Shape,
-        lines: Lines,
+        shape: CableLayout,
+        lines: WanLinkQuality,
         profile: NetworkProfile,
     ) -> io::Result<Cables> {
         let (mut plugs, mut listeners) = (Vec::new(), Vec::new());
@@ -192,7 +192,7 @@ async fn carry_connections(
     to: u16,
     cut: watch::Receiver<Pairs>,
     network: Arc<EmulatedNetwork>,
-    lines: Arc<Lines>,
+    lines: Arc<WanLinkQuality>,
 ) {
     let mut connections = JoinSet::new();
     loop {
@@ -234,7 +234,7 @@ async fn carry(
     node: SocketAddr,
     mut cut: watch::Receiver<Pairs>,
     network: &EmulatedNetwork,
-    line: Option<&Lines>,
+    line: Option<&WanLinkQuality>,
 ) -> io::Result<()> {
     if cut.borrow().has(from, to) {
         // No connection opens over a cut cable. Its node gives it up, or connects again once the cable is repaired.
@@ -262,7 +262,7 @@ async fn carry(
 async fn carry_direction(
     from: impl AsyncReadExt + Unpin,
     direction: StreamDirection<'_>,
-    line: Option<&Lines>,
+    line: Option<&WanLinkQuality>,
     to: &TcpStream,
     cut: watch::Receiver<Pairs>,
     is_cut: impl Fn(&Pairs) -> bool,
@@ -334,8 +334,8 @@ mod tests {
         let address = |node: &(TcpListener, UdpSocket)| node.1.local_addr().unwrap();
         let cables = Cables::lay(
             [address(&one), address(&two)].into_iter(),
-            Shape::Full,
-            Lines::new(9),
+            CableLayout::Full,
+            WanLinkQuality::new(9),
             NetworkProfile::default(),
         )
         .await
@@ -369,7 +369,8 @@ mod tests {
         let (one, two) = (open().await.unwrap(), open().await.unwrap());
         let nodes = [&one, &two].map(|node| node.1.local_addr().unwrap());
         let wifi = NetworkProfile { loss_percent: 0.0, ..NetworkProfile::named("wifi").unwrap() };
-        let cables = Cables::lay(nodes.into_iter(), Shape::Full, Lines::new(9), wifi).await.unwrap();
+        let cables =
+            Cables::lay(nodes.into_iter(), CableLayout::Full, WanLinkQuality::new(9), wifi).await.unwrap();
         let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
         let (began, sent, mut received) = (std::time::Instant::now(), vec![7; 100_000], Vec::new());
@@ -383,9 +384,14 @@ mod tests {
     async fn a_lossy_cable_drops_a_share_of_datagrams_and_makes_tcp_retransmit() {
         let (one, two) = (open().await.unwrap(), open().await.unwrap());
         let nodes = [&one, &two].map(|node| node.1.local_addr().unwrap());
-        let cables = Cables::lay(nodes.into_iter(), Shape::Chain, Lines::new(9), NetworkProfile::default())
-            .await
-            .unwrap();
+        let cables = Cables::lay(
+            nodes.into_iter(),
+            CableLayout::Chain,
+            WanLinkQuality::new(9),
+            NetworkProfile::default(),
+        )
+        .await
+        .unwrap();
         let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
         cables.network.set_loss(20.0);

@@ -4,7 +4,7 @@ use std::io::{self, IsTerminal};
 
 use tokio::sync::mpsc;
 
-use crate::text_file::{Kind, Lines};
+use crate::text_file::{TextFileKind, TextLines};
 
 /// The help text for these commands.
 pub(super) const HELP: &str = "cut N disconnects node N from all others, cut N M disconnects two nodes from each other; lose PERCENT drops packets; heal repairs all links; \
@@ -74,8 +74,8 @@ pub(super) fn lines() -> Option<mpsc::Receiver<String>> {
     let (sender, lines) = mpsc::channel(1);
     // Reading standard input blocks. On its own thread it cannot delay the end of the runtime.
     std::thread::spawn(move || {
-        let mut typed = Lines::new(stdin);
-        while let Ok(Some(line)) = typed.next_line(Kind::LINE) {
+        let mut typed = TextLines::new(stdin);
+        while let Ok(Some(line)) = typed.next_line(TextFileKind::LINE) {
             if sender.blocking_send(line).is_err() {
                 return;
             }

@@ -13,7 +13,7 @@ const PIECE: usize = 1400;
 const PIECES_MAX: usize = 4096;
 
 /// The quality of all WAN links.
-pub(super) struct Lines {
+pub(super) struct WanLinkQuality {
     nodes_in_site: u16,
     /// The round trip in milliseconds.
     pub round_trip_ms: AtomicU16,
@@ -21,10 +21,10 @@ pub(super) struct Lines {
     pub rate: AtomicU16,
 }
 
-impl Lines {
+impl WanLinkQuality {
     /// Creates WAN links of 150 ms between sites of this size.
-    pub fn new(nodes_in_site: u16) -> Lines {
-        Lines { nodes_in_site, round_trip_ms: 150.into(), rate: 0.into() }
+    pub fn new(nodes_in_site: u16) -> WanLinkQuality {
+        WanLinkQuality { nodes_in_site, round_trip_ms: 150.into(), rate: 0.into() }
     }
 
     /// Returns the index of a node's site.

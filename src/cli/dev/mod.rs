@@ -27,10 +27,10 @@ use tokio::task::JoinSet;
 use self::cables::Cables;
 use self::console::ConsoleCommand;
 use self::data::DataDirs;
-use self::lines::Lines as SiteWanLinks;
+use self::lines::WanLinkQuality as SiteWanLinks;
 use self::ports::Ports;
-use self::shape::Shape;
-use super::failure::Failure;
+use self::shape::CableLayout;
+use super::failure::CommandFailure;
 use super::run::{StopSignals, runtime_with};
 use crate::emulation::NetworkProfile;
 use crate::machine::{spawn, spawn_blocking, spawn_in};
@@ -50,7 +50,7 @@ pub(super) struct Dev {
     network: NetworkProfile,
     /// The network topology: which nodes reach each other directly
     #[arg(long, value_enum, default_value = "full", conflicts_with = "sites")]
-    shape: Shape,
+    shape: CableLayout,
     /// Number of sites, each with --nodes nodes and a WAN link of 150 ms to the other sites
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=8))]
     sites: u16,
@@ -73,17 +73,17 @@ const CONFIG_FILE: &str = "rumormq.toml";
 const STOP_MAX: Duration = Duration::from_secs(15);
 
 impl Dev {
-    pub(super) fn execute(mut self) -> Result<(), Failure> {
+    pub(super) fn execute(mut self) -> Result<(), CommandFailure> {
         self.nodes = self.nodes_in_site.unwrap_or(self.network.nodes) * self.sites;
         if self.nodes + self.edges > Ports::MAX_NODES {
-            return Err(Failure::Children(format!(
+            return Err(CommandFailure::Children(format!(
                 "all sites and edges together may have {} nodes",
                 Ports::MAX_NODES
             )));
         }
         let ports = Ports::new(self.base_port);
         if let Some((what, address, error)) = ports.taken(self.nodes + self.edges) {
-            return Err(Failure::Children(format!(
+            return Err(CommandFailure::Children(format!(
                 "cannot use {address} for {what}: {error}; stop what uses it, or give another --base-port (MQTT ports count \
                  from it, cluster ports from 6000 above, HTTP ports from 16200 above)"
             )));
@@ -91,20 +91,21 @@ impl Dev {
         runtime_with(None)?.block_on(self.serve(ports))
     }
 
-    async fn serve(&self, ports: Ports) -> Result<(), Failure> {
+    async fn serve(&self, ports: Ports) -> Result<(), CommandFailure> {
         let mut stop = StopSignals::new(false)?;
         let data = DataDirs::create()
-            .map_err(|error| Failure::System("cannot make a directory for the nodes' data", error))?;
+            .map_err(|error| CommandFailure::System("cannot make a directory for the nodes' data", error))?;
         let hub = if self.edges > 0 { edges::HUB } else { "" };
         // A node changes to QUIC when its kernel counts lost segments, and the kernel sees no emulated loss.
         let transport =
             if self.network.loss_percent > 0.0 { "[cluster]\ncluster_transport = \"quic\"\n" } else { "" };
         let config = [transport, hub, if self.traffic { traffic::HISTORY } else { "" }].concat();
         if !config.is_empty() {
-            std::fs::write(data.file(CONFIG_FILE), &config)
-                .map_err(|error| Failure::System("cannot write the configuration of the nodes", error))?;
+            std::fs::write(data.file(CONFIG_FILE), &config).map_err(|error| {
+                CommandFailure::System("cannot write the configuration of the nodes", error)
+            })?;
         }
-        let mut nodes = Nodes {
+        let mut nodes = NodeProcesses {
             first_edge: (self.edges > 0).then_some(self.nodes),
             ports,
             data,
@@ -122,7 +123,7 @@ impl Dev {
     }
 
     /// Returns when all nodes have ended, or when one does not start.
-    async fn start_and_watch(&self, nodes: &mut Nodes) -> Result<(), Failure> {
+    async fn start_and_watch(&self, nodes: &mut NodeProcesses) -> Result<(), CommandFailure> {
         let ports = nodes.ports;
         let cables = Cables::lay(
             (0..self.nodes).map(|index| ports.cluster(index)),
@@ -131,7 +132,7 @@ impl Dev {
             self.network,
         )
         .await;
-        let cables = cables.map_err(|error| Failure::System("cannot connect the nodes", error))?;
+        let cables = cables.map_err(|error| CommandFailure::System("cannot connect the nodes", error))?;
         for index in 0..self.nodes {
             nodes.start(index, &cables).await?;
         }
@@ -139,7 +140,7 @@ impl Dev {
             let (name, hub) = (nodes.short_name(index), self.nodes);
             let file = nodes.data.file(&name);
             let added = spawn_blocking(move || edges::add(&name, ports, hub, &file)).await;
-            added.map_err(|error| Failure::Children(error.to_string()))??;
+            added.map_err(|error| CommandFailure::Children(error.to_string()))??;
             nodes.start(index, &cables).await?;
         }
         let _traffic = self.traffic.then(|| traffic::start(ports, self.nodes + self.edges, self.network));
@@ -152,12 +153,12 @@ impl Dev {
                 }
                 Some(line) = next_line(&mut lines) => self.obey(&line, nodes, &cables).await,
                 // No node runs, and no console input can start one.
-                else => return Err(Failure::Children("no node is left".to_owned())),
+                else => return Err(CommandFailure::Children("no node is left".to_owned())),
             }
         }
     }
 
-    async fn obey(&self, line: &str, nodes: &mut Nodes, cables: &Cables) {
+    async fn obey(&self, line: &str, nodes: &mut NodeProcesses, cables: &Cables) {
         let done = match ConsoleCommand::parse(line, self.nodes + self.edges) {
             None => return,
             Some(Err(mistake)) => mistake,
@@ -274,26 +275,26 @@ impl Dev {
 }
 
 /// The node processes.
-struct Nodes {
+struct NodeProcesses {
     ports: Ports,
     data: DataDirs,
     has_sites: bool,
     has_config: bool,
     /// The nodes from this index on are edges.
     first_edge: Option<u16>,
-    running: BTreeMap<u16, Running>,
+    running: BTreeMap<u16, RunningProcess>,
     /// The tasks that each wait for one process. Dropping a task kills its process.
     processes: JoinSet<(u16, io::Result<ExitStatus>)>,
 }
 
 /// A running process.
-struct Running {
+struct RunningProcess {
     id: Option<u32>,
     /// The node's standard input. The node stops when it ends, even if this process is killed.
     _input: Option<tokio::process::ChildStdin>,
 }
 
-impl Nodes {
+impl NodeProcesses {
     fn is_edge(&self, index: u16) -> bool {
         self.first_edge.is_some_and(|first| index >= first)
     }
@@ -306,22 +307,25 @@ impl Nodes {
     }
 
     /// Starts a node, and waits until it listens.
-    async fn start(&mut self, index: u16, cables: &Cables) -> Result<(), Failure> {
+    async fn start(&mut self, index: u16, cables: &Cables) -> Result<(), CommandFailure> {
         let name = format!("{}@127.0.0.1", self.short_name(index));
         let mut child = start_process(&name, index, self, cables)
-            .map_err(|error| Failure::System("cannot start a process for a node", error))?;
+            .map_err(|error| CommandFailure::System("cannot start a process for a node", error))?;
         if !self.is_edge(index) {
             cables.runs_as(index, child.id());
         }
-        self.running.insert(index, Running { id: child.id(), _input: child.stdin.take() });
+        self.running.insert(index, RunningProcess { id: child.id(), _input: child.stdin.take() });
         let ready = prefix_lines(&name, &mut child);
         let exit = spawn_in(&mut self.processes, async move { (index, child.wait().await) });
         match tokio::time::timeout(START_MAX, ready).await {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(Failure::Children(format!("{name} did not start; its output is above"))),
+            Ok(Err(_)) => Err(CommandFailure::Children(format!("{name} did not start; its output is above"))),
             Err(_) => {
                 exit.abort();
-                Err(Failure::Children(format!("{name} was not ready within {} s", START_MAX.as_secs())))
+                Err(CommandFailure::Children(format!(
+                    "{name} was not ready within {} s",
+                    START_MAX.as_secs()
+                )))
             }
         }
     }
@@ -395,8 +399,8 @@ fn name(index: u16) -> String {
     format!("node{}@127.0.0.1", index + 1)
 }
 
-fn start_process(name: &str, index: u16, nodes: &Nodes, cables: &Cables) -> io::Result<Child> {
-    let Nodes { ports, data, has_sites, has_config, .. } = nodes;
+fn start_process(name: &str, index: u16, nodes: &NodeProcesses, cables: &Cables) -> io::Result<Child> {
+    let NodeProcesses { ports, data, has_sites, has_config, .. } = nodes;
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["run", "--until-stdin-ends", "--node", name]);
     command.arg(format!("--mqtt={}", ports.mqtt(index)));

@@ -12,7 +12,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{Notify, Semaphore, mpsc};
 use tokio::time::{Instant, timeout_at};
 
-use crate::emulation::{Delivery, Emulator, EndId, NetworkProfile, NodePair, StreamEvent, WINDOW};
+use crate::emulation::{Emulator, EmulatorOutput, EndId, NetworkProfile, NodePair, StreamEvent, WINDOW};
 
 /// The network that all cables belong to.
 pub(super) struct EmulatedNetwork {
@@ -90,8 +90,8 @@ impl EmulatedNetwork {
                 let UnderWay { emulator, ends, .. } = &mut *self.traffic.lock();
                 while let Some(delivery) = emulator.poll(self.began.elapsed(), |_, _| true) {
                     match delivery {
-                        Delivery::Datagram(datagram) => return datagram,
-                        Delivery::Stream(id, event) => _ = ends.get(&id).map(|end| end.send(event)),
+                        EmulatorOutput::Datagram(datagram) => return datagram,
+                        EmulatorOutput::Stream(id, event) => _ = ends.get(&id).map(|end| end.send(event)),
                     }
                 }
                 emulator.poll_timeout()

@@ -5,18 +5,18 @@ use std::net::SocketAddr;
 
 /// A socket, as named by a link in a process's list of open files.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Socket(String);
+pub(super) struct SocketInode(String);
 
 /// Number of attempts. If the list of sockets changes while it is read, unrelated sockets may be missing.
 const LOOKS: usize = 10;
 
 /// Returns the IPv4 TCP socket on this machine that connects one address to another.
-pub(super) fn socket_of(local: SocketAddr, remote: SocketAddr) -> Option<Socket> {
+pub(super) fn socket_of(local: SocketAddr, remote: SocketAddr) -> Option<SocketInode> {
     (0..LOOKS).find_map(|_| find(&fs::read_to_string("/proc/net/tcp").ok()?, local, remote))
 }
 
 /// Returns whether a process has the socket open.
-pub(super) fn has(process: u32, socket: &Socket) -> bool {
+pub(super) fn has(process: u32, socket: &SocketInode) -> bool {
     let Ok(files) = fs::read_dir(format!("/proc/{process}/fd")) else { return false };
     let is_it = |file: fs::DirEntry| {
         fs::read_link(file.path()).is_ok_and(|target| target.as_os_str() == socket.0.as_str())
@@ -26,13 +26,13 @@ pub(super) fn has(process: u32, socket: &Socket) -> bool {
 
 /// Finds a socket in `table`. It has a line for each socket, with the columns `number: local remote state queues timer
 /// retransmits user timeout inode`. Closed sockets stay for a while, without an inode.
-fn find(table: &str, local: SocketAddr, remote: SocketAddr) -> Option<Socket> {
+fn find(table: &str, local: SocketAddr, remote: SocketAddr) -> Option<SocketInode> {
     let (local, remote) = (hexadecimal(local)?, hexadecimal(remote)?);
     table.lines().find_map(|line| {
         let row: Vec<&str> = line.split_whitespace().collect();
         let is_it = row.get(1) == Some(&local.as_str()) && row.get(2) == Some(&remote.as_str());
         let inode = row.get(9).filter(|inode| is_it && **inode != "0")?;
-        Some(Socket(format!("socket:[{inode}]")))
+        Some(SocketInode(format!("socket:[{inode}]")))
     })
 }
 

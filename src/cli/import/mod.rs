@@ -15,23 +15,23 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 
 use super::backup::ImportBackup;
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::remote::ask::print;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 #[cfg(any(test, fuzzing))]
 pub(crate) use mosquitto::fuzz as fuzz_mosquitto;
 use rules::SecurityProfile;
-use users::{Algorithm, Record};
+use users::{Algorithm, ImportedUser};
 
 /// Arguments of `rumormq import`.
 #[derive(Debug, Args)]
 pub(super) struct Import {
     #[command(subcommand)]
-    from: Broker,
+    from: ImportSubcommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Broker {
+enum ImportSubcommand {
     /// Restore the sessions and retained messages that `rumormq export` has saved
     ///
     /// Clients and topics that have a session or a retained message keep it, so an import can be repeated. An
@@ -70,11 +70,11 @@ struct Emqx {
 }
 
 impl Import {
-    pub(super) fn execute(self) -> Result<(), Failure> {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
         match self.from {
-            Broker::Backup(backup) => backup.execute(),
-            Broker::Emqx(emqx) => emqx.execute(),
-            Broker::Mosquitto(mosquitto) => mosquitto.execute(),
+            ImportSubcommand::Backup(backup) => backup.execute(),
+            ImportSubcommand::Emqx(emqx) => emqx.execute(),
+            ImportSubcommand::Mosquitto(mosquitto) => mosquitto.execute(),
         }
     }
 }
@@ -84,7 +84,7 @@ const USER_NOTES_MAX: usize = 64 << 20;
 
 /// The contents of the files.
 #[derive(Default)]
-struct Found {
+struct ImportedContent {
     /// The lines for the password file.
     passwords: String,
     names: HashSet<String>,
@@ -101,11 +101,11 @@ struct Found {
 }
 
 impl Emqx {
-    fn execute(self) -> Result<(), Failure> {
-        let mut found = Found::default();
+    fn execute(self) -> Result<(), CommandFailure> {
+        let mut found = ImportedContent::default();
         for path in &self.files {
-            let text = text_file::read(path, Kind::EMQX)
-                .map_err(|error| Failure::File { path: path.clone(), error })?;
+            let text = text_file::read(path, TextFileKind::EMQX)
+                .map_err(|error| CommandFailure::File { path: path.clone(), error })?;
             found.read(path, text, self.algorithm)?;
         }
         if found.unlisted > 0 {
@@ -113,8 +113,8 @@ impl Emqx {
                 writeln!(found.notes, "{} more users have such notes, which are not listed", found.unlisted);
         }
         let acl = found.acl(self.security_profile)?;
-        check_size(&self.password_file, Kind::PASSWORDS, &found.passwords)?;
-        check_size(&self.acl_file, Kind::ACL, acl.as_deref().unwrap_or_default())?;
+        check_size(&self.password_file, TextFileKind::PASSWORDS, &found.passwords)?;
+        check_size(&self.acl_file, TextFileKind::ACL, acl.as_deref().unwrap_or_default())?;
         let outputs = [
             (&self.password_file, found.has_users.then_some(&found.passwords)),
             (&self.acl_file, acl.as_ref()),
@@ -127,7 +127,7 @@ impl Emqx {
         for (path, text) in outputs {
             write_new(path, text).map_err(|error| match error.kind() {
                 io::ErrorKind::AlreadyExists => exists_already(path),
-                _ => Failure::File { path: path.clone(), error },
+                _ => CommandFailure::File { path: path.clone(), error },
             })?;
             let _ = writeln!(found.notes, "{} is written", path.display());
         }
@@ -135,9 +135,14 @@ impl Emqx {
     }
 }
 
-impl Found {
-    fn read(&mut self, path: &Path, text: String, algorithm: Option<Algorithm>) -> Result<(), Failure> {
-        let usage = |error: String| Failure::Usage(format!("{}: {error}", path.display()));
+impl ImportedContent {
+    fn read(
+        &mut self,
+        path: &Path,
+        text: String,
+        algorithm: Option<Algorithm>,
+    ) -> Result<(), CommandFailure> {
+        let usage = |error: String| CommandFailure::Usage(format!("{}: {error}", path.display()));
         let begin = text.trim_start();
         if begin.starts_with(['%', '{']) {
             if let Some((other, _)) = &self.rules {
@@ -146,7 +151,7 @@ impl Found {
                     other.display()
                 )));
             }
-            Kind::EMQX_RULES.check(&text).map_err(|error| usage(error.to_string()))?;
+            TextFileKind::EMQX_RULES.check(&text).map_err(|error| usage(error.to_string()))?;
             self.rules = Some((path.to_owned(), text));
             return Ok(());
         }
@@ -157,12 +162,17 @@ impl Found {
     }
 
     /// Adds a user, or a note about it. An error ends the import.
-    fn take(&mut self, path: &Path, record: &Record, algorithm: Option<Algorithm>) -> Result<(), String> {
+    fn take(
+        &mut self,
+        path: &Path,
+        record: &ImportedUser,
+        algorithm: Option<Algorithm>,
+    ) -> Result<(), String> {
         self.records += 1;
-        if self.records > Kind::MAX_USERS {
+        if self.records > TextFileKind::MAX_USERS {
             return Err(format!(
                 "there are more than {} users, the limit for a password file",
-                Kind::MAX_USERS
+                TextFileKind::MAX_USERS
             ));
         }
         let (path, place, name) = (path.display(), &record.place, &record.name);
@@ -181,7 +191,7 @@ impl Found {
         Ok(())
     }
 
-    fn add(&mut self, record: &Record, algorithm: Option<Algorithm>) -> Result<(), String> {
+    fn add(&mut self, record: &ImportedUser, algorithm: Option<Algorithm>) -> Result<(), String> {
         if self.names.contains(&record.name) {
             return Err("another user has the same name".to_owned());
         }
@@ -196,7 +206,7 @@ impl Found {
     }
 
     /// Returns the content of the ACL file, if it needs any.
-    fn acl(&mut self, profile: Option<SecurityProfile>) -> Result<Option<String>, Failure> {
+    fn acl(&mut self, profile: Option<SecurityProfile>) -> Result<Option<String>, CommandFailure> {
         if self.cheap > 0 {
             let _ = writeln!(
                 self.notes,
@@ -217,7 +227,7 @@ impl Found {
             Some((path, text)) => {
                 let path = path.display();
                 let translation = rules::translate(text, profile)
-                    .map_err(|error| Failure::Usage(format!("{path}: {error}")))?;
+                    .map_err(|error| CommandFailure::Usage(format!("{path}: {error}")))?;
                 for (line, note) in translation.notes.texts() {
                     let _ = writeln!(self.notes, "{path}: line {line}: {note}");
                 }
@@ -232,13 +242,16 @@ impl Found {
 }
 
 /// Refuses to write a file that no node would read.
-fn check_size(path: &Path, kind: Kind, text: &str) -> Result<(), Failure> {
-    kind.check(text).map_err(|error| Failure::Usage(format!("{} is not written: {error}", path.display())))
+fn check_size(path: &Path, kind: TextFileKind, text: &str) -> Result<(), CommandFailure> {
+    kind.check(text)
+        .map_err(|error| CommandFailure::Usage(format!("{} is not written: {error}", path.display())))
 }
 
-fn exists_already(path: &Path) -> Failure {
+fn exists_already(path: &Path) -> CommandFailure {
     let path = path.display();
-    Failure::Usage(format!("{path} exists already: name another file with --password-file or --acl-file"))
+    CommandFailure::Usage(format!(
+        "{path} exists already: name another file with --password-file or --acl-file"
+    ))
 }
 
 /// Writes a new file that only its owner can read.

@@ -17,7 +17,7 @@ use crate::access::emqx_topic::EmqxTopic;
 use crate::access::pattern::has_names;
 use crate::access::rule_filter::RuleFilter;
 use crate::topic::TopicFilter;
-use emqx::{EmqxAccess, EmqxClients, EmqxRule, Who};
+use emqx::{ClientSelector, EmqxAccess, EmqxClients, EmqxRule};
 use notes::{ImportLoss, Notes};
 
 pub(super) use emqx::SecurityProfile;
@@ -40,7 +40,7 @@ pub(super) struct Translation {
 /// Converts the rules. `profile` is the one that EMQX ran with, if it is known.
 pub(super) fn translate(text: &str, profile: Option<SecurityProfile>) -> Result<Translation, TermError> {
     let terms = parse(text)?;
-    let mut writer = Writer::default();
+    let mut writer = AclWriter::default();
     writer.result.acl.push_str("\norder first-match\n");
     let mut is_complete = false;
     for (line, term) in &terms {
@@ -60,26 +60,26 @@ pub(super) fn translate(text: &str, profile: Option<SecurityProfile>) -> Result<
 }
 
 #[derive(Default)]
-struct Writer<'a> {
+struct AclWriter<'a> {
     result: Translation,
     /// Number of bytes that count for [`BYTES_MAX`].
     bytes: usize,
     /// The rules that deny reading, and those that allow it for a filter with wildcards, in their order.
-    reading: Vec<Reading<'a>>,
+    reading: Vec<ReadRule<'a>>,
 }
 
 /// A rule about reading.
-struct Reading<'a> {
+struct ReadRule<'a> {
     line: usize,
     allows: bool,
     /// All clients that it may apply to.
-    who: Who<'a>,
+    who: ClientSelector<'a>,
     /// All topics that it may apply to.
     reach: TopicFilter,
     has_placeholders: bool,
 }
 
-impl<'a> Writer<'a> {
+impl<'a> AclWriter<'a> {
     fn write(&mut self, rule: &EmqxRule<'a>) -> Result<(), TermError> {
         let mut lines = String::new();
         for &topic in &rule.topics {
@@ -135,13 +135,13 @@ impl<'a> Writer<'a> {
         let from = clients.from.map(|network| format!("from {network} ")).unwrap_or_default();
         let accesses = rule.access.words(rule.allows, !is_eq);
         let kind = match &clients.who {
-            Who::Everybody => "pattern",
+            ClientSelector::Everybody => "pattern",
             _ if accesses.is_empty() => return,
-            Who::User(name) => {
+            ClientSelector::User(name) => {
                 let _ = writeln!(lines, "user {name}");
                 "topic"
             }
-            Who::Client(id) => {
+            ClientSelector::Client(id) => {
                 let _ = writeln!(lines, "client {id}");
                 "topic"
             }
@@ -155,7 +155,7 @@ impl<'a> Writer<'a> {
     fn note_differences(&mut self, rule: &EmqxRule<'a>, topic: EmqxTopic<'_>, reach: TopicFilter) {
         let (line, allows, notes) = (rule.line, rule.allows, &mut self.result.notes);
         let has_placeholders = topic.has_placeholders();
-        if has_placeholders && rule.clients.iter().any(|clients| clients.who == Who::Everybody) {
+        if has_placeholders && rule.clients.iter().any(|clients| clients.who == ClientSelector::Everybody) {
             notes.add(line, ImportLoss::Names);
         }
         if allows && !topic.is_exact {
@@ -169,21 +169,21 @@ impl<'a> Writer<'a> {
         let has_wildcards = topic.text.contains(['+', '#']);
         let is_relevant = if allows { has_wildcards } else { !(topic.is_exact && has_wildcards) };
         if rule.access.reads && is_relevant {
-            let who = if let [clients] = &rule.clients[..] { clients.who } else { Who::Everybody };
-            self.reading.push(Reading { line, allows, who, reach, has_placeholders });
+            let who = if let [clients] = &rule.clients[..] { clients.who } else { ClientSelector::Everybody };
+            self.reading.push(ReadRule { line, allows, who, reach, has_placeholders });
         }
     }
 
     /// Notes the denials that a wider subscription gets round in EMQX, because a later rule allows that subscription.
     fn note_withheld(&mut self) {
-        let mut later: Vec<&Reading<'_>> = Vec::new();
+        let mut later: Vec<&ReadRule<'_>> = Vec::new();
         for rule in self.reading.iter().rev() {
             if rule.allows {
                 later.push(rule);
                 continue;
             }
             let denied = RuleFilter { filter: rule.reach.clone(), includes_system: true };
-            let is_wider = |allow: &&Reading<'_>| {
+            let is_wider = |allow: &&ReadRule<'_>| {
                 let is_within = !rule.has_placeholders && denied.covers(&allow.reach);
                 !rule.who.excludes(allow.who) && denied.overlaps(&allow.reach) && !is_within
             };
@@ -222,15 +222,15 @@ fn reach(topic: EmqxTopic<'_>) -> Option<TopicFilter> {
 }
 
 /// Returns the filter as it stands in the line for these clients. `None` if no line has the same meaning.
-fn filter_for(who: Who<'_>, topic: EmqxTopic<'_>) -> Option<String> {
+fn filter_for(who: ClientSelector<'_>, topic: EmqxTopic<'_>) -> Option<String> {
     let name = who.name().filter(|name| !name.contains(['+', '#']));
     let filter = match who {
         // In a `pattern` line and behind `eq`, a `%c` cannot be text.
-        Who::Everybody if has_names(topic.text) => None,
+        ClientSelector::Everybody if has_names(topic.text) => None,
         _ if topic.is_exact && topic.text.contains(['+', '#']) && has_names(topic.text) => None,
-        Who::Everybody => topic.fill(Some("%c"), Some("%u")),
-        Who::User(_) => topic.fill(None, name),
-        Who::Client(_) => topic.fill(name, None),
+        ClientSelector::Everybody => topic.fill(Some("%c"), Some("%u")),
+        ClientSelector::User(_) => topic.fill(None, name),
+        ClientSelector::Client(_) => topic.fill(name, None),
     };
     filter.filter(|filter| is_writable(filter) && TopicFilter::parse(filter).is_ok())
 }

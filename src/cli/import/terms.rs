@@ -13,7 +13,7 @@ pub(super) enum Term {
 }
 
 /// A term that ends with a full stop, and the line in which it begins.
-pub(super) type Statement = (usize, Term);
+pub(super) type LocatedTerm = (usize, Term);
 
 /// The text is not a valid sequence of rules.
 #[derive(Debug, PartialEq, thiserror::Error)]
@@ -34,8 +34,8 @@ impl TermError {
 const DEPTH_MAX: usize = 16;
 
 /// Parses terms that each end with a full stop.
-pub(super) fn parse(text: &str) -> Result<Vec<Statement>, TermError> {
-    let mut reader = Reader { text, rest: text, counted: 0, line: 1 };
+pub(super) fn parse(text: &str) -> Result<Vec<LocatedTerm>, TermError> {
+    let mut reader = TermReader { text, rest: text, counted: 0, line: 1 };
     let mut statements = Vec::new();
     while reader.peek().is_some() {
         let line = reader.line();
@@ -46,7 +46,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Statement>, TermError> {
     Ok(statements)
 }
 
-struct Reader<'a> {
+struct TermReader<'a> {
     text: &'a str,
     rest: &'a str,
     /// The number of bytes whose line ends were counted.
@@ -54,7 +54,7 @@ struct Reader<'a> {
     line: usize,
 }
 
-impl Reader<'_> {
+impl TermReader<'_> {
     fn line(&mut self) -> usize {
         let read = self.text.len() - self.rest.len();
         self.line += self.text[self.counted..read].matches('\n').count();

@@ -13,14 +13,14 @@ use zeroize::Zeroizing;
 use crate::access::password::PasswordVerifier;
 use crate::access::password::file::check_name;
 use crate::access::password::hash::{PasswordHash, Sha};
-use crate::text_file::Kind;
+use crate::text_file::TextFileKind;
 
 /// Most bytes of one user in a file.
 const RECORD_MAX: usize = 1 << 20;
 
 /// A user in such a file.
 #[derive(Debug, Default)]
-pub(super) struct Record {
+pub(super) struct ImportedUser {
     /// The position of the user in the file, for messages.
     pub place: String,
     pub name: String,
@@ -66,10 +66,13 @@ impl FromStr for Algorithm {
 
 /// Reads a table whose header names the columns, in any order. Skips titles above the header and empty rows.
 /// Gives each user to `add`, which may end the reading with an error.
-pub(super) fn read_csv(text: &str, mut add: impl FnMut(Record) -> Result<(), String>) -> Result<(), String> {
+pub(super) fn read_csv(
+    text: &str,
+    mut add: impl FnMut(ImportedUser) -> Result<(), String>,
+) -> Result<(), String> {
     const NO_HEADER: &str = "this is neither acl.conf nor a file with users, whose header names the columns user_id and \
                              password_hash or password";
-    Kind::PASSWORDS.check(text).map_err(|error| error.to_string())?;
+    TextFileKind::PASSWORDS.check(text).map_err(|error| error.to_string())?;
     let is_header = |line: &&str| line.to_ascii_lowercase().contains("user_id");
     let header = text.lines().find(is_header).ok_or(NO_HEADER)?;
     // Spreadsheets use semicolons where the comma is in numbers, and tabs for "Unicode text".
@@ -97,7 +100,7 @@ pub(super) fn read_csv(text: &str, mut add: impl FnMut(Record) -> Result<(), Str
         let field = |column: Option<usize>| {
             column.and_then(|column| record.get(column)).unwrap_or_default().to_owned()
         };
-        add(Record {
+        add(ImportedUser {
             place: format!("line {line}"),
             name: field(name),
             password: Some(field(password)).filter(|password| !password.is_empty()).map(Zeroizing::new),
@@ -134,7 +137,10 @@ fn line_of(text: &str, position: &csv::Position) -> u64 {
 }
 
 /// Like [`read_csv`], for a JSON list of objects.
-pub(super) fn read_json(text: &str, add: impl FnMut(Record) -> Result<(), String>) -> Result<(), String> {
+pub(super) fn read_json(
+    text: &str,
+    add: impl FnMut(ImportedUser) -> Result<(), String>,
+) -> Result<(), String> {
     let mut json = serde_json::Deserializer::from_str(text);
     json.deserialize_seq(UserList(add)).and_then(|()| json.end()).map_err(|error| error.to_string())
 }
@@ -142,7 +148,7 @@ pub(super) fn read_json(text: &str, add: impl FnMut(Record) -> Result<(), String
 /// Parses one user at a time. As values, all of them would take ten times the memory of their text.
 struct UserList<F>(F);
 
-impl<'de, F: FnMut(Record) -> Result<(), String>> Visitor<'de> for UserList<F> {
+impl<'de, F: FnMut(ImportedUser) -> Result<(), String>> Visitor<'de> for UserList<F> {
     type Value = ();
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -164,9 +170,9 @@ impl<'de, F: FnMut(Record) -> Result<(), String>> Visitor<'de> for UserList<F> {
     }
 }
 
-fn json_record(number: usize, user: &Value) -> Record {
+fn json_record(number: usize, user: &Value) -> ImportedUser {
     let field = |name: &str| user[name].as_str().unwrap_or_default().to_owned();
-    Record {
+    ImportedUser {
         place: format!("user {number}"),
         name: field("user_id"),
         password: user["password"].as_str().map(|password| Zeroizing::new(password.to_owned())),
@@ -180,7 +186,7 @@ fn json_record(number: usize, user: &Value) -> Record {
     }
 }
 
-impl Record {
+impl ImportedUser {
     /// Returns the verifier for a password file. The error says what to do instead.
     pub fn verifier(&self, algorithm: Option<Algorithm>) -> Result<Verifier, String> {
         check_name(&self.name).map_err(|error| error.to_string())?;
@@ -235,17 +241,17 @@ fn decode_hex(text: &str) -> Option<Vec<u8>> {
 mod tests {
     use super::*;
 
-    fn read_csv(text: &str) -> Result<Vec<Record>, String> {
+    fn read_csv(text: &str) -> Result<Vec<ImportedUser>, String> {
         collect(|add| super::read_csv(text, add))
     }
 
-    fn read_json(text: &str) -> Result<Vec<Record>, String> {
+    fn read_json(text: &str) -> Result<Vec<ImportedUser>, String> {
         collect(|add| super::read_json(text, add))
     }
 
-    type Add<'a> = &'a mut dyn FnMut(Record) -> Result<(), String>;
+    type Add<'a> = &'a mut dyn FnMut(ImportedUser) -> Result<(), String>;
 
-    fn collect(read: impl Fn(Add<'_>) -> Result<(), String>) -> Result<Vec<Record>, String> {
+    fn collect(read: impl Fn(Add<'_>) -> Result<(), String>) -> Result<Vec<ImportedUser>, String> {
         let mut records = Vec::new();
         read(&mut |record| {
             records.push(record);
@@ -313,8 +319,12 @@ mod tests {
             ("$2b$10$x", "", None, Err("bcrypt hash is broken")),
             ("", "", Some(Algorithm::Plain), Err("no password")),
         ] {
-            let record =
-                Record { name: "alice".into(), hash: hash.into(), salt: salt.into(), ..Record::default() };
+            let record = ImportedUser {
+                name: "alice".into(),
+                hash: hash.into(),
+                salt: salt.into(),
+                ..ImportedUser::default()
+            };
             match (record.verifier(algorithm), outcome) {
                 (Ok(verifier), Ok(form)) => {
                     assert!(verifier.text.starts_with(form), "{}", verifier.text);

@@ -32,12 +32,12 @@ const SUBJECTS: [&str; 9] =
 
 /// A layer that drops events above the limit.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Limiter(Arc<Mutex<HashMap<Cause, Count>>>);
+pub(super) struct Limiter(Arc<Mutex<HashMap<LogCause, LogLineCount>>>);
 
 /// The line of the source code, a hash of the field `cause`, which has few values, and a hash of the subject; `None`
 /// for all subjects together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Cause {
+struct LogCause {
     file: Option<&'static str>,
     line: Option<u32>,
     cause: u64,
@@ -45,7 +45,7 @@ struct Cause {
 }
 
 #[derive(Debug)]
-struct Count {
+struct LogLineCount {
     since: Instant,
     lines: u32,
     suppressed: u64,
@@ -82,11 +82,15 @@ impl Limiter {
     /// Returns whether an event may be logged.
     fn handle_event(&self, event: &Event<'_>, now: Instant) -> bool {
         let metadata = event.metadata();
-        let mut seen = Seen::default();
+        let mut seen = LogEventFields::default();
         event.record(&mut seen);
-        let all =
-            Cause { file: metadata.file(), line: metadata.line(), cause: seen.cause.finish(), about: None };
-        let one = Cause { about: Some(seen.about.finish()), ..all };
+        let all = LogCause {
+            file: metadata.file(),
+            line: metadata.line(),
+            cause: seen.cause.finish(),
+            about: None,
+        };
+        let one = LogCause { about: Some(seen.about.finish()), ..all };
         let mut causes = self.0.lock();
         let one = if causes.len() < MAX || causes.contains_key(&one) { one } else { all };
         let mut may_pass = |cause, burst| {
@@ -94,7 +98,13 @@ impl Limiter {
                 Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(entry) => {
                     let level = *metadata.level();
-                    entry.insert(Count { since: now, lines: 0, suppressed: 0, level, message: String::new() })
+                    entry.insert(LogLineCount {
+                        since: now,
+                        lines: 0,
+                        suppressed: 0,
+                        level,
+                        message: String::new(),
+                    })
                 }
             };
             count.lines += 1;
@@ -122,13 +132,13 @@ impl<S: Subscriber> Layer<S> for Limiter {
 
 /// The parts of an event that matter here.
 #[derive(Default)]
-struct Seen {
+struct LogEventFields {
     about: DefaultHasher,
     cause: DefaultHasher,
     message: String,
 }
 
-impl Visit for Seen {
+impl Visit for LogEventFields {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         if field.name() == "message" {
             // Writing to a string does not fail.

@@ -24,14 +24,14 @@ const WAITING_MAX: usize = 10_000;
 
 /// The log of this process. When it is dropped, the lines that wait are written, unless that takes more than a second.
 #[must_use = "dropped, it logs nothing more"]
-pub(super) struct Log {
+pub(super) struct ProcessLog {
     filter: Handle<Targets, Registry>,
     limiter: Limiter,
     lost: ErrorCounter,
     _writer: WorkerGuard,
 }
 
-impl Log {
+impl ProcessLog {
     /// Uses another filter from now on.
     pub(super) fn set_filter(&self, filter: &LogFilter) {
         // This fails only if the subscriber no longer exists. Then nothing is logged any more.
@@ -71,7 +71,7 @@ impl Log {
 }
 
 /// Starts logging.
-pub(super) fn init(filter: &LogFilter, format: LogFormat) -> Log {
+pub(super) fn init(filter: &LogFilter, format: LogFormat) -> ProcessLog {
     let (targets, handle) = reload::Layer::new(targets(filter));
     let limiter = Limiter::default();
     let writer = NonBlockingBuilder::default().buffered_lines_limit(WAITING_MAX).thread_name("log");
@@ -84,7 +84,7 @@ pub(super) fn init(filter: &LogFilter, format: LogFormat) -> Log {
     };
     // This fails if another subscriber is installed, which is then used.
     let _ = tracing_subscriber::registry().with(targets).with(limiter.clone()).with(lines).try_init();
-    Log { filter: handle, limiter, lost, _writer: guard }
+    ProcessLog { filter: handle, limiter, lost, _writer: guard }
 }
 
 /// Returns the targets of a filter. Libraries only log warnings and errors, unless the filter names them.

@@ -12,7 +12,7 @@ use crate::admin::view::SitesView;
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
 use crate::admin::view::{Finding, OverviewView};
 use crate::cli::client::{ApiClient, parse, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::for_stdout;
 use crate::cli::table::{TextTable, terminal_width};
 
@@ -20,13 +20,13 @@ const CLUSTER: &str = "/api/v1/cluster";
 
 /// Arguments of `rumormq status`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Status {
+pub(in crate::cli) struct StatusArgs {
     #[command(flatten)]
     client: ApiClient,
 }
 
-impl Status {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+impl StatusArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask(CLUSTER, &[])?;
         if self.client.json {
             return print(&body);
@@ -73,13 +73,13 @@ fn finding_rows(findings: Vec<Finding>) -> Vec<Vec<String>> {
 
 /// Arguments of `rumormq nodes`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Nodes {
+pub(in crate::cli) struct NodesArgs {
     #[command(flatten)]
     client: ApiClient,
 }
 
-impl Nodes {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+impl NodesArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask(CLUSTER, &[])?;
         // The members are shown even if their links cannot be gathered.
         let mesh: Option<MeshView> =
@@ -96,12 +96,12 @@ impl Nodes {
     }
 }
 
-pub(in crate::cli) fn print(text: &str) -> Result<(), Failure> {
+pub(in crate::cli) fn print(text: &str) -> Result<(), CommandFailure> {
     let text = for_stdout(text.strip_suffix('\n').unwrap_or(text));
     match writeln!(io::stdout().lock(), "{text}") {
         // The reader has seen enough, as in `rumormq routes | head`.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-        result => result.map_err(|error| Failure::System("cannot print", error)),
+        result => result.map_err(|error| CommandFailure::System("cannot print", error)),
     }
 }
 

@@ -7,7 +7,7 @@ use super::ask::{print, tell};
 use crate::admin::MAX_LIMIT;
 use crate::admin::view::{AuditEntry, AuditKind, AuditPage, Missing};
 use crate::cli::client::{ApiClient, parse, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::moment::{moment, utc};
 use crate::cli::table::TextTable;
 
@@ -39,7 +39,7 @@ pub(in crate::cli) struct Audit {
 }
 
 impl Audit {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let mut all = self.page(None, self.last as usize)?;
         while let Some(cursor) = all.next.take_if(|_| all.entries.len() < self.last as usize) {
             let page = self.page(Some(cursor), self.last as usize - all.entries.len())?;
@@ -59,7 +59,7 @@ impl Audit {
         Ok(())
     }
 
-    fn page(&self, cursor: Option<String>, limit: usize) -> Result<AuditPage, Failure> {
+    fn page(&self, cursor: Option<String>, limit: usize) -> Result<AuditPage, CommandFailure> {
         let given = [
             ("text", self.text.clone()),
             ("operator", self.operator.clone()),

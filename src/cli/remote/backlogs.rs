@@ -8,7 +8,7 @@ use super::ask::print;
 use super::slow::shown;
 use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ClearedLossesView, ReceiverKind};
 use crate::cli::client::{ApiClient, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
 
 /// The path of a node's backlogs.
@@ -27,7 +27,7 @@ pub(in crate::cli) struct Backlogs {
 }
 
 impl Backlogs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         if self.seen {
             let body = self.client.target.delete(&format!("{BACKLOGS}/losses"), &[("scope", "cluster")])?;
             let ClearedLossesView { seen_losses, missing } = parse(&body)?;

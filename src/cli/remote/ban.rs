@@ -6,7 +6,7 @@ use clap::Args;
 
 use crate::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
 use crate::cli::client::{ApiClient, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
 use crate::machine::clock;
 use crate::unit::duration;
@@ -65,7 +65,7 @@ pub(super) fn some_time(text: &str) -> Result<Duration, String> {
 }
 
 impl BanArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let Banned { of, user, address } = self.banned;
         let seconds = self.lasts.map(|lasts| lasts.as_secs());
         let request = BanRequest { client: of, user, address, seconds, reason: self.reason };
@@ -78,7 +78,7 @@ impl BanArgs {
 }
 
 impl Unban {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let Banned { of, user, address } = &self.banned;
         let all = [("client", of), ("user", user), ("address", address)];
         let parameters: Vec<(&str, &str)> =
@@ -91,7 +91,7 @@ impl Unban {
 }
 
 impl BansArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         self.client.print_list::<BansPage>(BANS, &[], |all| bans(all, clock::cluster_ms()))
     }
 }

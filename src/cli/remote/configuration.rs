@@ -13,11 +13,11 @@ use crate::admin::view::{
     AppliedView, ApplyRequest, ComparedRevisionView, ConfigView, Missing, RevisionView,
 };
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::printable;
 use crate::config::CommonConfig;
 use crate::machine::clock;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 const CONFIG: &str = "/api/v1/config";
 
@@ -61,14 +61,14 @@ pub(in crate::cli) struct Get {
 }
 
 impl Apply {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
-        let given = text_file::read(&self.file, Kind::CONFIGURATION)
-            .map_err(|error| Failure::File { path: self.file.clone(), error })?;
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
+        let given = text_file::read(&self.file, TextFileKind::CONFIGURATION)
+            .map_err(|error| CommandFailure::File { path: self.file.clone(), error })?;
         let text = CommonConfig::with_acl_included(&given, self.file.parent().unwrap_or(Path::new("")))
-            .map_err(Failure::Usage)?;
+            .map_err(CommandFailure::Usage)?;
         let mistakes = CommonConfig::mistakes_of_file(&self.file.to_string_lossy(), &given, &text);
         if !mistakes.is_empty() {
-            return Err(Failure::Usage(mistakes.join("\n")));
+            return Err(CommandFailure::Usage(mistakes.join("\n")));
         }
         self.flags.change(CONFIG, |by, dry_run, base| {
             unparse(&ApplyRequest { text: text.clone(), merge: self.merge, by, dry_run, base })
@@ -81,8 +81,8 @@ impl ChangeFlags {
     pub(super) fn change(
         &self,
         path: &str,
-        body: impl Fn(Option<String>, bool, Option<String>) -> Result<String, Failure>,
-    ) -> Result<(), Failure> {
+        body: impl Fn(Option<String>, bool, Option<String>) -> Result<String, CommandFailure>,
+    ) -> Result<(), CommandFailure> {
         let by =
             self.by.clone().or_else(|| std::env::var("SUDO_USER").or_else(|_| std::env::var("USER")).ok());
         let by = by.or_else(|| Some("the command".to_owned()));
@@ -101,7 +101,7 @@ impl ChangeFlags {
                 && io::stdin().is_terminal()
                 && io::stderr().is_terminal();
             if asks && !is_confirmed()? {
-                return Err(Failure::Answer(
+                return Err(CommandFailure::Answer(
                     "nothing has changed; `apply --merge` keeps what its file does not name".to_owned(),
                 ));
             }
@@ -111,7 +111,7 @@ impl ChangeFlags {
         self.report(&answer)
     }
 
-    fn report(&self, answer: &str) -> Result<(), Failure> {
+    fn report(&self, answer: &str) -> Result<(), CommandFailure> {
         if self.client.json {
             return print(answer);
         }
@@ -134,7 +134,7 @@ impl ChangeFlags {
 }
 
 impl Get {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask(CONFIG, &[])?;
         if self.client.json {
             return print(&body);
@@ -174,15 +174,17 @@ pub(super) fn author_of(revision: &RevisionView) -> String {
     }
 }
 
-pub(super) fn print_difference(difference: &str) -> Result<(), Failure> {
+pub(super) fn print_difference(difference: &str) -> Result<(), CommandFailure> {
     difference.lines().try_for_each(|line| print(&printable(&line.replace('\t', "    "))))
 }
 
 /// Asks on the terminal whether to go on.
-fn is_confirmed() -> Result<bool, Failure> {
+fn is_confirmed() -> Result<bool, CommandFailure> {
     eprint!("Go on? [y/N] ");
     // A terminal limits its lines. The reader of files would wait for more than an empty line, to tell the encoding.
     let mut answer = String::new();
-    io::stdin().read_line(&mut answer).map_err(|error| Failure::System("cannot read the answer", error))?;
+    io::stdin()
+        .read_line(&mut answer)
+        .map_err(|error| CommandFailure::System("cannot read the answer", error))?;
     Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))
 }

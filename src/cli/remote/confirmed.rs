@@ -5,7 +5,7 @@ use serde::de::DeserializeOwned;
 use super::ask::{print, tell};
 use crate::admin::view::{Confirmed, Missing};
 use crate::cli::client::{ApiClient, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 
 impl ApiClient {
     /// Prints the sentence that `describe` makes of the change in a node's answer, and where the change is in force.
@@ -13,7 +13,7 @@ impl ApiClient {
         &self,
         body: &str,
         describe: impl FnOnce(T) -> String,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), CommandFailure> {
         if self.json {
             return print(body);
         }

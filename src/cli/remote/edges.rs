@@ -12,7 +12,7 @@ use crate::admin::view::{
     AddedEdgeView, Confirmed, EdgeRequest, EdgeState, EdgeView, EdgesView, RevokedEdgeView,
 };
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 use crate::machine::clock;
 use crate::pki::files;
@@ -24,7 +24,7 @@ pub(in crate::cli) const EDGES: &str = "/api/v1/edges";
 #[command(args_conflicts_with_subcommands = true)]
 pub(in crate::cli) struct Edges {
     #[command(subcommand)]
-    action: Option<Action>,
+    action: Option<EdgesSubcommand>,
     /// List only the edges that are not connected, or that need an operator
     #[arg(long)]
     away: bool,
@@ -33,15 +33,15 @@ pub(in crate::cli) struct Edges {
 }
 
 #[derive(Debug, Subcommand)]
-enum Action {
+enum EdgesSubcommand {
     /// Add an edge, and print the enrolment token for its edge node
-    Add(Add),
+    Add(AddEdgeArgs),
     /// Revoke an edge's secret, disconnect the edge and delete its session
-    Revoke(Revoke),
+    Revoke(RevokeEdgeArgs),
 }
 
 #[derive(Debug, Args)]
-struct Add {
+struct AddEdgeArgs {
     /// The name of the edge, which becomes a level of its topics
     name: String,
     /// The name of the grant that defines the edge's topics and limits
@@ -62,7 +62,7 @@ struct Add {
 }
 
 #[derive(Debug, Args)]
-struct Revoke {
+struct RevokeEdgeArgs {
     /// The name of the edge
     name: String,
     #[command(flatten)]
@@ -70,10 +70,10 @@ struct Revoke {
 }
 
 impl Edges {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         match self.action {
-            Some(Action::Add(add)) => add.execute(),
-            Some(Action::Revoke(Revoke { name, client })) => {
+            Some(EdgesSubcommand::Add(add)) => add.execute(),
+            Some(EdgesSubcommand::Revoke(RevokeEdgeArgs { name, client })) => {
                 let body = client.target.delete(&format!("{EDGES}/{}", percent_encoded(&name)), &[])?;
                 client
                     .report(&body, |edge: RevokedEdgeView| format!("{} is revoked", edge.name.escape_debug()))
@@ -82,7 +82,7 @@ impl Edges {
         }
     }
 
-    fn list(&self) -> Result<(), Failure> {
+    fn list(&self) -> Result<(), CommandFailure> {
         let mut view: EdgesView = parse(&self.client.ask(EDGES, &[])?)?;
         let (all, connected) =
             (view.edges.len(), view.edges.iter().filter(|it| it.state == EdgeState::Connected).count());
@@ -102,12 +102,12 @@ impl Edges {
     }
 }
 
-impl Add {
-    fn execute(self) -> Result<(), Failure> {
+impl AddEdgeArgs {
+    fn execute(self) -> Result<(), CommandFailure> {
         let authorities = self.ca_file.as_ref().map(|path| files::certificates(path, "ca_file")).transpose();
-        let authorities = authorities.map_err(|error| Failure::Usage(error.to_string()))?;
+        let authorities = authorities.map_err(|error| CommandFailure::Usage(error.to_string()))?;
         let authorities = authorities.iter().flatten().map(|it| BASE64_STANDARD.encode(it)).collect();
-        let Add { name, grant, address: addresses, replace, client, .. } = self;
+        let AddEdgeArgs { name, grant, address: addresses, replace, client, .. } = self;
         let body = client
             .target
             .post(EDGES, &unparse(&EdgeRequest { name, grant, addresses, authorities, replace })?)?;

@@ -9,7 +9,7 @@ use super::sites::SITES;
 use crate::admin::ForgetRefused;
 use crate::admin::view::{ClusterView, ForgetRequest, ForgottenView, MemberState, SitesView};
 use crate::cli::client::{ApiClient, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 
 /// The longest time for `--wait`.
 const WAIT_SECS: u32 = 3600;
@@ -31,7 +31,7 @@ pub(in crate::cli) struct Forget {
 }
 
 impl Forget {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         if let Some(member) = self.member.as_ref().filter(|_| self.wait) {
             return self.forget_when_gone(member);
         }
@@ -39,14 +39,14 @@ impl Forget {
         let SitesView { sites, .. } = parse(&self.client.ask(SITES, &[])?)?;
         match sites.iter().find(|site| site.name == *name) {
             Some(site) if site.line.is_none() => site.members.iter().try_for_each(|it| self.forget(it)),
-            Some(_) => Err(Failure::Answer(format!("the site {name} is there: have its nodes leave"))),
-            None => {
-                Err(Failure::Answer(format!("the node knows no other site {name:?}: see `rumormq sites`")))
-            }
+            Some(_) => Err(CommandFailure::Answer(format!("the site {name} is there: have its nodes leave"))),
+            None => Err(CommandFailure::Answer(format!(
+                "the node knows no other site {name:?}: see `rumormq sites`"
+            ))),
         }
     }
 
-    fn forget_when_gone(&self, member: &str) -> Result<(), Failure> {
+    fn forget_when_gone(&self, member: &str) -> Result<(), CommandFailure> {
         for _ in 0..WAIT_SECS {
             let ClusterView { members, .. } = parse(&self.client.ask("/api/v1/cluster", &[])?)?;
             let states: Vec<_> = members.iter().filter(|it| it.name == member).map(|it| it.state).collect();
@@ -56,18 +56,19 @@ impl Forget {
             if !states.iter().any(|state| matches!(state, MemberState::Alive | MemberState::Suspect)) {
                 match self.forget(member) {
                     // A node that has announced its stop runs until others have its state.
-                    Err(Failure::Answer(text)) if text.ends_with(&ForgetRefused::Answers.to_string()) => {}
+                    Err(CommandFailure::Answer(text))
+                        if text.ends_with(&ForgetRefused::Answers.to_string()) => {}
                     result => result?,
                 }
             }
             std::thread::sleep(Duration::from_secs(1));
         }
-        Err(Failure::Answer(format!("{member} is still a member: see `rumormq status`")))
+        Err(CommandFailure::Answer(format!("{member} is still a member: see `rumormq status`")))
     }
 
-    fn forget(&self, member: &str) -> Result<(), Failure> {
+    fn forget(&self, member: &str) -> Result<(), CommandFailure> {
         let request = serde_json::to_string(&ForgetRequest { node: member.to_owned() })
-            .map_err(|error| Failure::Answer(error.to_string()))?;
+            .map_err(|error| CommandFailure::Answer(error.to_string()))?;
         let body = self.client.target.post("/api/v1/forget", &request)?;
         if self.client.json {
             return print(&body);

@@ -10,7 +10,7 @@ use crate::admin::MAX_LIMIT;
 use crate::admin::view::{GapView, PurgedHistoryView};
 use crate::admin::view::{HistoriesView, Missing, RecordView, RecordsPage};
 use crate::cli::client::{ApiClient, parse, percent_encoded};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::moment::{moment, utc, utc_exactly};
 use crate::cli::table::for_stdout;
 use crate::cli::table::{TextTable, printable};
@@ -19,7 +19,7 @@ const HISTORIES: &str = "/api/v1/histories";
 
 /// Arguments of `rumormq history`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct History {
+pub(in crate::cli) struct HistoryArgs {
     /// The history whose messages are printed, the oldest first [default: list all histories]
     name: Option<String>,
     /// Only messages whose topic matches this filter
@@ -44,8 +44,8 @@ pub(in crate::cli) struct History {
     client: ApiClient,
 }
 
-impl History {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+impl HistoryArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         if let Some(name) = &self.purge {
             return self.purge(name);
         }
@@ -59,7 +59,7 @@ impl History {
             match self.write(&page.messages, std::mem::take(&mut is_first)) {
                 // The reader has seen enough, as with `head`.
                 Err(error) if error.kind() == io::ErrorKind::BrokenPipe => return Ok(()),
-                written => written.map_err(|error| Failure::System("cannot print", error))?,
+                written => written.map_err(|error| CommandFailure::System("cannot print", error))?,
             }
             cursor = page.next;
             if cursor.is_none() {
@@ -85,13 +85,13 @@ impl History {
             ));
         }
         if is_any_lost {
-            Err(Failure::Answer("the output is incomplete, because records are lost".to_owned()))
+            Err(CommandFailure::Answer("the output is incomplete, because records are lost".to_owned()))
         } else {
             Ok(())
         }
     }
 
-    fn purge(&self, name: &str) -> Result<(), Failure> {
+    fn purge(&self, name: &str) -> Result<(), CommandFailure> {
         let body = self.client.target.delete(&format!("{HISTORIES}/{}", percent_encoded(name)), &[])?;
         let PurgedHistoryView { count, missing } = parse(&body)?;
         print(&if self.client.json { body } else { format!("{count} records are deleted") })?;
@@ -99,11 +99,13 @@ impl History {
         if missing.is_empty() {
             Ok(())
         } else {
-            Err(Failure::Answer("these nodes keep their records: purge again when they are back".to_owned()))
+            Err(CommandFailure::Answer(
+                "these nodes keep their records: purge again when they are back".to_owned(),
+            ))
         }
     }
 
-    fn page(&self, path: &str, cursor: Option<String>) -> Result<RecordsPage, Failure> {
+    fn page(&self, path: &str, cursor: Option<String>) -> Result<RecordsPage, CommandFailure> {
         let given = [
             ("topic", self.topic.clone()),
             ("since_ms", self.since.map(|ms| ms.to_string())),
@@ -143,7 +145,7 @@ impl History {
         out.flush()
     }
 
-    fn list(&self) -> Result<(), Failure> {
+    fn list(&self) -> Result<(), CommandFailure> {
         let body = self.client.ask(HISTORIES, &[])?;
         if self.client.json {
             return print(&body);

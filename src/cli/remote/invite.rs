@@ -12,7 +12,7 @@ use crate::admin::view::{
     RevokedInvitationView, RotateCookieRequest, RotatedCookieView,
 };
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 use crate::config::HostPort;
 use crate::machine::clock;
@@ -27,7 +27,7 @@ const ROTATION_MAX: Duration = Duration::from_secs(60);
 #[command(args_conflicts_with_subcommands = true)]
 pub(in crate::cli) struct Invite {
     #[command(subcommand)]
-    action: Option<Action>,
+    action: Option<InviteSubcommand>,
     /// How long the invitation is valid
     #[arg(long = "for", value_name = "TIME", default_value = "1h", value_parser = some_time)]
     lifetime: Duration,
@@ -42,7 +42,7 @@ pub(in crate::cli) struct Invite {
 }
 
 #[derive(Debug, Subcommand)]
-enum Action {
+enum InviteSubcommand {
     /// List the invitations, and the nodes that have used them
     List(ApiClient),
     /// Revoke an invitation, so that no more nodes can join with it
@@ -65,18 +65,18 @@ pub(in crate::cli) struct RotateCookie {
 }
 
 impl Invite {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         match &self.action {
             None => self.invite(),
-            Some(Action::List(client)) => list(client),
-            Some(Action::Revoke { id, client }) => {
+            Some(InviteSubcommand::List(client)) => list(client),
+            Some(InviteSubcommand::Revoke { id, client }) => {
                 let body = client.target.delete(&format!("{INVITATIONS}/{}", percent_encoded(id)), &[])?;
                 client.report(&body, |it: RevokedInvitationView| format!("invitation {} is revoked", it.id))
             }
         }
     }
 
-    fn invite(&self) -> Result<(), Failure> {
+    fn invite(&self) -> Result<(), CommandFailure> {
         let (seconds, nodes) = (self.lifetime.as_secs(), self.nodes);
         let addresses = self.address.iter().map(ToString::to_string).collect();
         let body = self
@@ -98,7 +98,7 @@ impl Invite {
     }
 }
 
-fn list(client: &ApiClient) -> Result<(), Failure> {
+fn list(client: &ApiClient) -> Result<(), CommandFailure> {
     let body = client.ask(INVITATIONS, &[])?;
     if client.json {
         return print(&body);
@@ -123,7 +123,7 @@ fn list(client: &ApiClient) -> Result<(), Failure> {
 }
 
 impl RotateCookie {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let request = unparse(&RotateCookieRequest { force: self.force })?;
         let body = self.client.target.post_for("/api/v1/rotate-cookie", &request, ROTATION_MAX)?;
         if self.client.json {

@@ -6,7 +6,7 @@ use super::ask::print;
 use super::lists::name_missing;
 use crate::admin::view::KickedView;
 use crate::cli::client::{ApiClient, AskedNodes, parse, percent_encoded};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 
 /// Arguments of `rumormq kick`.
 #[derive(Debug, Args)]
@@ -25,7 +25,7 @@ pub(in crate::cli) struct KickArgs {
 }
 
 impl KickArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let path = format!("/api/v1/clients/{}", percent_encoded(&self.id));
         let session = if self.keep_session { "keep" } else { "end" };
         let parameters = [("scope", self.scope.name()), ("session", session)];

@@ -9,7 +9,7 @@ use super::ask::{print, tell};
 use crate::admin::view::{EventsView, LeavingView};
 use crate::admin::{DrainStage, DrainView, LeaveRequest};
 use crate::cli::client::{ApiClient, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cluster::observe::seconds_for_rest;
 
 /// Arguments of `rumormq leave`.
@@ -35,9 +35,10 @@ const CHECK_EVERY: Duration = Duration::from_millis(50);
 
 impl Leave {
     /// Sends the request. Returns when the node has ended.
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let request = LeaveRequest { drain: self.drain, rate: self.rate, grace_seconds: self.grace };
-        let request = serde_json::to_string(&request).map_err(|error| Failure::Answer(error.to_string()))?;
+        let request =
+            serde_json::to_string(&request).map_err(|error| CommandFailure::Answer(error.to_string()))?;
         let body = self.client.target.post("/api/v1/leave", &request)?;
         let LeavingView { node, drain } = parse(&body)?;
         if let Some(begun) = drain.filter(|_| self.drain) {
@@ -51,19 +52,19 @@ impl Leave {
     }
 
     /// Waits until the node has ended. It fails if the node says that it stays a member.
-    fn await_left(&self, node: &str) -> Result<(), Failure> {
+    fn await_left(&self, node: &str) -> Result<(), CommandFailure> {
         let (asked, mut after) = (Instant::now(), 0);
         while self.client.target.is_answered() {
             let body = self.client.ask("/api/v1/events", &[("after", &after.to_string())]);
             for event in body.and_then(|body| parse::<EventsView>(&body)).unwrap_or_default().events {
                 if event.text.starts_with(LeaveRequest::UNMET) {
                     let advice = "keep its data directory, and see its log";
-                    return Err(Failure::Answer(format!("{node} {}: {advice}", event.text)));
+                    return Err(CommandFailure::Answer(format!("{node} {}: {advice}", event.text)));
                 }
                 after = event.number;
             }
             if asked.elapsed() > END_MAX {
-                return Err(Failure::Answer(format!(
+                return Err(CommandFailure::Answer(format!(
                     "{node} leaves, and has not ended after {} s",
                     END_MAX.as_secs()
                 )));
@@ -74,7 +75,7 @@ impl Leave {
     }
 
     /// Prints the progress until the node leaves or no longer answers.
-    fn await_drained(&self, node: &str, begun: DrainView) -> Result<(), Failure> {
+    fn await_drained(&self, node: &str, begun: DrainView) -> Result<(), CommandFailure> {
         let mut last = begun;
         let (mut last_line, mut first_moving) = (String::new(), None);
         loop {
@@ -95,20 +96,20 @@ impl Leave {
                 Ok(body) => match parse::<LeavingView>(&body)?.drain {
                     Some(drain) => drain,
                     None => {
-                        return Err(Failure::Answer(format!(
+                        return Err(CommandFailure::Answer(format!(
                             "{node} was started again while it was drained"
                         )));
                     }
                 },
                 Err(_) if last.clients + last.sessions == 0 => return Ok(()),
                 Err(_) if last.stage == DrainStage::NoOtherNode => {
-                    return Err(Failure::Answer(format!(
+                    return Err(CommandFailure::Answer(format!(
                         "{node} has stopped, for no other node was there to take its {} clients and {} sessions",
                         last.clients, last.sessions
                     )));
                 }
                 Err(error) => {
-                    return Err(Failure::Answer(format!(
+                    return Err(CommandFailure::Answer(format!(
                         "{node} has ended before it was drained, with {} clients and {} sessions more on it: {error}",
                         last.clients, last.sessions
                     )));

@@ -13,7 +13,7 @@ use crate::admin::view::{
     SubscriptionsPage,
 };
 use crate::cli::client::{ApiClient, AskedNodes, parse, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 
 /// Arguments of `rumormq routes`.
@@ -30,7 +30,7 @@ pub(in crate::cli) struct Routes {
 }
 
 impl Routes {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let page = self.all(false)?;
         if self.client.json {
             return print(&unparse(&page)?);
@@ -40,7 +40,7 @@ impl Routes {
     }
 
     /// Requests the routes of live nodes, or of those that are away.
-    fn all(&self, away: bool) -> Result<RoutesPage, Failure> {
+    fn all(&self, away: bool) -> Result<RoutesPage, CommandFailure> {
         let parameters = [
             ("filter", self.filter.as_deref()),
             ("node", self.node.as_deref()),
@@ -60,7 +60,7 @@ pub(in crate::cli) struct MatchArgs {
 }
 
 impl MatchArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask("/api/v1/match", &[("topic", &self.topic)])?;
         if self.client.json {
             return print(&body);
@@ -98,7 +98,7 @@ pub(in crate::cli) struct ClientsArgs {
 }
 
 impl ClientsArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let connected = self.connected.map(|connected| connected.to_string());
         let parameters = [
             ("prefix", self.prefix.as_deref()),
@@ -127,7 +127,7 @@ pub(in crate::cli) struct SubscriptionsArgs {
 }
 
 impl SubscriptionsArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let parameters = [
             ("client", self.of.as_deref()),
             ("filter", self.filter.as_deref()),
@@ -144,7 +144,7 @@ impl ApiClient {
         path: &str,
         parameters: &[(&str, Option<&str>)],
         table: impl FnOnce(&[P::Entry]) -> TextTable,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), CommandFailure> {
         let page: P = self.all(path, parameters)?;
         if self.json {
             return print(&unparse(&page)?);

@@ -10,7 +10,7 @@ use crate::admin::view::{
     RemovedOperatorView, Role,
 };
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::passwd::{ask_password, verifiers_of};
 use crate::cli::table::{TextTable, terminal_width};
 use crate::machine::clock;
@@ -20,15 +20,15 @@ const OPERATORS: &str = "/api/v1/operators";
 
 /// Arguments of `rumormq operators`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Operators {
+pub(in crate::cli) struct OperatorsArgs {
     #[command(subcommand)]
-    action: Action,
+    action: OperatorsSubcommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Action {
+enum OperatorsSubcommand {
     /// Add an operator, and print its API token
-    Add(Add),
+    Add(AddOperatorArgs),
     /// Remove an operator, and revoke its API token and logins
     Remove {
         /// The name of the operator
@@ -43,7 +43,7 @@ enum Action {
 }
 
 #[derive(Debug, Args)]
-struct Add {
+struct AddOperatorArgs {
     /// The name of the operator, such as ada or ada@example.org
     name: String,
     /// A viewer sees the cluster, a publisher also publishes, and an admin may do everything
@@ -62,17 +62,17 @@ struct Add {
     client: ApiClient,
 }
 
-impl Operators {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+impl OperatorsArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         match self.action {
-            Action::Add(add) => add.execute(),
-            Action::Remove { name, client } => {
+            OperatorsSubcommand::Add(add) => add.execute(),
+            OperatorsSubcommand::Remove { name, client } => {
                 let body = client.target.delete(&format!("{OPERATORS}/{}", percent_encoded(&name)), &[])?;
                 client
                     .report(&body, |it: RemovedOperatorView| format!("{} is removed", it.name.escape_debug()))
             }
-            Action::List(client) => list(&client),
-            Action::Password(client) => {
+            OperatorsSubcommand::List(client) => list(&client),
+            OperatorsSubcommand::Password(client) => {
                 let request = PasswordRequest { password: ask_password()?.to_string(), current: None };
                 let body = client.target.post("/api/v1/password", &unparse(&request)?)?;
                 client.report(&body, |it: LoginView| format!("{} has the new password", it.name))
@@ -81,14 +81,15 @@ impl Operators {
     }
 }
 
-impl Add {
+impl AddOperatorArgs {
     /// Only the hash of the password leaves this machine.
-    fn execute(self) -> Result<(), Failure> {
-        let Add { name, role, payloads, password, replace, client } = self;
+    fn execute(self) -> Result<(), CommandFailure> {
+        let AddOperatorArgs { name, role, payloads, password, replace, client } = self;
         let hash = || {
             let password = ask_password()?;
-            team::Operators::check_password(&password).map_err(|why| Failure::Usage(why.to_owned()))?;
-            Ok::<_, Failure>(verifiers_of(&password, false)?.remove(0))
+            team::Operators::check_password(&password)
+                .map_err(|why| CommandFailure::Usage(why.to_owned()))?;
+            Ok::<_, CommandFailure>(verifiers_of(&password, false)?.remove(0))
         };
         let request = OperatorRequest {
             name,
@@ -113,7 +114,7 @@ impl Add {
     }
 }
 
-fn list(client: &ApiClient) -> Result<(), Failure> {
+fn list(client: &ApiClient) -> Result<(), CommandFailure> {
     let body = client.ask(OPERATORS, &[])?;
     if client.json {
         return print(&body);

@@ -10,14 +10,14 @@ use crate::admin::view::{
     PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
 };
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};
 
 const QUEUES: &str = "/api/v1/queues";
 
 /// Arguments of `rumormq queues`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Queues {
+pub(in crate::cli) struct QueuesArgs {
     /// Print the oldest jobs that wait in a queue, without removing them
     #[arg(long, value_name = "QUEUE", group = "action")]
     peek: Option<String>,
@@ -37,8 +37,8 @@ pub(in crate::cli) struct Queues {
     client: ApiClient,
 }
 
-impl Queues {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+impl QueuesArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let names = [&self.peek, &self.show, &self.retry, &self.discard];
         let actions = [QueueAction::Peek, QueueAction::Show, QueueAction::Retry, QueueAction::Discard];
         if let Some((Some(name), action)) = names.into_iter().zip(actions).find(|(name, _)| name.is_some()) {
@@ -62,7 +62,7 @@ impl Queues {
         Ok(())
     }
 
-    fn act(&self, name: &str, action: QueueAction) -> Result<(), Failure> {
+    fn act(&self, name: &str, action: QueueAction) -> Result<(), CommandFailure> {
         let path = format!("{QUEUES}/{}", percent_encoded(name));
         let body = self.client.target.post(&path, &unparse(&QueueRequest { action })?)?;
         if self.client.json {

@@ -7,7 +7,7 @@ use clap::Args;
 use super::ask::print;
 use crate::admin::view::ReloadedView;
 use crate::cli::client::{ApiClient, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 
 /// The longest wait for the answer. A file with millions of users takes many seconds.
 const READING_MAX: Duration = Duration::from_secs(60);
@@ -20,7 +20,7 @@ pub(in crate::cli) struct ReloadArgs {
 }
 
 impl ReloadArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.target.post_for("/api/v1/reload", "{}", READING_MAX)?;
         if self.client.json {
             return print(&body);

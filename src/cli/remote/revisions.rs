@@ -6,7 +6,7 @@ use super::ask::{print, tell};
 use super::configuration::{ChangeFlags, author_of, print_difference};
 use crate::admin::view::{ComparedRevisionView, RevisionsView, RollbackRequest};
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::moment::utc;
 use crate::cli::table::TextTable;
 
@@ -14,7 +14,7 @@ pub(super) const REVISIONS: &str = "/api/v1/config/revisions";
 
 /// Arguments of `rumormq revisions`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Revisions {
+pub(in crate::cli) struct RevisionsArgs {
     /// With one revision, print the lines that it has changed. With two, print the difference from the first to the second
     #[arg(value_name = "ID", num_args = 0..=2)]
     compared: Vec<String>,
@@ -32,8 +32,8 @@ pub(in crate::cli) struct Rollback {
     flags: ChangeFlags,
 }
 
-impl Revisions {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+impl RevisionsArgs {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let Some((to, from)) = self.compared.split_last() else { return self.list() };
         let from: Vec<_> = from.iter().map(|from| ("from", from.as_str())).collect();
         let body = self.client.ask(&format!("{REVISIONS}/{}", percent_encoded(to)), &from)?;
@@ -46,7 +46,7 @@ impl Revisions {
         print_difference(&difference)
     }
 
-    fn list(&self) -> Result<(), Failure> {
+    fn list(&self) -> Result<(), CommandFailure> {
         let body = self.client.ask(REVISIONS, &[])?;
         if self.client.json {
             return print(&body);
@@ -67,7 +67,7 @@ impl Revisions {
 }
 
 impl Rollback {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         self.flags.change("/api/v1/config/rollback", |by, dry_run, base| {
             unparse(&RollbackRequest { revision: self.revision.clone(), by, dry_run, base })
         })

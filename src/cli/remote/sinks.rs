@@ -7,7 +7,7 @@ use super::lists::name_missing;
 use super::slow::shown;
 use crate::admin::view::{RuleView, SinkActedView, SinkAction, SinkRequest, SinkView, SinksView};
 use crate::cli::client::{ApiClient, AskedNodes, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};
 use crate::machine::clock;
 
@@ -33,7 +33,7 @@ pub(in crate::cli) struct SinksArgs {
 }
 
 impl SinksArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let orders = [
             (&self.show, SinkAction::Show),
             (&self.retry, SinkAction::Retry),
@@ -59,7 +59,7 @@ impl SinksArgs {
         Ok(())
     }
 
-    fn act(&self, sink: &str, action: SinkAction) -> Result<(), Failure> {
+    fn act(&self, sink: &str, action: SinkAction) -> Result<(), CommandFailure> {
         let path = format!("{SINKS}/{}", percent_encoded(sink));
         let body = self.client.target.post(&path, &unparse(&SinkRequest { action })?)?;
         if self.client.json {

@@ -7,7 +7,7 @@ use super::backlogs::size;
 use super::slow::shown;
 use crate::admin::view::{SiteView, SitesView};
 use crate::cli::client::{ApiClient, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 
 /// The path of the sites.
@@ -21,7 +21,7 @@ pub(in crate::cli) struct Sites {
 }
 
 impl Sites {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask(SITES, &[])?;
         if self.client.json {
             return print(&body);

@@ -6,7 +6,7 @@ use clap::Args;
 
 use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
 use crate::cli::client::{ApiClient, AskedNodes};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
 use crate::unit::duration;
 
@@ -29,7 +29,7 @@ fn some_time(text: &str) -> Result<Duration, String> {
 }
 
 impl Slow {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let threshold = self.threshold.map(|threshold| threshold.as_millis().to_string());
         let parameters = [("threshold_ms", threshold.as_deref()), ("scope", Some(self.scope.name()))];
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();

@@ -8,7 +8,7 @@ use super::ask::print;
 use super::lists::name_missing;
 use crate::admin::view::{RankingView, TopTopicsView};
 use crate::cli::client::{ApiClient, AskedNodes, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 use crate::unit::duration;
 
@@ -20,7 +20,7 @@ pub(in crate::cli) struct TopicsArgs {
     time: Duration,
     /// The unit in which topics are compared
     #[arg(long, value_enum, default_value = "messages")]
-    by: By,
+    by: TopicOrder,
     /// How many topics to show
     #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..=1000))]
     limit: u32,
@@ -33,7 +33,7 @@ pub(in crate::cli) struct TopicsArgs {
 
 /// The order of the topics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum By {
+enum TopicOrder {
     /// Number of publishes
     Messages,
     /// Number of bytes
@@ -46,7 +46,7 @@ fn some_seconds(text: &str) -> Result<Duration, String> {
 }
 
 impl TopicsArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let (seconds, limit) = (self.time.as_secs().to_string(), self.limit.to_string());
         let parameters = [("seconds", &*seconds), ("limit", &*limit), ("scope", self.scope.name())];
         let body = self.client.target.ask_after(self.time, "/api/v1/top-topics", &parameters)?;
@@ -54,15 +54,15 @@ impl TopicsArgs {
             return print(&body);
         }
         let view: TopTopicsView = parse(&body)?;
-        let ranking = if self.by == By::Messages { &view.by_messages } else { &view.by_bytes };
+        let ranking = if self.by == TopicOrder::Messages { &view.by_messages } else { &view.by_bytes };
         print(&table(ranking, view.seconds, self.by).within(terminal_width()).to_string())?;
         name_missing(&view.missing);
         Ok(())
     }
 }
 
-fn table(ranking: &RankingView, seconds: f64, by: By) -> TextTable {
-    let heading = if by == By::Messages { "MESSAGES" } else { "BYTES" };
+fn table(ranking: &RankingView, seconds: f64, by: TopicOrder) -> TextTable {
+    let heading = if by == TopicOrder::Messages { "MESSAGES" } else { "BYTES" };
     let mut table = TextTable::new(&["TOPIC", heading, "A SECOND", "SHARE", "TOO MANY BY"]);
     for topic in &ranking.topics {
         let share = 100.0 * topic.count as f64 / ranking.total.max(1) as f64;
@@ -89,11 +89,13 @@ mod tests {
         let ranking =
             RankingView { topics: vec![topic("a/b", 60, 0), topic("c", 20, 5)], total: 80, unlisted_max: 5 };
         assert_eq!(
-            table(&ranking, 10.0, By::Messages).to_string(),
+            table(&ranking, 10.0, TopicOrder::Messages).to_string(),
             "TOPIC  MESSAGES  A SECOND  SHARE   TOO MANY BY\n\
              a/b    60        6.0       75.0 %  -\n\
              c      20        2.0       25.0 %  5 at most\n"
         );
-        assert!(table(&RankingView::default(), 0.0, By::Bytes).to_string().starts_with("TOPIC  BYTES"));
+        assert!(
+            table(&RankingView::default(), 0.0, TopicOrder::Bytes).to_string().starts_with("TOPIC  BYTES")
+        );
     }
 }

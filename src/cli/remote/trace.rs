@@ -12,7 +12,7 @@ use super::ask::tell;
 use super::lists::name_missing;
 use crate::admin::view::{Happening, Missing, MissingView, TraceRequest, TraceView, TracedView};
 use crate::cli::client::{ApiClient, AskedNodes, parse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::table::for_stdout;
 use crate::cli::table::printable;
 use crate::unit::duration;
@@ -50,15 +50,15 @@ const RETURN_MAX: Duration = Duration::from_secs(10);
 const RETURN_AGAIN: Duration = Duration::from_millis(500);
 
 impl TraceArgs {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let out: Box<dyn Write> = match &self.output {
             None => Box::new(io::stdout().lock()),
             Some(path) => {
                 let file = File::create(path);
-                Box::new(file.map_err(|error| Failure::File { path: path.clone(), error })?)
+                Box::new(file.map_err(|error| CommandFailure::File { path: path.clone(), error })?)
             }
         };
-        let mut reader = Reader {
+        let mut reader = TracePrinter {
             out,
             json: self.client.json,
             shows_node: self.scope == AskedNodes::Cluster,
@@ -68,13 +68,13 @@ impl TraceArgs {
         };
         match self.follow(&mut reader) {
             // The reader has seen enough, as in `rumormq trace | head`.
-            Err(Failure::System(_, error)) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+            Err(CommandFailure::System(_, error)) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
             done => done,
         }
     }
 
     /// Reads streams one after the other until the trace is over.
-    fn follow(&self, reader: &mut Reader) -> Result<(), Failure> {
+    fn follow(&self, reader: &mut TracePrinter) -> Result<(), CommandFailure> {
         let ends = Instant::now() + self.time;
         let mut answered = Instant::now();
         loop {
@@ -87,13 +87,13 @@ impl TraceArgs {
                 trace: reader.trace.clone(),
             };
             let request =
-                serde_json::to_string(&request).map_err(|error| Failure::Answer(error.to_string()))?;
+                serde_json::to_string(&request).map_err(|error| CommandFailure::Answer(error.to_string()))?;
             let path = format!("/api/v1/trace?scope={}", self.scope.name());
             match self.client.target.stream(&path, &request) {
                 Ok(stream) => {
                     let end = reader.read(BufReader::new(stream))?;
                     answered = Instant::now();
-                    if end == End::Over || answered >= ends {
+                    if end == TraceEnd::Over || answered >= ends {
                         return Ok(());
                     }
                 }
@@ -112,7 +112,7 @@ fn some_time(text: &str) -> Result<Duration, String> {
 
 /// How a stream has ended.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum End {
+enum TraceEnd {
     /// The trace is over.
     Over,
     /// It continues in the next stream.
@@ -120,7 +120,7 @@ enum End {
 }
 
 /// Reads streams, and writes lines.
-struct Reader {
+struct TracePrinter {
     out: Box<dyn Write>,
     json: bool,
     shows_node: bool,
@@ -130,11 +130,11 @@ struct Reader {
     trace: Option<String>,
 }
 
-impl Reader {
-    fn read(&mut self, stream: impl BufRead) -> Result<End, Failure> {
+impl TracePrinter {
+    fn read(&mut self, stream: impl BufRead) -> Result<TraceEnd, CommandFailure> {
         let mut event = String::new();
         for line in stream.lines() {
-            let Ok(line) = line else { return Ok(End::Cut) };
+            let Ok(line) = line else { return Ok(TraceEnd::Cut) };
             if let Some(name) = line.strip_prefix("event: ") {
                 event = name.to_owned();
             } else if let Some(data) = line.strip_prefix("data: ") {
@@ -142,12 +142,12 @@ impl Reader {
                     "trace" => self.begin(parse(data)?),
                     "event" => self.tell(parse(data)?, data)?,
                     "missing" => self.miss(parse::<MissingView>(data)?.missing),
-                    "end" => return Ok(End::Over),
+                    "end" => return Ok(TraceEnd::Over),
                     _ => {}
                 }
             }
         }
-        Ok(End::Cut)
+        Ok(TraceEnd::Cut)
     }
 
     fn begin(&mut self, view: TraceView) {
@@ -157,7 +157,7 @@ impl Reader {
         self.trace = Some(view.trace);
     }
 
-    fn tell(&mut self, view: TracedView, data: &str) -> Result<(), Failure> {
+    fn tell(&mut self, view: TracedView, data: &str) -> Result<(), CommandFailure> {
         let last = self.last.entry(view.node.clone()).or_default();
         if view.event.number <= *last {
             return Ok(());
@@ -165,7 +165,7 @@ impl Reader {
         *last = view.event.number;
         let line = if self.json { for_stdout(data).into_owned() } else { line(&view, self.shows_node) };
         let written = writeln!(self.out, "{line}").and_then(|()| self.out.flush());
-        written.map_err(|error| Failure::System("cannot write", error))
+        written.map_err(|error| CommandFailure::System("cannot write", error))
     }
 
     /// Reports nodes whose events are missing, once each time that happens.

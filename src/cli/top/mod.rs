@@ -16,10 +16,10 @@ use ratatui::DefaultTerminal;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 
 use super::client::{AskedNode, parse};
-use super::failure::Failure;
+use super::failure::CommandFailure;
 use super::run::{StopSignals, runtime_with};
 use crate::admin::view::{OverviewView, StatsView};
-use model::{Key, Model};
+use model::{KeyPress, Model};
 
 /// Arguments of `rumormq top`.
 #[derive(Debug, Args)]
@@ -37,16 +37,16 @@ const KEYS_EVERY: Duration = Duration::from_millis(100);
 const INTERVALS: std::ops::RangeInclusive<f64> = 0.1..=3600.0;
 
 /// A node of release a0e3e2a has no overview.
-type Answer = Result<(StatsView, Option<OverviewView>), Failure>;
+type RefreshResult = Result<(StatsView, Option<OverviewView>), CommandFailure>;
 
 impl Top {
-    pub(super) fn execute(self) -> Result<(), Failure> {
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
         if !INTERVALS.contains(&self.interval) {
             let (least, most) = (INTERVALS.start(), INTERVALS.end());
-            return Err(Failure::Usage(format!("--interval is from {least} to {most} seconds")));
+            return Err(CommandFailure::Usage(format!("--interval is from {least} to {most} seconds")));
         }
         if !(io::stdout().is_terminal() && io::stdin().is_terminal()) {
-            return Err(Failure::Usage(
+            return Err(CommandFailure::Usage(
                 "top is for a terminal; programs ask rumormq status --json, or /api/v1/stats?scope=cluster"
                     .to_owned(),
             ));
@@ -55,16 +55,16 @@ impl Top {
         let answers = ask(self.target, Duration::from_secs_f64(self.interval));
         let end = signals()?;
         let terminal =
-            ratatui::try_init().map_err(|error| Failure::System("cannot use the terminal", error))?;
+            ratatui::try_init().map_err(|error| CommandFailure::System("cannot use the terminal", error))?;
         let result = run(terminal, model, &answers, &end);
         ratatui::restore();
-        result.map_err(|error| Failure::System("cannot use the terminal", error))
+        result.map_err(|error| CommandFailure::System("cannot use the terminal", error))
     }
 }
 
 /// Sends requests regularly until the receiver is dropped. It runs on its own thread, because an answer may take some
 /// time.
-fn ask(target: AskedNode, interval: Duration) -> Receiver<Answer> {
+fn ask(target: AskedNode, interval: Duration) -> Receiver<RefreshResult> {
     let (answers, coming) = mpsc::sync_channel(1);
     thread::spawn(move || {
         loop {
@@ -81,7 +81,7 @@ fn ask(target: AskedNode, interval: Duration) -> Receiver<Answer> {
 }
 
 /// Returns a receiver that gets a value on SIGTERM or SIGINT, so that the terminal can be restored first.
-fn signals() -> Result<Receiver<()>, Failure> {
+fn signals() -> Result<Receiver<()>, CommandFailure> {
     let runtime = runtime_with(Some(1))?;
     let mut stop = runtime.block_on(async { StopSignals::new(false) })?;
     let (came, end) = mpsc::channel();
@@ -96,7 +96,7 @@ fn signals() -> Result<Receiver<()>, Failure> {
 fn run(
     mut terminal: DefaultTerminal,
     mut model: Model,
-    answers: &Receiver<Answer>,
+    answers: &Receiver<RefreshResult>,
     end: &Receiver<()>,
 ) -> io::Result<()> {
     while end.try_recv().is_err() {
@@ -119,15 +119,15 @@ fn run(
             let key = match key.code {
                 KeyCode::Char('q') | KeyCode::Esc => return Ok(()),
                 KeyCode::Char('c' | 'd') if control => return Ok(()),
-                KeyCode::Char(digit @ '1'..='4') => Key::Pane(digit as usize - '1' as usize),
-                KeyCode::Tab => Key::Next,
-                KeyCode::BackTab => Key::Previous,
-                KeyCode::Up | KeyCode::Char('k') => Key::Up(1),
-                KeyCode::Down | KeyCode::Char('j') => Key::Down(1),
-                KeyCode::PageUp => Key::Up(10),
-                KeyCode::PageDown => Key::Down(10),
-                KeyCode::Left => Key::Left,
-                KeyCode::Right => Key::Right,
+                KeyCode::Char(digit @ '1'..='4') => KeyPress::Pane(digit as usize - '1' as usize),
+                KeyCode::Tab => KeyPress::Next,
+                KeyCode::BackTab => KeyPress::Previous,
+                KeyCode::Up | KeyCode::Char('k') => KeyPress::Up(1),
+                KeyCode::Down | KeyCode::Char('j') => KeyPress::Down(1),
+                KeyCode::PageUp => KeyPress::Up(10),
+                KeyCode::PageDown => KeyPress::Down(10),
+                KeyCode::Left => KeyPress::Left,
+                KeyCode::Right => KeyPress::Right,
                 _ => continue,
             };
             model.handle_key(key);

@@ -33,7 +33,7 @@ impl Pane {
 
 /// A key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Key {
+pub(super) enum KeyPress {
     Pane(usize),
     Next,
     Previous,
@@ -158,17 +158,17 @@ impl Model {
     }
 
     /// Handles a key.
-    pub(super) fn handle_key(&mut self, key: Key) {
+    pub(super) fn handle_key(&mut self, key: KeyPress) {
         let place = Pane::ALL.iter().position(|pane| *pane == self.pane).unwrap_or(0);
         let to = match key {
-            Key::Up(rows) => return self.row = self.row.saturating_sub(rows),
+            KeyPress::Up(rows) => return self.row = self.row.saturating_sub(rows),
             // Drawing corrects the position if it is beyond the last row.
-            Key::Down(rows) => return self.row = self.row.saturating_add(rows),
-            Key::Left => return self.column = self.column.saturating_sub(1),
-            Key::Right => return self.column = self.column.saturating_add(1),
-            Key::Pane(place) => place,
-            Key::Next => place + 1,
-            Key::Previous => place + Pane::ALL.len() - 1,
+            KeyPress::Down(rows) => return self.row = self.row.saturating_add(rows),
+            KeyPress::Left => return self.column = self.column.saturating_sub(1),
+            KeyPress::Right => return self.column = self.column.saturating_add(1),
+            KeyPress::Pane(place) => place,
+            KeyPress::Next => place + 1,
+            KeyPress::Previous => place + Pane::ALL.len() - 1,
         };
         self.pane = Pane::ALL[to % Pane::ALL.len()];
         (self.row, self.column) = (0, 0);
@@ -275,17 +275,17 @@ mod tests {
     fn keys_change_the_pane_and_what_is_seen_of_it() {
         let mut model = Model::new(String::new());
         for (key, pane) in [
-            (Key::Next, Pane::Links),
-            (Key::Pane(3), Pane::Buffers),
-            (Key::Next, Pane::Overview),
-            (Key::Previous, Pane::Buffers),
+            (KeyPress::Next, Pane::Links),
+            (KeyPress::Pane(3), Pane::Buffers),
+            (KeyPress::Next, Pane::Overview),
+            (KeyPress::Previous, Pane::Buffers),
         ] {
-            model.handle_key(Key::Down(3));
+            model.handle_key(KeyPress::Down(3));
             model.handle_key(key);
             assert_eq!((model.pane, model.row), (pane, 0));
         }
-        model.handle_key(Key::Up(1));
-        model.handle_key(Key::Right);
+        model.handle_key(KeyPress::Up(1));
+        model.handle_key(KeyPress::Right);
         assert_eq!((model.row, model.column), (0, 1));
     }
 }

@@ -9,7 +9,7 @@ use rumormq_gossip::NodeName;
 use rumormq_gossip::seal::LinkPsk;
 
 use super::ADDRESSES_MAX;
-use crate::machine::mdns::Service;
+use crate::machine::mdns::MdnsService;
 
 /// The type of the service by which nodes find each other.
 pub const NODE_SERVICE: &str = "_rumormq._tcp.local.";
@@ -38,7 +38,7 @@ impl Beacon {
 
     /// Returns the mDNS service that announces this node. Its instance name changes with the addresses and keys, so
     /// that no cache has outdated records under that name.
-    pub fn service(&self, at: &[SocketAddr]) -> Option<Service> {
+    pub fn service(&self, at: &[SocketAddr]) -> Option<MdnsService> {
         let tags = Vec::from_iter(self.tags(&self.me)).join(" ");
         let instance = format!(
             "rumormq-{}-{:08x}",
@@ -47,13 +47,13 @@ impl Beacon {
         );
         let text = vec![("node".to_owned(), self.me.to_string()), ("tags".to_owned(), tags)];
         let ttl = Some(TTL.start + crc32fast::hash(instance.as_bytes()) % (TTL.end - TTL.start));
-        Some(Service { text, ttl, ..service(NODE_SERVICE, instance, at)? })
+        Some(MdnsService { text, ttl, ..service(NODE_SERVICE, instance, at)? })
     }
 
     /// Returns the other nodes of this site among these services, with their addresses.
     pub fn members<'a>(
         &self,
-        services: impl Iterator<Item = &'a Service>,
+        services: impl Iterator<Item = &'a MdnsService>,
     ) -> BTreeMap<NodeName, Vec<SocketAddr>> {
         let mut members = BTreeMap::<_, Vec<_>>::new();
         for (name, service) in services.filter_map(|it| Some((self.member_of(it)?, it))) {
@@ -65,7 +65,7 @@ impl Beacon {
         members
     }
 
-    fn member_of(&self, service: &Service) -> Option<NodeName> {
+    fn member_of(&self, service: &MdnsService) -> Option<NodeName> {
         let value =
             |key: &str| service.text.iter().find(|it| it.0.eq_ignore_ascii_case(key)).map(|it| &*it.1);
         let (name, tags) = (NodeName::parse(value("node")?).ok()?, value("tags")?);
@@ -82,14 +82,14 @@ impl Beacon {
 }
 
 /// Returns the service by which devices find a node's listener for MQTT.
-pub fn mqtt_service(name: &NodeName, at: &[SocketAddr]) -> Option<Service> {
+pub fn mqtt_service(name: &NodeName, at: &[SocketAddr]) -> Option<MdnsService> {
     let label = name.as_str().chars().map(|it| if it.is_ascii_alphanumeric() { it } else { '-' });
     service(MQTT_SERVICE, label.take(LABEL_MAX).collect(), at)
 }
 
-fn service(kind: &str, instance: String, at: &[SocketAddr]) -> Option<Service> {
+fn service(kind: &str, instance: String, at: &[SocketAddr]) -> Option<MdnsService> {
     let addresses = at.iter().map(SocketAddr::ip).collect();
-    Some(Service {
+    Some(MdnsService {
         kind: kind.to_owned(),
         instance,
         addresses,

@@ -17,7 +17,7 @@ use crate::cluster::link_state::{FAST, LinkTransport, UNMEASURED};
 use crate::cluster::sites::SiteName;
 use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
 use crate::cluster::wan_link::WanLink;
-use crate::machine::{Pending, socket, spawn_in};
+use crate::machine::{SimulatedFuture, socket, spawn_in};
 
 /// Longest time for resolving a name.
 const RESOLVE_MAX: Duration = Duration::from_secs(5);
@@ -197,7 +197,7 @@ pub fn change_transport(
     wan_link: &WanLink,
     to: LinkTransport,
     may_yield: bool,
-) -> Pending<()> {
+) -> SimulatedFuture<()> {
     let dial =
         Dial { plan: DialPlan::Change(to), round_trip: Some(wan_link.link.round_trip()), is_metered: false };
     let (end, address, id) = (wan_link.link.incarnation_id.clone(), wan_link.link.remote, wan_link.id);

@@ -5,8 +5,8 @@ use std::sync::{Arc, Weak};
 use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
-use rumormq_gossip::chitchat::{LinkNews, Links};
-use rumormq_gossip::probe::Way;
+use rumormq_gossip::chitchat::{ApplicationLinks, LinkNews};
+use rumormq_gossip::probe::MemberConnection;
 
 use crate::cluster::Cluster;
 use crate::cluster::membership::Link;
@@ -22,7 +22,7 @@ pub struct MembershipLinks {
 }
 
 impl MembershipLinks {
-    pub fn of(cluster: &Arc<Cluster>) -> Arc<dyn Links> {
+    pub fn of(cluster: &Arc<Cluster>) -> Arc<dyn ApplicationLinks> {
         Arc::new(MembershipLinks { cluster: Arc::downgrade(cluster), summary: AtomicU32::new(0) })
     }
 
@@ -31,8 +31,8 @@ impl MembershipLinks {
     }
 }
 
-impl Links for MembershipLinks {
-    fn ways(&self) -> Vec<(IncarnationId, Way)> {
+impl ApplicationLinks for MembershipLinks {
+    fn ways(&self) -> Vec<(IncarnationId, MemberConnection)> {
         self.cluster.upgrade().map(|cluster| cluster.paths.ways()).unwrap_or_default()
     }
 

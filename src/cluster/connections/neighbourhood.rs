@@ -13,7 +13,7 @@ use crate::cluster::Cluster;
 use crate::cluster::addresses::{Beacon, MdnsSearch, NODE_SERVICE, listening_at, mqtt_service};
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
-use crate::machine::mdns::{Mdns, Service};
+use crate::machine::mdns::{Mdns, MdnsService};
 use crate::machine::socket::{self, InterfaceWatch};
 use crate::thin::ThinCollect;
 
@@ -30,7 +30,7 @@ pub struct Neighbourhood {
     /// The addresses of the machine, unless they have to be read again.
     machine: Option<Vec<IpAddr>>,
     /// The responder, with the services that it announces.
-    mdns: Option<(Mdns, Vec<Service>)>,
+    mdns: Option<(Mdns, Vec<MdnsService>)>,
     search: MdnsSearch,
     /// When to poll even without an event.
     deadline: Option<Instant>,

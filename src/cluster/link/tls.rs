@@ -32,7 +32,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 use super::connection::Halves;
 use super::identity::NodeIdentity;
 use crate::machine::clock;
-use crate::pki::revocation::{CertificateId, Revoked};
+use crate::pki::revocation::{CertificateId, RevokedCertificates};
 use crate::pki::{FileError, certificate, files, tls_cryptography};
 
 /// The label of the value that both ends derive from a TLS session. It binds the proof of the cookie to the session.
@@ -89,7 +89,7 @@ pub struct LinkTls {
     connector: TlsConnector,
     acceptor: TlsAcceptor,
     /// The node certificates that are revoked.
-    pub revoked: Revoked,
+    pub revoked: RevokedCertificates,
     /// The end of the validity of the node's certificate.
     pub expires: Option<SystemTime>,
 }
@@ -125,7 +125,7 @@ impl LinkTls {
         let roots = Arc::new(files::authorities(&files.ca, "--cluster-tls-ca-file")?);
         let provider = tls_cryptography();
         let mut clients = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone());
-        let mut revoked = Revoked::default();
+        let mut revoked = RevokedCertificates::default();
         if let Some(path) = &files.crl {
             let read = files::revocation_lists(path, "--cluster-tls-crl-file")?;
             // Authorities without a list do not revoke certificates.

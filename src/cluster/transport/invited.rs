@@ -6,7 +6,7 @@ use std::sync::{Arc, Weak};
 
 use super::ClusterTransport;
 use crate::cluster::link::Halves;
-use crate::machine::Pending;
+use crate::machine::SimulatedFuture;
 
 /// Serves new nodes that join with an invitation in place of the cookie.
 pub trait InvitationHandler: Send + Sync {
@@ -16,7 +16,7 @@ pub trait InvitationHandler: Send + Sync {
     /// The future is boxed by hand. With `async_trait`, the compiler proves hundreds of times that a whole node is
     /// `Send`, which takes a tenth of `cargo check`.
     // With `async_trait`, the compiler proves hundreds of times that a whole node is `Send`: a tenth of `cargo check`.
-    fn handle(self: Arc<Self>, stream: Halves, remote: SocketAddr) -> Pending<io::Result<()>>;
+    fn handle(self: Arc<Self>, stream: Halves, remote: SocketAddr) -> SimulatedFuture<io::Result<()>>;
 }
 
 impl ClusterTransport {

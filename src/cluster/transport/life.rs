@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::chitchat::{Datagrams, Links, Membership, MembershipConfig, StartError};
+use rumormq_gossip::chitchat::{ApplicationLinks, Datagrams, Membership, MembershipConfig, StartError};
 use rumormq_gossip::{IncarnationId, LinkState, MemberState, MemberStatus, Node, SetId};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
@@ -62,7 +62,7 @@ impl ClusterTransport {
     pub(crate) async fn start_membership(
         &self,
         socket: Arc<dyn Datagrams>,
-        links: Arc<dyn Links>,
+        links: Arc<dyn ApplicationLinks>,
         keys: impl FnOnce() -> Vec<(String, String)>,
     ) -> Result<Observations, StartError> {
         self.stop_membership().await;

@@ -16,11 +16,11 @@ const BUFFER: usize = 4 << 20;
 
 /// A bound UDP port.
 pub struct DatagramSocket {
-    port: Port,
+    port: DatagramBackend,
     address: SocketAddr,
 }
 
-enum Port {
+enum DatagramBackend {
     System(UdpSocket, UdpSocketState),
     Simulated(Box<dyn SimulatedDatagrams>),
 }
@@ -38,7 +38,10 @@ impl DatagramSocket {
     /// Binds an IPv4 or IPv6 address.
     pub fn bind(address: SocketAddr) -> io::Result<DatagramSocket> {
         if let Some(machine) = simulated() {
-            return Ok(DatagramSocket { port: Port::Simulated(machine.bind_datagrams(address)?), address });
+            return Ok(DatagramSocket {
+                port: DatagramBackend::Simulated(machine.bind_datagrams(address)?),
+                address,
+            });
         }
         let socket = Socket::new(Domain::for_address(address), Type::DGRAM, None)?;
         super::take_both_families(&socket, address)?;
@@ -51,7 +54,7 @@ impl DatagramSocket {
         }
         Ok(DatagramSocket {
             address: socket.local_addr()?,
-            port: Port::System(UdpSocket::from_std(socket)?, state),
+            port: DatagramBackend::System(UdpSocket::from_std(socket)?, state),
         })
     }
 
@@ -63,16 +66,16 @@ impl DatagramSocket {
     /// Returns how many datagrams of one size may be sent as one, and how many may arrive as one.
     pub fn segments(&self) -> (usize, usize) {
         match &self.port {
-            Port::System(_, state) => (state.max_gso_segments(), state.gro_segments()),
-            Port::Simulated(_) => (1, 1),
+            DatagramBackend::System(_, state) => (state.max_gso_segments(), state.gro_segments()),
+            DatagramBackend::Simulated(_) => (1, 1),
         }
     }
 
     /// Hands datagrams to the system, or fails at once if it has no room.
     pub fn try_send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
         match &self.port {
-            Port::System(socket, state) => return state.try_send(socket.into(), transmit),
-            Port::Simulated(port) => port.send_to(transmit.contents, transmit.destination),
+            DatagramBackend::System(socket, state) => return state.try_send(socket.into(), transmit),
+            DatagramBackend::Simulated(port) => port.send_to(transmit.contents, transmit.destination),
         }
         Ok(())
     }
@@ -85,14 +88,14 @@ impl DatagramSocket {
         metas: &mut [RecvMeta],
     ) -> Poll<io::Result<usize>> {
         match &self.port {
-            Port::System(socket, state) => loop {
+            DatagramBackend::System(socket, state) => loop {
                 ready!(socket.poll_recv_ready(cx))?;
                 match socket.try_io(Interest::READABLE, || state.recv(socket.into(), buffers, metas)) {
                     Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
                     result => return Poll::Ready(result),
                 }
             },
-            Port::Simulated(port) => {
+            DatagramBackend::Simulated(port) => {
                 let (len, addr) = ready!(port.poll_recv_from(cx, &mut buffers[0]));
                 metas[0] = RecvMeta { addr, len, stride: len, ecn: None, dst_ip: None };
                 Poll::Ready(Ok(1))

@@ -35,12 +35,12 @@ const INNER_BRIDGES: [&str; 7] = ["br-", "cni", "docker", "lxcbr", "lxdbr", "pod
 /// A bound TCP port.
 #[derive(Debug)]
 pub struct SocketListener {
-    port: Port,
+    port: ListenerBackend,
     address: SocketAddr,
 }
 
 #[derive(Debug)]
-enum Port {
+enum ListenerBackend {
     System(TcpListener),
     Simulated(Box<dyn SimulatedListener>),
 }
@@ -55,7 +55,10 @@ impl SocketListener {
     /// Binds an IPv4 or IPv6 address. Port 0 is any free one.
     pub fn bind(address: SocketAddr) -> io::Result<SocketListener> {
         if let Some(machine) = simulated() {
-            return Ok(SocketListener { port: Port::Simulated(machine.listen(address)?), address });
+            return Ok(SocketListener {
+                port: ListenerBackend::Simulated(machine.listen(address)?),
+                address,
+            });
         }
         let socket = match Socket::new(Domain::for_address(address), Type::STREAM, Some(Protocol::TCP)) {
             // `[::]` stands for all addresses, also on a machine without IPv6.
@@ -72,7 +75,7 @@ impl SocketListener {
         socket.bind(&address.into())?;
         socket.listen(BACKLOG)?;
         let listener = TcpListener::from_std(socket.into())?;
-        Ok(SocketListener { address: listener.local_addr()?, port: Port::System(listener) })
+        Ok(SocketListener { address: listener.local_addr()?, port: ListenerBackend::System(listener) })
     }
 
     /// Returns the bound address.
@@ -83,13 +86,13 @@ impl SocketListener {
     /// Returns the next connection, and the address of its other end.
     pub async fn accept(&self) -> io::Result<(SocketStream, SocketAddr)> {
         match &self.port {
-            Port::System(listener) => {
+            ListenerBackend::System(listener) => {
                 let (stream, mut peer) = listener.accept().await?;
                 // A listener on `[::]` sees IPv4 addresses as IPv6 ones.
                 peer.set_ip(peer.ip().to_canonical());
                 Ok((stream.into(), peer))
             }
-            Port::Simulated(listener) => {
+            ListenerBackend::Simulated(listener) => {
                 let (stream, peer) = poll_fn(|cx| listener.poll_accept(cx)).await;
                 Ok((stream.into(), peer))
             }

@@ -8,7 +8,8 @@ use bytes::BytesMut;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::{
-    CLOSE_PUT_OFF_MAX, Connection, Phase, READ, READS_PER_POLL, SHORT_READ, try_write, wake_after_others,
+    CLOSE_PUT_OFF_MAX, ConnectionPhase, ConnectionTask, READ, READS_PER_POLL, SHORT_READ, try_write,
+    wake_after_others,
 };
 use crate::broker::client::{Close, write_out};
 use crate::broker::connection::{ClientConnection, PacketCloseReason};
@@ -18,23 +19,24 @@ use crate::codec;
 use crate::codec::packet::{ConnAck, Disconnect, Packet, Properties, PropertySet, ReasonCode};
 use crate::machine::clock;
 use crate::net::stop::{ConnectRefusal, Stop};
-use crate::net::transport::Transport;
+use crate::net::transport::ClientTransport;
 use crate::observation::trace::{self, Happening};
 use crate::session::outbox::Outbox;
 
 /// Time for sending the last packets.
 const LINGER: Duration = Duration::from_secs(1);
 
-impl<T: Transport> Connection<T> {
+impl<T: ClientTransport> ConnectionTask<T> {
     /// Returns the close that another task has requested, if it is to be handled now.
     pub(super) fn due_close(&self) -> Option<Close> {
-        self.signal.closing().filter(|_| !matches!(self.phase, Phase::Closing { .. }))
+        self.signal.closing().filter(|_| !matches!(self.phase, ConnectionPhase::Closing { .. }))
     }
 
     /// Returns whether the close must wait until another task has written. After half a packet, no DISCONNECT with a
     /// server reference can be sent.
     pub(super) fn puts_off_close(&mut self, why: Close) -> bool {
-        let (Phase::Open(open), Close::Leaving | Close::ShuttingDown) = (&mut self.phase, why) else {
+        let (ConnectionPhase::Open(open), Close::Leaving | Close::ShuttingDown) = (&mut self.phase, why)
+        else {
             return false;
         };
         let puts_off =
@@ -65,8 +67,8 @@ impl<T: Transport> Connection<T> {
     /// Sends the last packet that the protocol allows, and tells the broker.
     pub(super) fn end(&mut self, stop: Stop, batch: &mut TurnBatch) {
         let mut rest = Outbox::default();
-        match std::mem::replace(&mut self.phase, Phase::Connecting) {
-            Phase::Open(open) => {
+        match std::mem::replace(&mut self.phase, ConnectionPhase::Connecting) {
+            ConnectionPhase::Open(open) => {
                 let ClientConnection { client, epoch, .. } = &open.client;
                 let reason = stop.reason();
                 let mut state = client.lock();
@@ -116,8 +118,8 @@ impl<T: Transport> Connection<T> {
                     detail: stop.detail(),
                 });
             }
-            before @ (Phase::Connecting | Phase::Pending(_)) => {
-                if let Phase::Pending(mut pending) = before {
+            before @ (ConnectionPhase::Connecting | ConnectionPhase::Pending(_)) => {
+                if let ConnectionPhase::Pending(mut pending) = before {
                     if let Some(refusal) = stop.refusal() {
                         let (id, peer) = (pending.client_id(), self.transport.peer());
                         self.broker.context.trace_refused(id, refusal.reason, peer);
@@ -136,9 +138,9 @@ impl<T: Transport> Connection<T> {
                 let peer = self.transport.peer().map(tracing::field::display);
                 tracing::debug!(peer, ?stop, "connection ends before CONNECT was accepted");
             }
-            Phase::Closing { rest: left, .. } => rest = *left,
+            ConnectionPhase::Closing { rest: left, .. } => rest = *left,
         }
-        self.phase = Phase::Closing { rest: Box::new(rest), shut: false };
+        self.phase = ConnectionPhase::Closing { rest: Box::new(rest), shut: false };
         self.partial = BytesMut::new();
         let _ = self.hold();
         self.timer.as_mut().reset((clock::now() + LINGER).into());
@@ -169,7 +171,7 @@ impl<T: Transport> Connection<T> {
         if self.timer.as_mut().poll(cx).is_ready() {
             return Poll::Ready(());
         }
-        let Phase::Closing { rest, shut } = &mut self.phase else { return Poll::Ready(()) };
+        let ConnectionPhase::Closing { rest, shut } = &mut self.phase else { return Poll::Ready(()) };
         let transport = &mut self.transport;
         if !*shut {
             let written = write_out(rest, &mut |slices| try_write(transport, cx, slices));

@@ -5,7 +5,7 @@ use std::task::{Context, Poll};
 
 use tokio::io::{AsyncRead, ReadBuf};
 
-use super::{Connection, NEVER, Open, Phase, READ, try_write};
+use super::{ConnectionPhase, ConnectionTask, NEVER, Open, READ, try_write};
 use crate::broker::client::{Attachment, write_out};
 use crate::broker::connection::ClientConnection;
 use crate::broker::context::TurnBatch;
@@ -14,9 +14,9 @@ use crate::codec;
 use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
 use crate::custody;
 use crate::machine::clock;
-use crate::net::pace::Pace;
+use crate::net::pace::ConnectionPace;
 use crate::net::stop::{ConnectRefusal, Stop};
-use crate::net::transport::Transport;
+use crate::net::transport::ClientTransport;
 
 /// Most bytes after CONNECT that are read before it is answered. If a client has sent more, the driver notices later
 /// that it has closed the connection.
@@ -24,7 +24,7 @@ const BEHIND_CONNECT_MAX: usize = 4 << 10;
 /// Length of the shortest CONNACK of 5.0.
 const CONNACK_MIN: u32 = 5;
 
-impl<T: Transport> Connection<T> {
+impl<T: ClientTransport> ConnectionTask<T> {
     pub(super) fn handle_connect(
         &mut self,
         connect: &Connect<'_>,
@@ -85,7 +85,7 @@ impl<T: Transport> Connection<T> {
                 let due = batch.now + self.broker.route_barrier.connect_patience();
                 let due = self.timer.deadline().max(due.into());
                 self.timer.as_mut().reset(due);
-                self.phase = Phase::Pending(pending);
+                self.phase = ConnectionPhase::Pending(pending);
             }
             Err(ConnectRefused(reason)) => return Err(refused(reason)),
         }
@@ -94,7 +94,7 @@ impl<T: Transport> Connection<T> {
 
     /// Continues a connect that waits.
     pub(super) fn poll_connect(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Result<(), Stop> {
-        let Phase::Pending(pending) = &mut self.phase else { return Ok(()) };
+        let ConnectionPhase::Pending(pending) = &mut self.phase else { return Ok(()) };
         let version = pending.version();
         // A node that stops has closed its clients' connections, and soon stores nothing any more.
         let progress = match self.broker.context.phase() == custody::NodePhase::Stopping {
@@ -123,7 +123,7 @@ impl<T: Transport> Connection<T> {
     /// for the session. Bytes after CONNECT are kept until the answer. If they contain a complete packet, the client is
     /// served even if it has closed since, because it need not wait for CONNACK [MQTT-3.1.4-5].
     pub(super) fn poll_given_up(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Result<(), Stop> {
-        let is_waiting = matches!(&self.phase, Phase::Pending(pending) if !pending.awaits_auth());
+        let is_waiting = matches!(&self.phase, ConnectionPhase::Pending(pending) if !pending.awaits_auth());
         if is_waiting { self.read_ahead(cx, batch) } else { Ok(()) }
     }
 
@@ -171,18 +171,18 @@ impl<T: Transport> Connection<T> {
         let client = ClientConnection::of(&self.broker, connected);
         client.handle_opened(&self.broker, batch);
         let is_limited = !self.transport.is_internal();
-        let pace = if is_limited { Pace::of(&self.limits.rates, batch.now) } else { None };
+        let pace = if is_limited { ConnectionPace::of(&self.limits.rates, batch.now) } else { None };
         let open = Open { silence_max, remembers: false, close_put_off: 0, version, client, pace };
-        self.phase = Phase::Open(Box::new(open));
+        self.phase = ConnectionPhase::Open(Box::new(open));
     }
 
     /// Updates the memory that this connection uses before its client is accepted. Returns an error if all such
     /// connections together use too much.
     pub(super) fn hold(&mut self) -> Result<(), Stop> {
         let bytes = match &self.phase {
-            Phase::Connecting => self.partial.capacity(),
-            Phase::Pending(pending) => self.partial.capacity() + pending.size(),
-            Phase::Open(_) | Phase::Closing { .. } => 0,
+            ConnectionPhase::Connecting => self.partial.capacity(),
+            ConnectionPhase::Pending(pending) => self.partial.capacity() + pending.size(),
+            ConnectionPhase::Open(_) | ConnectionPhase::Closing { .. } => 0,
         };
         if bytes == self.held {
             return Ok(());

@@ -18,10 +18,10 @@ use tokio::time::Sleep;
 
 use super::admission::ConnectionPermit;
 use super::compression::Compressible;
-use super::pace::Pace;
+use super::pace::ConnectionPace;
 use super::progress::PacketProgress;
 use super::stop::Stop;
-use super::transport::Transport;
+use super::transport::ClientTransport;
 use crate::broker::client::{Client, OutputSource, Signal};
 use crate::broker::connection::{ClientConnection, PacketCloseReason, ReadPauseReason};
 use crate::broker::context::TurnBatch;
@@ -32,11 +32,11 @@ use crate::session::outbox::Outbox;
 
 /// A client's connection, from accept to close. It is a single future that is small while it is idle: the read buffer
 /// belongs to the thread, and the write buffer exists only while there is something to write.
-pub struct Connection<T> {
+pub struct ConnectionTask<T> {
     broker: Arc<Broker>,
     transport: Compressible<T>,
     signal: Arc<Signal>,
-    phase: Phase,
+    phase: ConnectionPhase,
     /// The beginning of an incomplete packet, or packets that had to wait.
     partial: BytesMut,
     /// Whether `partial` may begin with a complete packet.
@@ -61,7 +61,7 @@ pub struct Connection<T> {
     permit: ConnectionPermit,
 }
 
-enum Phase {
+enum ConnectionPhase {
     /// The driver waits for CONNECT.
     Connecting,
     /// CONNECT has arrived, and the driver waits for what is needed to answer it. Packets that follow it wait, too.
@@ -85,7 +85,7 @@ struct Open {
     /// How often a close that another task requested was postponed.
     close_put_off: u8,
     /// The client's rate limits. `None` if there are none.
-    pace: Option<Box<Pace>>,
+    pace: Option<Box<ConnectionPace>>,
 }
 
 /// Size of the buffer for reads, and the most bytes that one poll reads into it.
@@ -108,16 +108,16 @@ thread_local! {
     static READ: RefCell<Box<[u8]>> = RefCell::new(vec![0; READ_BUFFER].into());
 }
 
-impl<T: Transport> Connection<T> {
+impl<T: ClientTransport> ConnectionTask<T> {
     /// Creates the driver of an accepted connection.
-    pub fn new(broker: Arc<Broker>, transport: T, permit: ConnectionPermit) -> Connection<T> {
+    pub fn new(broker: Arc<Broker>, transport: T, permit: ConnectionPermit) -> ConnectionTask<T> {
         let limits = broker.context.limits_on(permit.listener.as_deref());
         let timer = Box::pin(tokio::time::sleep(limits.connect_timeout));
-        Connection {
+        ConnectionTask {
             broker,
             transport: Compressible::new(transport),
             signal: Arc::new(Signal::of_task()),
-            phase: Phase::Connecting,
+            phase: ConnectionPhase::Connecting,
             partial: BytesMut::new(),
             held_back: false,
             sends_bulk: false,
@@ -137,7 +137,7 @@ impl<T: Transport> Connection<T> {
     fn drive(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<()> {
         // The messages that these waited for have been received by now.
         let followers = self.signal.followers();
-        if let (Phase::Open(open), true) = (&mut self.phase, followers > 0) {
+        if let (ConnectionPhase::Open(open), true) = (&mut self.phase, followers > 0) {
             // The connection is about to end, and its messages must not be late for the next one.
             open.pace = None;
         }
@@ -152,7 +152,7 @@ impl<T: Transport> Connection<T> {
             }
             self.handle_close(why, batch);
         }
-        if matches!(self.phase, Phase::Closing { .. }) {
+        if matches!(self.phase, ConnectionPhase::Closing { .. }) {
             batch.flush();
             return self.poll_closing(cx);
         }
@@ -169,7 +169,7 @@ impl<T: Transport> Connection<T> {
             wake_after_others(cx);
             return Poll::Pending;
         }
-        if matches!(self.phase, Phase::Open(_)) {
+        if matches!(self.phase, ConnectionPhase::Open(_)) {
             batch.set_source(OutputSource::of(&self.signal));
         }
         self.poll_drain(cx, batch);
@@ -177,7 +177,7 @@ impl<T: Transport> Connection<T> {
             self.end(stop, batch);
             return self.poll_closing(cx);
         }
-        if let Phase::Open(open) = &mut self.phase
+        if let ConnectionPhase::Open(open) = &mut self.phase
             && open.client.continue_long_request(&self.broker, batch)
         {
             self.last_read = batch.now; // A client that is not read from is not silent.
@@ -204,7 +204,7 @@ impl<T: Transport> Connection<T> {
                     return self.poll_timer(cx, batch);
                 }
                 // The next poll begins with what the connect waits for.
-                Poll::Ready(Ok(())) if matches!(self.phase, Phase::Pending(_)) => {
+                Poll::Ready(Ok(())) if matches!(self.phase, ConnectionPhase::Pending(_)) => {
                     cx.waker().wake_by_ref();
                     return Poll::Pending;
                 }
@@ -235,16 +235,18 @@ impl<T: Transport> Connection<T> {
         batch.flush();
         let goes_on = match &self.phase {
             // A CONNECT that its client has given up would take the session from the client's present connection.
-            Phase::Connecting => match self.read_ahead(cx, batch) {
+            ConnectionPhase::Connecting => match self.read_ahead(cx, batch) {
                 Ok(()) if self.has_ended => Err(Stop::Lost),
                 read => read,
             },
-            Phase::Pending(pending)
+            ConnectionPhase::Pending(pending)
                 if self.broker.route_barrier.has_missed_move(clock::since(self.last_read)) =>
             {
                 Err(Stop::refused(ReasonCode::ServerBusy, pending.version()))
             }
-            Phase::Open(_) | Phase::Pending(_) | Phase::Closing { .. } => Ok(()),
+            ConnectionPhase::Open(_) | ConnectionPhase::Pending(_) | ConnectionPhase::Closing { .. } => {
+                Ok(())
+            }
         };
         let Err(stop) = goes_on else { return Poll::Pending };
         self.end(stop, batch);
@@ -253,7 +255,7 @@ impl<T: Transport> Connection<T> {
 
     /// Sets the timer so that a publisher's matches are released when it falls silent.
     fn remember(&mut self) {
-        let Phase::Open(open) = &mut self.phase else { return };
+        let ConnectionPhase::Open(open) = &mut self.phase else { return };
         if !open.remembers && open.client.remembers_matches() {
             open.remembers = true;
             let due = open.silence_max.map_or(MATCHES_KEPT, |silence| silence.min(MATCHES_KEPT));
@@ -264,7 +266,7 @@ impl<T: Transport> Connection<T> {
     /// Writes what the socket refused from other tasks, what they could not write, and what the transport buffers.
     fn poll_drain(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) {
         let transport = &mut self.transport;
-        if let Phase::Open(open) = &self.phase
+        if let ConnectionPhase::Open(open) = &self.phase
             && let ClientConnection { client, epoch, .. } = &open.client
             && let Some(written) =
                 client.drain(*epoch, &mut |slices| try_write(transport, cx, slices), batch.now)
@@ -279,9 +281,9 @@ impl<T: Transport> Connection<T> {
     /// again.
     fn is_throttled(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> bool {
         let open = match &mut self.phase {
-            Phase::Open(open) => open,
-            Phase::Pending(pending) => return !pending.awaits_auth(),
-            Phase::Connecting | Phase::Closing { .. } => return false,
+            ConnectionPhase::Open(open) => open,
+            ConnectionPhase::Pending(pending) => return !pending.awaits_auth(),
+            ConnectionPhase::Connecting | ConnectionPhase::Closing { .. } => return false,
         };
         if let Some(pace) = &mut open.pace
             && let id = open.client.client.id()
@@ -316,8 +318,8 @@ impl<T: Transport> Connection<T> {
     fn poll_timer(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<()> {
         while self.timer.as_mut().poll(cx).is_ready() {
             let open = match &mut self.phase {
-                Phase::Open(open) => open,
-                Phase::Pending(pending) => {
+                ConnectionPhase::Open(open) => open,
+                ConnectionPhase::Pending(pending) => {
                     let due = self.last_read + self.broker.route_barrier.connect_patience();
                     if pending.awaits_session() && clock::now() < due {
                         self.timer.as_mut().reset(due.into());
@@ -327,7 +329,7 @@ impl<T: Transport> Connection<T> {
                     self.end(Stop::refused(reason, version), batch);
                     return self.poll_closing(cx);
                 }
-                Phase::Connecting => {
+                ConnectionPhase::Connecting => {
                     let address = self.transport.peer().map(|peer| tracing::field::display(peer.ip()));
                     tracing::info!(
                         address,
@@ -335,7 +337,7 @@ impl<T: Transport> Connection<T> {
                     );
                     return Poll::Ready(());
                 }
-                Phase::Closing { .. } => return Poll::Ready(()),
+                ConnectionPhase::Closing { .. } => return Poll::Ready(()),
             };
             let due = self.last_read + open.silence_max.unwrap_or(NEVER);
             // The time of the batch is too early: the timer may have fired after the batch began.
@@ -382,7 +384,7 @@ fn wake_after_others(cx: &mut Context<'_>) {
 }
 
 /// Writes as much as the transport accepts now. The task is woken when it accepts more.
-fn try_write<T: Transport>(
+fn try_write<T: ClientTransport>(
     transport: &mut T,
     cx: &mut Context<'_>,
     slices: &[IoSlice<'_>],
@@ -393,7 +395,7 @@ fn try_write<T: Transport>(
     }
 }
 
-impl<T: Transport> Future for Connection<T> {
+impl<T: ClientTransport> Future for ConnectionTask<T> {
     type Output = ();
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
@@ -415,16 +417,16 @@ impl<T: Transport> Future for Connection<T> {
 }
 
 /// A connection that is dropped with the runtime still detaches its client.
-impl<T> Drop for Connection<T> {
+impl<T> Drop for ConnectionTask<T> {
     fn drop(&mut self) {
         let _ = self.broker.intake.connecting.change(self.held, 0);
-        if let Phase::Open(open) = &self.phase {
+        if let ConnectionPhase::Open(open) = &self.phase {
             let mut batch = TurnBatch::new(clock::now());
             let ending = ConnectionEnding { publish_will: true, expiry_secs: None, cause: "shutdown" };
             self.broker.connector.disconnect(&open.client.client, open.client.epoch, ending, &mut batch);
             batch.flush();
             self.broker.context.count_disconnect(DisconnectReason::ShuttingDown);
-        } else if !matches!(self.phase, Phase::Closing { .. }) {
+        } else if !matches!(self.phase, ConnectionPhase::Closing { .. }) {
             self.broker.context.count_disconnect(DisconnectReason::NotConnected);
         }
     }

@@ -8,14 +8,14 @@ use std::task::{Context, Poll};
 use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt, ReadBuf};
 
-use super::{Connection, Phase, READ, READ_BUFFER, SHORT_READ};
+use super::{ConnectionPhase, ConnectionTask, READ, READ_BUFFER, SHORT_READ};
 use crate::broker::context::TurnBatch;
 use crate::broker::{ConnectRefused, PendingConnect};
 use crate::codec::packet::{Packet, ProtocolVersion, ReasonCode};
 use crate::codec::{self, DecodeError, PlainAck};
 use crate::net::progress::PacketProgress;
 use crate::net::stop::Stop;
-use crate::net::transport::Transport;
+use crate::net::transport::ClientTransport;
 
 /// Larger packets are read into their own memory.
 const LARGE_FRAME: usize = SHORT_READ / 2;
@@ -23,7 +23,7 @@ const LARGE_FRAME: usize = SHORT_READ / 2;
 /// gives a fifth more messages of 8 KiB a second.
 const BULK_FRAMES: RangeInclusive<usize> = 4 << 10..=LARGE_FRAME;
 
-impl<T: Transport> Connection<T> {
+impl<T: ClientTransport> ConnectionTask<T> {
     pub(super) fn poll_read(
         &mut self,
         cx: &mut Context<'_>,
@@ -84,7 +84,7 @@ impl<T: Transport> Connection<T> {
         let length = self.frame_len(&self.partial)?.unwrap_or(0);
         let missing = length.saturating_sub(self.partial.len());
         // Before CONNECT is accepted, a connection gets no more memory than the client has already sent.
-        let known = matches!(self.phase, Phase::Open(_));
+        let known = matches!(self.phase, ConnectionPhase::Open(_));
         self.partial.reserve(if known { missing } else { missing.min(self.partial.len()) });
         match pin!(self.transport.read_buf(&mut self.partial)).poll(cx) {
             Poll::Pending => return Poll::Pending,
@@ -145,7 +145,7 @@ impl<T: Transport> Connection<T> {
     fn handle_plain_acks<'a>(&mut self, input: &'a [u8], batch: &mut TurnBatch) -> Option<&'a [u8]> {
         PlainAck::split(input)?;
         let rest = match &self.phase {
-            Phase::Open(open) if open.pace.is_none() => {
+            ConnectionPhase::Open(open) if open.pace.is_none() => {
                 open.client.handle_plain_acks(&self.broker, input, batch)
             }
             _ => input,
@@ -160,15 +160,15 @@ impl<T: Transport> Connection<T> {
     #[inline]
     fn frame_len(&self, input: &[u8]) -> Result<Option<usize>, Stop> {
         match &self.phase {
-            Phase::Open(_) | Phase::Closing { .. } => {
+            ConnectionPhase::Open(_) | ConnectionPhase::Closing { .. } => {
                 codec::frame_len(input, self.limits.max_packet_size).map_err(Stop::Undecodable)
             }
-            Phase::Pending(pending) => self.frame_len_of_unknown(input, Some(pending)),
-            Phase::Connecting => self.frame_len_of_unknown(input, None),
+            ConnectionPhase::Pending(pending) => self.frame_len_of_unknown(input, Some(pending)),
+            ConnectionPhase::Connecting => self.frame_len_of_unknown(input, None),
         }
     }
 
-    /// Like [`Connection::frame_len`], for a client that is not accepted yet.
+    /// Like [`ConnectionTask::frame_len`], for a client that is not accepted yet.
     #[cold]
     fn frame_len_of_unknown(
         &self,
@@ -242,7 +242,7 @@ impl<T: Transport> Connection<T> {
         batch: &mut TurnBatch,
     ) -> Result<(), Stop> {
         match &mut self.phase {
-            Phase::Open(open) => {
+            ConnectionPhase::Open(open) => {
                 if batch.is_used_up() || open.pace.as_ref().is_some_and(|pace| pace.is_used_up(batch.now)) {
                     return Err(Stop::Wait);
                 }
@@ -262,7 +262,7 @@ impl<T: Transport> Connection<T> {
                 self.sends_bulk = BULK_FRAMES.contains(&frame.len()) && open.pace.is_none();
                 open.client.handle_packet(&self.broker, packet, backing, batch).map_err(Stop::End)
             }
-            Phase::Pending(pending) if pending.awaits_auth() => {
+            ConnectionPhase::Pending(pending) if pending.awaits_auth() => {
                 let version = pending.version();
                 let refuse = |reason| Stop::refused(reason, version);
                 match codec::decode(frame, version).map_err(|error| refuse(error.reason_code()))? {
@@ -275,13 +275,13 @@ impl<T: Transport> Connection<T> {
                     _ => Err(refuse(ReasonCode::ProtocolError)), // [MQTT-3.1.2-30]
                 }
             }
-            Phase::Pending(_) => Err(Stop::Wait), // [MQTT-3.1.4-5]
-            Phase::Connecting => match codec::decode(frame, ProtocolVersion::V500) {
+            ConnectionPhase::Pending(_) => Err(Stop::Wait), // [MQTT-3.1.4-5]
+            ConnectionPhase::Connecting => match codec::decode(frame, ProtocolVersion::V500) {
                 Ok(Packet::Connect(connect)) => self.handle_connect(&connect, frame, batch),
                 Ok(_) => Err(Stop::Lost), // [MQTT-3.1.0-1]
                 Err(error) => Err(self.refuse_undecodable(frame, error)),
             },
-            Phase::Closing { .. } => Ok(()),
+            ConnectionPhase::Closing { .. } => Ok(()),
         }
     }
 }

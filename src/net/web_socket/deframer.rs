@@ -18,7 +18,7 @@ type ControlPayload = SmallVec<[u8; 16]>;
 pub(super) struct Deframer {
     /// The beginning of an incomplete header.
     head: SmallVec<[u8; HEAD_MAX]>,
-    frame: Option<Frame>,
+    frame: Option<WebSocketFrame>,
     /// Whether a message has begun whose last frame has not.
     in_message: bool,
     /// The payload of the last unanswered ping. Earlier ones need no answer of their own (section 5.5.3).
@@ -29,7 +29,7 @@ pub(super) struct Deframer {
 
 /// A frame whose payload is arriving.
 #[derive(Debug)]
-struct Frame {
+struct WebSocketFrame {
     /// For a control frame, its type and the part of its payload that has arrived.
     control: Option<(Control, ControlPayload)>,
     left: u64,
@@ -104,7 +104,7 @@ impl Deframer {
         Ok(taken)
     }
 
-    fn begin_frame(&mut self, head: &FrameHeader, length: u64) -> Result<Frame, CloseCode> {
+    fn begin_frame(&mut self, head: &FrameHeader, length: u64) -> Result<WebSocketFrame, CloseCode> {
         let mask = head.mask.ok_or(CloseCode::Protocol)?;
         if head.rsv1 || head.rsv2 || head.rsv3 {
             return Err(CloseCode::Protocol);
@@ -121,7 +121,7 @@ impl Deframer {
         if control.is_none() {
             self.in_message = !head.is_final;
         }
-        Ok(Frame { control, left: length, mask })
+        Ok(WebSocketFrame { control, left: length, mask })
     }
 
     /// Handles the frame if it is complete.

@@ -27,7 +27,7 @@ pub use self::client::WebSocketClient;
 use self::deframer::Deframer;
 use super::opening_error::OpeningError;
 use super::origins::PageOrigins;
-use super::transport::Transport;
+use super::transport::ClientTransport;
 use crate::pki::revocation::ShownCertificate;
 use crate::session::outbox::MAX_SLICES;
 
@@ -48,7 +48,7 @@ pub struct WebSocket<S> {
     end_told: bool,
 }
 
-impl<S: Transport> WebSocket<S> {
+impl<S: ClientTransport> WebSocket<S> {
     /// Accepts the client's request for a WebSocket.
     pub(super) async fn accept(stream: S, origins: PageOrigins) -> Result<WebSocket<S>, OpeningError> {
         let stream = opening::accept(stream, &origins)
@@ -108,7 +108,7 @@ impl<S: Transport> WebSocket<S> {
     }
 }
 
-impl<S: Transport> Transport for WebSocket<S> {
+impl<S: ClientTransport> ClientTransport for WebSocket<S> {
     fn tune_for_wan_link(&self) {
         self.stream.tune_for_wan_link();
     }
@@ -126,7 +126,7 @@ impl<S: Transport> Transport for WebSocket<S> {
     }
 }
 
-impl<S: Transport> AsyncRead for WebSocket<S> {
+impl<S: ClientTransport> AsyncRead for WebSocket<S> {
     /// Reads payload. The end of the WebSocket is reported once, as the end of the stream, even if it came with the
     /// last payload. Further input is dropped until the peer closes the connection.
     fn poll_read(
@@ -166,7 +166,7 @@ impl<S: Transport> AsyncRead for WebSocket<S> {
     }
 }
 
-impl<S: Transport> AsyncWrite for WebSocket<S> {
+impl<S: ClientTransport> AsyncWrite for WebSocket<S> {
     fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         self.poll_write_vectored(cx, &[IoSlice::new(bytes)])
     }

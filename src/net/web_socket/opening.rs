@@ -8,11 +8,11 @@ use tokio_tungstenite::tungstenite::http::{HeaderMap, HeaderValue, StatusCode};
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 
 use crate::net::origins::PageOrigins;
-use crate::net::transport::Transport;
+use crate::net::transport::ClientTransport;
 
 /// Reads and answers the request, and returns the stream. The path does not matter. The library limits the request to
 /// 64 KiB and 124 headers.
-pub(super) async fn accept<S: Transport>(stream: S, origins: &PageOrigins) -> Result<S, Error> {
+pub(super) async fn accept<S: ClientTransport>(stream: S, origins: &PageOrigins) -> Result<S, Error> {
     // The library's reader and writer are not used, so they need no buffers.
     let config = WebSocketConfig::default().read_buffer_size(0).write_buffer_size(0);
     #[expect(clippy::result_large_err, reason = "the library's type")]

@@ -22,11 +22,11 @@ pub(in crate::node) struct BridgePlacement {
     configuration: Arc<Configuration>,
     cluster: Arc<Cluster>,
     /// `None` when the node stops.
-    placed: tokio::sync::Mutex<Option<Placed>>,
+    placed: tokio::sync::Mutex<Option<BridgePlacementState>>,
     faults: Mutex<Vec<String>>,
 }
 
-struct Placed {
+struct BridgePlacementState {
     bridges: CommonBridges,
     /// For each bridge whose node is away, since when that is so.
     orphaned: BTreeMap<String, Instant>,
@@ -39,7 +39,8 @@ impl BridgePlacement {
         cluster: Arc<Cluster>,
         bridges: CommonBridges,
     ) -> Arc<BridgePlacement> {
-        let placed = Some(Placed { bridges, orphaned: BTreeMap::new(), minority_since: None }).into();
+        let placed =
+            Some(BridgePlacementState { bridges, orphaned: BTreeMap::new(), minority_since: None }).into();
         Arc::new(BridgePlacement { configuration, cluster, placed, faults: Mutex::default() })
     }
 
@@ -115,13 +116,19 @@ impl BridgePlacement {
     }
 
     /// Returns the node with a bridge's session. A new bridge begins on the node that has made the revision.
-    fn home_of(&self, placed: &Placed, bridge: &str, in_force: &InForce) -> Option<NodeName> {
+    fn home_of(&self, placed: &BridgePlacementState, bridge: &str, in_force: &InForce) -> Option<NodeName> {
         let owner = self.cluster.sets.session_node(&placed.bridges.session_of(bridge));
         owner.or_else(|| NodeName::parse(&in_force.revision.as_ref()?.node).ok())
     }
 
     /// Returns whether a bridge is to run on this node. It stays in the site of its home.
-    fn runs_here(&self, placed: &mut Placed, bridge: &str, in_force: &InForce, now: Instant) -> bool {
+    fn runs_here(
+        &self,
+        placed: &mut BridgePlacementState,
+        bridge: &str,
+        in_force: &InForce,
+        now: Instant,
+    ) -> bool {
         let Some(home) = self.home_of(placed, bridge, in_force) else { return false };
         let context = &self.cluster.context;
         let (me, live) = (context.name_of_node(), self.cluster.sets.live_names());

@@ -9,7 +9,7 @@ use crate::config::{CommonConfig, Config};
 use crate::machine::clock;
 use crate::unit::Unit;
 
-type Limits = BTreeMap<(KeptBy, String), Retention>;
+type RetentionLimits = BTreeMap<(KeptBy, String), Retention>;
 
 impl Configuration {
     /// Returns the data that this text of the cluster's configuration would delete, in words.
@@ -57,7 +57,7 @@ impl Configuration {
     /// Lets the present limits apply for another hour, where `next` has other ones.
     pub(super) fn postpone_deletions(&self, next: &Config) {
         let (next, former) = (self.limits_of(next), &self.broker.context.blocks.former_limits);
-        let keep = |limits: Limits, ago| {
+        let keep = |limits: RetentionLimits, ago| {
             let tightened =
                 limits.iter().filter(|(key, it)| next.get(key).is_some_and(|next| next.or(**it) != *next));
             tightened.for_each(|((table, name), it)| former.add((*table, name), *it, ago, clock::now()));
@@ -80,7 +80,7 @@ impl Configuration {
     }
 
     /// Returns the limits in force, with those of the tables that are no longer declared and still have data.
-    fn present_limits(&self) -> Limits {
+    fn present_limits(&self) -> RetentionLimits {
         let (broker, budget) = (&self.broker, self.broker.context.blocks.budget());
         let histories =
             broker.histories.sizes().into_keys().map(|name| ((KeptBy::History, name), Retention::ALL));
@@ -92,7 +92,7 @@ impl Configuration {
         histories.chain(queues).chain(self.limits_of(&self.in_force().config)).collect()
     }
 
-    fn limits_of(&self, config: &Config) -> Limits {
+    fn limits_of(&self, config: &Config) -> RetentionLimits {
         let budget = self.broker.context.blocks.budget();
         let histories =
             config.history.iter().map(|it| ((KeptBy::History, it.name.clone()), Retention::of_history(it)));

@@ -10,11 +10,11 @@ use crate::admin::view::ReloadAnswer;
 use crate::cluster::link::{LinkTls, LinkTlsError};
 use crate::config::{Change, Config, ConfigError, Origin};
 use crate::machine::spawn_blocking;
-use crate::node::listeners::{ListenerTls, ReadTls};
+use crate::node::listeners::{ReadTls, TlsByListener};
 use crate::node::tls_files::TlsFilesInUse;
 use crate::node::{Node, ReloadError, StartError, keys, preflight};
 use crate::pki;
-use crate::pki::revocation::Revoked;
+use crate::pki::revocation::RevokedCertificates;
 
 impl Node {
     /// Returns the requests of `POST /api/v1/reload`, which the node refuses until this is called.
@@ -110,7 +110,7 @@ struct ReadFiles {
     /// The listeners without a fault.
     clients: ReadTls,
     /// The revoked client certificates, if a listener has a fault and so does not get their list.
-    revoked: Option<Arc<Revoked>>,
+    revoked: Option<Arc<RevokedCertificates>>,
     files: TlsFilesInUse,
     faults: Vec<StartError>,
 }
@@ -121,7 +121,7 @@ impl ReadFiles {
         config: &Config,
         cluster: &str,
         me: &NodeName,
-        (listeners, links): (ListenerTls, Option<Arc<LinkTls>>),
+        (listeners, links): (TlsByListener, Option<Arc<LinkTls>>),
     ) -> Result<ReadFiles, StartError> {
         let mut faults = Vec::from_iter(preflight::check_sinks(config).err().map(StartError::from));
         let files = TlsFilesInUse::read(config);

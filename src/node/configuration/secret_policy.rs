@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 use crate::config::{AdminToken, BridgeConfig, Config, Cookie, SETTINGS, SecretSource, Sources, unquoted};
 use crate::sink::{Secret, SecretGate};
 use crate::store::COOKIE_FILE;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 const NOT_LISTED: &str = "it is not among the node's secret_sources: name one that is, or add it there";
 const OWN_SECRET: &str = "it has a secret of the node itself: give the target a secret of its own";
@@ -102,7 +102,7 @@ impl SecretPolicy {
         if file.nlink() > 1 && self.data_dir.iter().any(|data| has_file(data, &file)) {
             return Err(OF_DATA_DIR);
         }
-        let content = text_file::read_bytes(path, Kind::SECRET).map(Zeroizing::new);
+        let content = text_file::read_bytes(path, TextFileKind::SECRET).map(Zeroizing::new);
         let is_own = self.own_files.iter().chain(keys).any(|own| is_same_file(own, path));
         if is_own || content.is_ok_and(|content| self.has_own_secret(&content)) {
             Err(OWN_SECRET)

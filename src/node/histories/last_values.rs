@@ -5,9 +5,9 @@ use std::hash::BuildHasher;
 
 use bytes::Bytes;
 
-use super::pull::Pull;
+use super::pull::HistoryPull;
 use crate::broker::HistoryReader;
-use crate::history::{Content, Found, LEAD_MAX, LOST, POSSIBLY_LOST, Position, Record};
+use crate::history::{FoundSpan, HistoryPosition, HistoryRecord, LEAD_MAX, LOST, POSSIBLY_LOST, SpanContent};
 use crate::machine::{FastHasher, clock};
 
 /// The most kibibytes of the newest records of all topics, for one subscription, and what each record adds to its own bytes.
@@ -15,8 +15,8 @@ pub(super) const LAST_MAX: (usize, usize) = (128 << 10, 100);
 
 /// The search for the newest records. It goes on until all nodes have answered.
 pub(super) struct LastSearch {
-    pub pull: Pull,
-    pub position: Position,
+    pub pull: HistoryPull,
+    pub position: HistoryPosition,
 }
 
 /// The stamp of the newest record that a reader has got on each topic, by the hash of the topic.
@@ -26,7 +26,7 @@ pub(super) struct NewestStamps(HashMap<u64, u64>, FastHasher);
 impl LastSearch {
     /// Returns the newest of the records that no call has found yet, the oldest first, and their bytes. Returns `None` if the
     /// reader has ended.
-    pub async fn next(&mut self, reader: &HistoryReader) -> Option<(Vec<Found>, usize)> {
+    pub async fn next(&mut self, reader: &HistoryReader) -> Option<(Vec<FoundSpan>, usize)> {
         let (mut newest, mut bytes, mut gap, mut is_full) =
             (HashMap::<Vec<u8>, (u64, Bytes)>::new(), 0, None, false);
         // The caller has paused, and now holds memory that other readers wait for.
@@ -34,13 +34,13 @@ impl LastSearch {
         loop {
             reader.with_reading(|_| ())?;
             self.pull.fetch(self.position.clone()).await;
-            while let Some(Found { track, after, stamp, content }) = self.pull.merge.take() {
+            while let Some(FoundSpan { track, after, stamp, content }) = self.pull.merge.take() {
                 self.position.add(track, after, stamp);
-                if let Content::Gap(ended @ POSSIBLY_LOST..) = content {
+                if let SpanContent::Gap(ended @ POSSIBLY_LOST..) = content {
                     gap = gap.max(Some((ended, stamp)));
                 }
-                let Content::Record(body) = content else { continue };
-                let (topic, _) = Record::split(&body).unwrap_or_default();
+                let SpanContent::Record(body) = content else { continue };
+                let (topic, _) = HistoryRecord::split(&body).unwrap_or_default();
                 let size = |body: &[u8]| body.len() + topic.len() + LAST_MAX.1;
                 if newest.get(topic).is_none_or(|(known, _)| *known < stamp) {
                     bytes -= newest.remove(topic).map_or(0, |(_, body)| size(&body));
@@ -66,23 +66,26 @@ impl LastSearch {
         let mut records: Vec<_> = newest.into_values().collect();
         records.sort();
         let all = gap
-            .map(|(ended, stamp)| (stamp, Content::Gap(ended)))
+            .map(|(ended, stamp)| (stamp, SpanContent::Gap(ended)))
             .into_iter()
-            .chain(records.into_iter().map(|(stamp, body)| (stamp, Content::Record(body))));
-        Some((all.map(|(stamp, content)| Found { track: 0, after: stamp, stamp, content }).collect(), bytes))
+            .chain(records.into_iter().map(|(stamp, body)| (stamp, SpanContent::Record(body))));
+        Some((
+            all.map(|(stamp, content)| FoundSpan { track: 0, after: stamp, stamp, content }).collect(),
+            bytes,
+        ))
     }
 }
 
 impl NewestStamps {
     /// Takes the record out of a span if the reader has got a newer one on its topic.
-    pub fn drop_outdated(&mut self, found: &mut Found) {
-        let Content::Record(body) = &found.content else { return };
-        let topic = self.1.hash_one(Record::split(body).unwrap_or_default().0);
+    pub fn drop_outdated(&mut self, found: &mut FoundSpan) {
+        let SpanContent::Record(body) = &found.content else { return };
+        let topic = self.1.hash_one(HistoryRecord::split(body).unwrap_or_default().0);
         let has_room = self.0.len() < (LAST_MAX.0 << 10) / LAST_MAX.1;
         match self.0.get(&topic) {
             // A stamp of the future comes from a wrong clock, and would hide all further values.
             Some(newest) if *newest >= found.stamp && *newest <= clock::cluster_us() + 2 * LEAD_MAX => {
-                found.content = Content::Nothing
+                found.content = SpanContent::Nothing
             }
             None if !has_room => {}
             _ => _ = self.0.insert(topic, found.stamp),

@@ -18,7 +18,7 @@ use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat};
 use crate::custody::NodePhase;
-use crate::history::{Answer, Query};
+use crate::history::{Query, ScanAnswer};
 pub(super) use views::{of_node, sum};
 
 /// The most rounds of questions at a time. Other readers wait for their turn.
@@ -37,7 +37,7 @@ pub(super) struct HistoryReading {
     /// The nodes that have announced their stop or are starting, each with the time at which a reader first saw that.
     restarting: parking_lot::Mutex<BTreeMap<String, Instant>>,
     last_kib: Semaphore,
-    /// The number of [`pull::Pull`]s.
+    /// The number of [`pull::HistoryPull`]s.
     pulls: AtomicUsize,
 }
 
@@ -46,17 +46,17 @@ pub(super) struct HistoryReading {
 struct GetRecords(Query, String);
 
 impl InterNodeRequest for GetRecords {
-    type Response = Reply;
+    type Response = HistoryReply;
     const FORMAT: RequestFormat = RequestFormat::Postcard(b"H\x01");
     const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(b"H");
     const CLASS: RequestClass = RequestClass::History;
 }
 
 #[derive(Serialize, Deserialize)]
-enum Reply {
+enum HistoryReply {
     /// Never sent. It keeps the numbers of the following variants.
     Reserved,
-    Records(Answer),
+    Records(ScanAnswer),
     /// The node has not got back all its records yet.
     Starting,
 }
@@ -92,10 +92,10 @@ impl HistoryReading {
         }
     }
 
-    fn records(&self, query: &Query, is_far: bool) -> Reply {
+    fn records(&self, query: &Query, is_far: bool) -> HistoryReply {
         match self.cluster.context.phase() < NodePhase::Serving {
-            true => Reply::Starting,
-            false => Reply::Records(self.broker.histories.answer(query, is_far)),
+            true => HistoryReply::Starting,
+            false => HistoryReply::Records(self.broker.histories.answer(query, is_far)),
         }
     }
 }

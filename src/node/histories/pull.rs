@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
-use super::{HistoryReading, Reply};
+use super::{HistoryReading, HistoryReply};
 use crate::admin::view::Missing;
 use crate::cluster::requests::Unanswered;
-use crate::history::{Answer, HistoryConfig, Keep, Merge, Position, Query};
+use crate::history::{HistoryConfig, HistoryPosition, Merge, Query, RecordSelection, ScanAnswer};
 use crate::machine::{clock, spawn_blocking};
 use crate::topic::TopicFilter;
 
@@ -26,12 +26,12 @@ const PAUSE: (Duration, Duration) = (Duration::from_millis(5), Duration::from_mi
 const QUESTIONS_A_PAUSE: usize = 200;
 
 /// The reading of one subscription or request.
-pub(super) struct Pull {
+pub(super) struct HistoryPull {
     reading: Arc<HistoryReading>,
     query: Query,
     pub merge: Merge,
     /// The nodes whose last question has failed.
-    failing: BTreeMap<String, Failure>,
+    failing: BTreeMap<String, PullFailure>,
     /// The nodes that were left out at any time, each with the reason.
     missing: BTreeMap<String, String>,
     /// The number of nodes.
@@ -42,7 +42,7 @@ pub(super) struct Pull {
     pub is_replay: bool,
 }
 
-struct Failure {
+struct PullFailure {
     since: Instant,
     /// It is not asked before this.
     again: Instant,
@@ -56,17 +56,17 @@ enum NoRecords {
     Fetching,
 }
 
-impl Pull {
+impl HistoryPull {
     /// Begins to read the records of a history up to the stamp `through`.
     pub fn new(
         reading: &Arc<HistoryReading>,
         history: &HistoryConfig,
         filter: TopicFilter,
-        (keep, through): (Keep, u64),
-    ) -> Pull {
+        (keep, through): (RecordSelection, u64),
+    ) -> HistoryPull {
         reading.pulls.fetch_add(1, Relaxed);
         let (name, max_age, position) =
-            (history.name.clone(), reading.broker.histories.max_age_us(history), Position::default());
+            (history.name.clone(), reading.broker.histories.max_age_us(history), HistoryPosition::default());
         let query = Query {
             history: name,
             filter,
@@ -78,7 +78,7 @@ impl Pull {
             rest: None,
         };
         let (merge, failing, missing) = Default::default();
-        Pull {
+        HistoryPull {
             reading: reading.clone(),
             query,
             merge,
@@ -111,7 +111,7 @@ impl Pull {
     }
 
     /// Asks the nodes whose answers are used up for records beyond a position. It pauses first if the last round found little.
-    pub async fn fetch(&mut self, position: Position) {
+    pub async fn fetch(&mut self, position: HistoryPosition) {
         if !self.pause.is_zero() {
             tokio::time::sleep(self.pause).await;
         }
@@ -169,7 +169,11 @@ impl Pull {
     }
 
     /// Fetches the rest of a record that is too long for one answer.
-    async fn complete(&self, node: &str, answer: Result<Answer, NoRecords>) -> Result<Answer, NoRecords> {
+    async fn complete(
+        &self,
+        node: &str,
+        answer: Result<ScanAnswer, NoRecords>,
+    ) -> Result<ScanAnswer, NoRecords> {
         let (mut answer, reading) = (answer?, &self.reading);
         while let Some(query) = answer.question_for_rest(&self.query) {
             let rest = match node == reading.cluster.context.name_of_node().as_str() {
@@ -196,7 +200,7 @@ impl Pull {
             reason,
             NoRecords::Unanswered(Unanswered::Dead | Unanswered::Stopped | Unanswered::NoWay)
         );
-        let failure = self.failing.entry(node.clone()).or_insert(Failure { since: asked, again: asked });
+        let failure = self.failing.entry(node.clone()).or_insert(PullFailure { since: asked, again: asked });
         if is_back_soon || !is_away && clock::since(failure.since) < WAIT_MAX {
             self.merge.wait_for(&node);
             return true;
@@ -217,14 +221,14 @@ impl Pull {
     }
 }
 
-impl Drop for Pull {
+impl Drop for HistoryPull {
     fn drop(&mut self) {
         self.reading.pulls.fetch_sub(1, Relaxed);
     }
 }
 
 impl HistoryReading {
-    async fn ask_self(self: &Arc<Self>, query: &Query) -> Result<Answer, NoRecords> {
+    async fn ask_self(self: &Arc<Self>, query: &Query) -> Result<ScanAnswer, NoRecords> {
         let (reading, query) = (self.clone(), query.clone());
         let reply = spawn_blocking(move || reading.records(&query, false)).await;
         answer_in(reply.map_err(|_| Unanswered::Busy))
@@ -234,17 +238,17 @@ impl HistoryReading {
         &self,
         query: &Query,
         is_asked: impl Fn(&str) -> bool + Sync,
-    ) -> Vec<(String, Result<Answer, NoRecords>)> {
+    ) -> Vec<(String, Result<ScanAnswer, NoRecords>)> {
         let request = super::GetRecords(query.clone(), self.cluster.context.name_of_node().to_string());
         let replies = self.cluster.requests.ask(&request, &|name| is_asked(name.as_str())).await;
         replies.into_iter().map(|(node, reply)| (node.to_string(), answer_in(reply))).collect()
     }
 }
 
-fn answer_in(reply: Result<Reply, Unanswered>) -> Result<Answer, NoRecords> {
+fn answer_in(reply: Result<HistoryReply, Unanswered>) -> Result<ScanAnswer, NoRecords> {
     match reply.map_err(NoRecords::Unanswered)? {
-        Reply::Records(answer) => Ok(answer),
-        Reply::Starting => Err(NoRecords::Starting),
-        Reply::Reserved => Err(NoRecords::Unanswered(Unanswered::Malformed)),
+        HistoryReply::Records(answer) => Ok(answer),
+        HistoryReply::Starting => Err(NoRecords::Starting),
+        HistoryReply::Reserved => Err(NoRecords::Unanswered(Unanswered::Malformed)),
     }
 }

@@ -10,17 +10,17 @@ use tokio::time::{sleep, timeout};
 
 use super::HistoryReading;
 use super::last_values::{LAST_MAX, LastSearch, NewestStamps};
-use super::pull::Pull;
+use super::pull::HistoryPull;
 use crate::broker::{HistoryReader, ReplayOutcome};
-use crate::history::Start;
-use crate::history::{Found, History, HistoryCounts, Keep, Position};
+use crate::history::ReplayStart;
+use crate::history::{FoundSpan, History, HistoryCounts, HistoryPosition, RecordSelection};
 use crate::machine::spawn_in;
 
 /// The time after which a reader that waits looks whether it has ended.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 /// Counts a reader of a history while it exists.
-struct Counted(Arc<HistoryCounts>);
+struct ReaderCountGuard(Arc<HistoryCounts>);
 
 impl HistoryReading {
     /// Runs a task for each reader.
@@ -38,21 +38,24 @@ impl HistoryReading {
     async fn read(self: Arc<Self>, mut reader: HistoryReader) -> Option<()> {
         let history = self.history_of(&reader).await?;
         history.counts.readers.fetch_add(1, Relaxed);
-        let _counted = Counted(history.counts.clone());
+        let _counted = ReaderCountGuard(history.counts.clone());
         let (start, began, awaits_last) = reader.with_reading(|it| (it.start, it.began, it.awaits_last))?;
         let begin = |wanted, is_replay| {
-            let mut pull = Pull::new(&self, &history.config, reader.filter.clone(), wanted);
+            let mut pull = HistoryPull::new(&self, &history.config, reader.filter.clone(), wanted);
             pull.is_replay = is_replay;
             pull
         };
         // An earlier connection may have got records after the subscription.
         let through = began.max(self.broker.histories.now());
         let mut last = awaits_last.then(|| LastSearch {
-            pull: begin((Keep::LastOfEachTopic, through), true),
-            position: Position::default(),
+            pull: begin((RecordSelection::LastOfEachTopic, through), true),
+            position: HistoryPosition::default(),
         });
-        let mut pull = begin((Keep::All, u64::MAX), !matches!(start, Start::Ago(0) | Start::Last));
-        let (mut found, mut newest) = (Vec::<Found>::new(), NewestStamps::default());
+        let mut pull = begin(
+            (RecordSelection::All, u64::MAX),
+            !matches!(start, ReplayStart::Ago(0) | ReplayStart::Last),
+        );
+        let (mut found, mut newest) = (Vec::<FoundSpan>::new(), NewestStamps::default());
         loop {
             let history = self.history_of(&reader).await?;
             if let Some(search) = &mut last {
@@ -71,7 +74,7 @@ impl HistoryReading {
             let mut position = reader
                 .position(self.broker.histories.max_age_us(&history.config), self.broker.histories.now())?;
             found.iter().for_each(|it| position.add(it.track, it.after, it.stamp));
-            found.iter_mut().filter(|_| start == Start::Last).for_each(|it| newest.drop_outdated(it));
+            found.iter_mut().filter(|_| start == ReplayStart::Last).for_each(|it| newest.drop_outdated(it));
             let records = std::mem::take(&mut found);
             tokio::join!(biased; pull.fetch(position), self.deliver(&mut reader, &history, records)).1?;
             found.extend(std::iter::from_fn(|| pull.merge.take()));
@@ -83,7 +86,7 @@ impl HistoryReading {
         &self,
         reader: &mut HistoryReader,
         history: &History,
-        mut records: Vec<Found>,
+        mut records: Vec<FoundSpan>,
     ) -> Option<()> {
         for found in &mut records {
             while !self.broker.histories.screen(reader, history, found) {
@@ -138,7 +141,7 @@ async fn permits<'a>(
     }
 }
 
-impl Drop for Counted {
+impl Drop for ReaderCountGuard {
     fn drop(&mut self) {
         self.0.readers.fetch_sub(1, Relaxed);
     }

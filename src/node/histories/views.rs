@@ -9,12 +9,14 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 
 use super::HistoryReading;
-use super::pull::Pull;
+use super::pull::HistoryPull;
 use crate::admin::view::GapView;
 use crate::admin::view::{RecordView, RecordedHistoryView, RecordsPage};
 use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
-use crate::history::{Content, Found, HistoryConfig, Keep, LEAD_MAX, Position, Record, SECOND};
+use crate::history::{
+    FoundSpan, HistoryConfig, HistoryPosition, HistoryRecord, LEAD_MAX, RecordSelection, SECOND, SpanContent,
+};
 use crate::history::{LOST, POSSIBLY_LOST};
 use crate::machine::clock;
 use crate::thin::{ThinCollect, ThinSort};
@@ -100,9 +102,11 @@ impl HistoryReading {
         search: &RecordsSearch,
         (floor, mut through): (u64, u64),
     ) -> RecordsPage {
-        let pull_all = || Pull::new(self, history, search.filter.clone(), (Keep::All, search.through));
+        let pull_all =
+            || HistoryPull::new(self, history, search.filter.clone(), (RecordSelection::All, search.through));
         let mut pull = pull_all();
-        let (mut position, mut messages, mut bytes) = (Position::above(floor), Vec::<RecordView>::new(), 0);
+        let (mut position, mut messages, mut bytes) =
+            (HistoryPosition::above(floor), Vec::<RecordView>::new(), 0);
         let (began, mut gaps) = (clock::now(), Vec::new());
         let reached = 'rounds: loop {
             pull.fetch(position.clone()).await;
@@ -128,7 +132,7 @@ impl HistoryReading {
         // Without an end, the pages of a busy history would never end. But a wrong clock may have left records beyond it.
         if reached.is_some() && through < search.through {
             let mut later = pull_all();
-            later.fetch(Position::above(through)).await;
+            later.fetch(HistoryPosition::above(through)).await;
             through = if later.merge.is_exhausted() { through } else { search.through };
         }
         let next = reached.map(|reached| next_page(&format!("{reached}-{through}")));
@@ -147,8 +151,13 @@ impl HistoryReading {
         while through > floor && clock::since(began) < TIME_MAX.0 {
             let from = through.saturating_sub(span).max(floor);
             let (mut pull, mut position) = (
-                Pull::new(self, history, search.filter.clone(), (Keep::LastOfEachTopic, through)),
-                Position::above(from),
+                HistoryPull::new(
+                    self,
+                    history,
+                    search.filter.clone(),
+                    (RecordSelection::LastOfEachTopic, through),
+                ),
+                HistoryPosition::above(from),
             );
             loop {
                 pull.fetch(position.clone()).await;
@@ -190,8 +199,13 @@ impl HistoryReading {
         let (end, mut bytes, mut gaps) = (through.min(self.broker.histories.now()), 0, Vec::new());
         while newest.len() < count && through > floor {
             let (from, wanted) = (end.saturating_sub(span).max(floor), count - newest.len());
-            let mut pull = Pull::new(self, history, search.filter.clone(), (Keep::Last(wanted), through));
-            let (mut position, mut older) = (Position::above(from), VecDeque::<RecordView>::new());
+            let mut pull = HistoryPull::new(
+                self,
+                history,
+                search.filter.clone(),
+                (RecordSelection::Last(wanted), through),
+            );
+            let (mut position, mut older) = (HistoryPosition::above(from), VecDeque::<RecordView>::new());
             loop {
                 pull.fetch(position.clone()).await;
                 while let Some(found) = pull.merge.take() {
@@ -229,11 +243,11 @@ impl HistoryReading {
 
 /// Returns the gap that a span is, unless its records have reached their age, or have come from another node.
 fn gap_in(
-    Found { track, after, stamp, content }: &Found,
-    position: &Position,
+    FoundSpan { track, after, stamp, content }: &FoundSpan,
+    position: &HistoryPosition,
     history: &HistoryConfig,
 ) -> Option<GapView> {
-    let Content::Gap(ended) = *content else { return None };
+    let SpanContent::Gap(ended) = *content else { return None };
     let is_early =
         ended >= POSSIBLY_LOST || Duration::from_micros(ended.saturating_sub(*stamp)) < history.max_age;
     (is_early && position.wants(*track, *stamp)).then_some(GapView {
@@ -246,15 +260,15 @@ fn gap_in(
 
 /// Adds a span to a position. Returns its record, if that is new.
 fn view_of(
-    Found { track, after, stamp, content }: Found,
-    position: &mut Position,
+    FoundSpan { track, after, stamp, content }: FoundSpan,
+    position: &mut HistoryPosition,
     payload_max: usize,
 ) -> Option<RecordView> {
     let is_new = position.wants(track, stamp);
     position.add(track, after, stamp);
-    let Content::Record(body) = content else { return None };
-    let Record { topic, client, qos, retain, properties, payload } =
-        Record::read(&body).filter(|_| is_new)?;
+    let SpanContent::Record(body) = content else { return None };
+    let HistoryRecord { topic, client, qos, retain, properties, payload } =
+        HistoryRecord::read(&body).filter(|_| is_new)?;
     let shown = &payload[..payload.len().min(payload_max)];
     Some(RecordView {
         at_us: stamp,

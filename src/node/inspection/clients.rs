@@ -5,7 +5,7 @@ use std::time::Instant;
 use crate::admin::view::{
     CheckedSubscription, ClientsPage, DiagnosisView, IncidentView, MessageView, RetainedMessagesView,
 };
-use crate::admin::{FirstEntries, MAX_LIMIT, PageRange, RetainedSearch};
+use crate::admin::{FirstEntries, MAX_LIMIT, PageRange, RetainedTextSearch};
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::Cluster;
@@ -116,7 +116,7 @@ pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
     messages.iter().take(MESSAGES_MAX).map(view).collect()
 }
 
-pub(super) fn retained_messages(broker: &Broker, search: &RetainedSearch) -> RetainedMessagesView {
+pub(super) fn retained_messages(broker: &Broker, search: &RetainedTextSearch) -> RetainedMessagesView {
     let (mut first, now) = (FirstEntries::of(&PageRange { after: None, limit: search.limit }), clock::now());
     let (text, mut total) = (search.text.to_lowercase(), 0);
     broker.retained.for_each(Some(&search.filter), now, |message, _| {

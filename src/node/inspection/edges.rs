@@ -6,7 +6,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::{Deserialize, Serialize};
 
 use crate::access::edge::edge_session;
-use crate::access::lane::Lane;
+use crate::access::lane::EdgeLane;
 use crate::admin::view::{EdgeRequest, EdgeState, EdgeView};
 use crate::broker::{Broker, EdgeRefused, KnownEdge};
 use crate::edge::{EdgeToken, last_report};
@@ -21,7 +21,7 @@ pub(in crate::node) type EdgeSessions = BTreeMap<String, EdgeSession>;
 
 /// Returns the sessions that edges have on this node.
 pub(in crate::node) fn sessions(broker: &Broker) -> EdgeSessions {
-    let session = |name: &str, lane: Lane| {
+    let session = |name: &str, lane: EdgeLane| {
         let it = broker.sessions.find(&edge_session(name, lane))?.summary()?;
         let since = it.connection.map(|connection| connection.since_ms);
         Some((lane.session(name), EdgeSession(it.connected, since, (it.inflight + it.queued) as u64)))
@@ -30,7 +30,7 @@ pub(in crate::node) fn sessions(broker: &Broker) -> EdgeSessions {
         .tables
         .edges()
         .iter()
-        .flat_map(|edge| Lane::BOTH.map(|lane| session(&edge.name, lane)))
+        .flat_map(|edge| EdgeLane::BOTH.map(|lane| session(&edge.name, lane)))
         .flatten()
         .collect()
 }
@@ -38,7 +38,7 @@ pub(in crate::node) fn sessions(broker: &Broker) -> EdgeSessions {
 /// Returns all edges, with their sessions on these nodes.
 pub(in crate::node) fn list(broker: &Broker, nodes: &[(String, EdgeSessions)]) -> Vec<EdgeView> {
     let view = |KnownEdge { name, grant, added_ms, is_enrolled, fault }| {
-        let [found, urgent] = Lane::BOTH.map(|lane| {
+        let [found, urgent] = EdgeLane::BOTH.map(|lane| {
             let key = lane.session(&name);
             nodes.iter().filter_map(|(node, sessions)| Some((*sessions.get(&key)?, node))).max()
         });

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
 
-use super::overview::Settings;
+use super::overview::ComparedSettings;
 use super::queues;
 use super::troubleshooting::{self as guide, GuideEntry};
 use crate::admin::view::{
@@ -103,7 +103,7 @@ pub(super) fn add_edges(findings: &mut Vec<Finding>, edges: &[KnownEdge]) {
 
 /// Returns the settings that differ between the nodes of a site.
 pub(super) fn differences<'a>(
-    nodes: impl Iterator<Item = (&'a NodeOverview, &'a Settings)>,
+    nodes: impl Iterator<Item = (&'a NodeOverview, &'a ComparedSettings)>,
 ) -> Vec<Difference> {
     let mut all: BTreeMap<(&str, &str), BTreeMap<&str, Vec<&str>>> = BTreeMap::new();
     for (node, settings) in nodes {
@@ -671,8 +671,8 @@ mod tests {
     fn settings_are_compared_within_a_site() {
         let nodes = [("a", "s"), ("b", "s"), ("c", "s"), ("d", "t")]
             .map(|(name, site)| node(name, site, MemberState::Alive, &[]));
-        let settings =
-            ["2", "1", "2", "0"].map(|value| Settings::from([("max_qos".to_owned(), value.to_owned())]));
+        let settings = ["2", "1", "2", "0"]
+            .map(|value| ComparedSettings::from([("max_qos".to_owned(), value.to_owned())]));
         let values = vec![
             ("2".to_owned(), vec!["a".to_owned(), "c".to_owned()]),
             ("1".to_owned(), vec!["b".to_owned()]),

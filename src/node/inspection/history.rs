@@ -20,7 +20,7 @@ type Drops = BTreeMap<String, u64>;
 
 /// The samples, the oldest first, each with the counters at its beginning.
 #[derive(Default)]
-pub(super) struct History(Mutex<VecDeque<(Sample, Totals)>>);
+pub(super) struct SampleHistory(Mutex<VecDeque<(Sample, Totals)>>);
 
 /// The counters from whose differences a sample is made.
 #[derive(Clone, Default)]
@@ -34,7 +34,7 @@ struct Totals {
     propagation: (u64, f64),
 }
 
-impl History {
+impl SampleHistory {
     pub fn after(&self, seconds: u64) -> Vec<Sample> {
         self.0.lock().iter().map(|(sample, _)| *sample).filter(|sample| sample.0 > seconds).collect()
     }

@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 
 pub(crate) use self::audit::AUDIT_TARGET;
 pub(super) use self::audit::AuditWriter;
-use self::history::History;
+use self::history::SampleHistory;
 use self::missing_paths::MissingPaths;
 pub(super) use self::overview::ReportAnswer;
 use self::overview::Reports;
@@ -30,7 +30,7 @@ use super::requests::PurgeHistory;
 use super::requests::{GetEdges, GetHistories, NodeRequest, split};
 use super::stats::Stats;
 use crate::access::Roles;
-use crate::access::explanation::{Attempt, Explanation, RuleSource};
+use crate::access::explanation::{AccessAttempt, Explanation, RuleSource};
 use crate::admin::view::PurgedHistoryView;
 use crate::admin::view::{BackupPage, RestoredView};
 use crate::admin::view::{
@@ -40,7 +40,7 @@ use crate::admin::view::{
     RecordsPage, RetainedMessagesView, RevisionView, RotatedCookieView, Sample, SinksView, UserDetailsPage,
     UserDetailsView,
 };
-use crate::admin::{Inspection, Later, PageRange, RecordsRefused, RecordsSearch, RetainedSearch};
+use crate::admin::{Inspection, Later, PageRange, RecordsRefused, RecordsSearch, RetainedTextSearch};
 use crate::bridge::BridgeStates;
 use crate::broker::{Broker, EdgeRefused, Revision, UserEdit, UsersRefused};
 use crate::cluster::Cluster;
@@ -73,7 +73,7 @@ pub(super) struct Inspected {
 pub(super) struct Inspector {
     pub node: Inspected,
     pub stats: Stats,
-    history: History,
+    history: SampleHistory,
     reports: Reports,
     missing_paths: Mutex<MissingPaths>,
 }
@@ -83,7 +83,7 @@ impl Inspector {
         Arc::new(Inspector {
             node,
             stats: Stats::new(),
-            history: History::default(),
+            history: SampleHistory::default(),
             reports: Reports::default(),
             missing_paths: Mutex::default(),
         })
@@ -151,7 +151,7 @@ impl Inspection for Inspector {
         clients::waiting_messages(&self.node.broker, id)
     }
 
-    fn retained_messages(&self, search: &RetainedSearch) -> RetainedMessagesView {
+    fn retained_messages(&self, search: &RetainedTextSearch) -> RetainedMessagesView {
         clients::retained_messages(&self.node.broker, search)
     }
 
@@ -159,7 +159,7 @@ impl Inspection for Inspector {
         self.node.broker.system.system_topics(asker == self.name(), clock::now())
     }
 
-    fn explain(&self, attempt: &Attempt<'_>) -> Vec<DecisionView> {
+    fn explain(&self, attempt: &AccessAttempt<'_>) -> Vec<DecisionView> {
         let in_force = self.node.configuration.in_force();
         let (config, text) = (&in_force.config, in_force.common.acl_text());
         let (refuses_wide, asks_service) = (config.refuse_wide_subscriptions, config.acl_url.is_some());

@@ -30,13 +30,13 @@ const BUSIEST: usize = 8;
 const DECLINED_MAX: usize = 8;
 
 /// The values on which nodes should agree, by setting.
-pub(super) type Settings = BTreeMap<String, String>;
+pub(super) type ComparedSettings = BTreeMap<String, String>;
 
 /// The answer of a node. It has settings only if they differ from those of the asking node.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct ReportAnswer {
     report: NodeReport,
-    settings: Option<Settings>,
+    settings: Option<ComparedSettings>,
 }
 
 /// An answer, or the reason why there is none, after its time.
@@ -44,7 +44,7 @@ type TimedAnswer = (Instant, Result<ReportAnswer, String>);
 
 /// The nodes that are asked together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Group {
+enum NodeGroup {
     Own,
     Site,
     OtherSites,
@@ -54,13 +54,13 @@ enum Group {
 #[derive(Default)]
 pub(super) struct Reports {
     answers: Mutex<BTreeMap<String, TimedAnswer>>,
-    rounds: Mutex<BTreeMap<Group, (Instant, watch::Receiver<()>)>>,
+    rounds: Mutex<BTreeMap<NodeGroup, (Instant, watch::Receiver<()>)>>,
 }
 
 impl Inspector {
     pub(super) async fn gather(self: Arc<Self>, wait: Option<Duration>, audience: Audience) -> OverviewView {
         // WAN links may be metered.
-        let pauses = [(Group::Own, 300), (Group::Site, 300), (Group::OtherSites, 5000)];
+        let pauses = [(NodeGroup::Own, 300), (NodeGroup::Site, 300), (NodeGroup::OtherSites, 5000)];
         let rounds = pauses.map(|(group, pause_ms)| {
             self.round(group, wait.map_or(Duration::ZERO, |_| Duration::from_millis(pause_ms)))
         });
@@ -91,7 +91,7 @@ impl Inspector {
     }
 
     /// Returns the round that runs or is younger than `pause`, or else begins one.
-    fn round(self: &Arc<Self>, group: Group, pause: Duration) -> watch::Receiver<()> {
+    fn round(self: &Arc<Self>, group: NodeGroup, pause: Duration) -> watch::Receiver<()> {
         let mut rounds = self.reports.rounds.lock();
         if let Some((_, round)) = rounds
             .get(&group)
@@ -113,14 +113,14 @@ impl Inspector {
         round
     }
 
-    async fn ask(self: Arc<Self>, group: Group) -> Vec<(String, Result<ReportAnswer, String>)> {
-        if group == Group::Own {
+    async fn ask(self: Arc<Self>, group: NodeGroup) -> Vec<(String, Result<ReportAnswer, String>)> {
+        if group == NodeGroup::Own {
             let name = self.name();
             let report = spawn_blocking(move || self.report()).await.map_err(|error| error.to_string());
             return vec![(name, report.map(|report| ReportAnswer { report, settings: None }))];
         }
         let (cluster, settings) = (&self.node.cluster, checksum(&self.node.configuration.in_force().agreed));
-        let is_asked = |name: &NodeName| cluster.context.is_far(name) == (group == Group::OtherSites);
+        let is_asked = |name: &NodeName| cluster.context.is_far(name) == (group == NodeGroup::OtherSites);
         let answers = cluster.requests.ask(&GetReport { settings }, &is_asked).await;
         answers
             .into_iter()
@@ -304,6 +304,6 @@ fn restricted(mut report: NodeReport, audience: Audience) -> NodeReport {
     report
 }
 
-fn checksum(settings: &Settings) -> u32 {
+fn checksum(settings: &ComparedSettings) -> u32 {
     crc32fast::hash(format!("{settings:?}").as_bytes())
 }

@@ -12,7 +12,7 @@ use crate::broker::InvitationRecord;
 
 /// The claims on one invitation that some members know.
 #[derive(Default, Serialize, Deserialize)]
-pub(in crate::node) struct Claims {
+pub(in crate::node) struct InvitationClaims {
     pub(super) granted: BTreeSet<String>,
     pub(super) pending: BTreeSet<String>,
     /// Whether one of the members knows of a revocation.
@@ -20,8 +20,8 @@ pub(in crate::node) struct Claims {
     pub(super) is_revoked: bool,
 }
 
-impl Claims {
-    pub(super) fn merge(&mut self, other: Claims) {
+impl InvitationClaims {
+    pub(super) fn merge(&mut self, other: InvitationClaims) {
         self.granted.extend(other.granted);
         self.pending.extend(other.pending);
         self.is_revoked |= other.is_revoked;
@@ -60,7 +60,7 @@ mod tests {
             ("ab", "ac", 9, Ok(())),
             ("a", "a", 10, Err(JoinRefusal::Expired)),
         ] {
-            let claims = Claims { granted: set(granted), pending: set(pending), is_revoked: false };
+            let claims = InvitationClaims { granted: set(granted), pending: set(pending), is_revoked: false };
             assert_eq!(claims.judge("a", &record, now_ms), expected, "{granted} {pending}");
         }
     }

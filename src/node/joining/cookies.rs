@@ -15,7 +15,7 @@ use crate::config::{Config, Sources, unquoted};
 use crate::machine::clock;
 use crate::machine::spawn;
 use crate::store::{COOKIE_FILE, DataDir, StoreError, StoredMembership};
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 /// For this long after a step, a node takes no step of another coordinator.
 const LEASE: Duration = Duration::from_secs(30);
@@ -127,7 +127,8 @@ impl Cookies {
 /// Finds the operator's cookies in their sources again, because a [`Cookie`] never shows its content.
 fn operators_lines(config: &Config) -> Option<Vec<String>> {
     let files = config.secret_files.iter().filter(|path| path.is_file());
-    let mut sources = Vec::from_iter(files.filter_map(|path| text_file::read(path, Kind::SECRET).ok()));
+    let mut sources =
+        Vec::from_iter(files.filter_map(|path| text_file::read(path, TextFileKind::SECRET).ok()));
     if let Ok(variable) = std::env::var(Sources::COOKIE_VARIABLE) {
         sources.extend([unquoted(&variable).to_owned(), variable]);
     }

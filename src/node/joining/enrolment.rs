@@ -19,7 +19,7 @@ use crate::config::{Config, ConfigError, Origin};
 use crate::node::blocking::blocking;
 use crate::node::{StartError, identity_file};
 use crate::store::{DataDir, NONCE_FILE, StoreError, StoredIdentity, StoredMembership};
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 /// The values that a node starts with beside its settings.
 #[derive(Default)]
@@ -49,7 +49,7 @@ impl OpenInvitation {
 }
 
 /// A data directory with the files that enrolment reads.
-struct Enrolment {
+struct EnrolmentFiles {
     dir: Arc<DataDir>,
     identity: Option<StoredIdentity>,
     membership: Option<StoredMembership>,
@@ -62,7 +62,7 @@ pub(in crate::node) async fn enrol(config: &mut Config) -> Result<Enrolled, Star
     let Some(path) = config.data_dir.clone().filter(|_| config.stores_membership()) else {
         return Ok(Enrolled::default());
     };
-    let mut found = blocking(move || Enrolment::open(&path)).await?;
+    let mut found = blocking(move || EnrolmentFiles::open(&path)).await?;
     let has_joined = match config.invite_file.clone() {
         Some(path) => found.join(config, blocking(move || read_invitation(&path)).await).await?,
         None => false,
@@ -85,11 +85,11 @@ pub(in crate::node) fn check_invitation(config: &Config) -> Result<(), StartErro
     needed.map(|path| read_invitation(path)).transpose().map(drop).map_err(|it| mistake("--invite-file", it))
 }
 
-impl Enrolment {
-    fn open(path: &Path) -> Result<Enrolment, StoreError> {
+impl EnrolmentFiles {
+    fn open(path: &Path) -> Result<EnrolmentFiles, StoreError> {
         let dir = Arc::new(DataDir::open(path)?);
         let (identity, membership) = (identity_file::load(&dir)?, StoredMembership::load(&dir)?);
-        Ok(Enrolment { identity, membership, cookies: CookieList::load(&dir)?, open: None, dir })
+        Ok(EnrolmentFiles { identity, membership, cookies: CookieList::load(&dir)?, open: None, dir })
     }
 
     fn is_complete(&self, config: &Config) -> bool {
@@ -196,7 +196,7 @@ impl Enrolment {
 }
 
 fn read_invitation(path: &Path) -> io::Result<Invitation> {
-    text_file::read(path, Kind::SECRET)
+    text_file::read(path, TextFileKind::SECRET)
         .and_then(|text| Invitation::parse(&text).map_err(io::Error::other))
         .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))
 }

@@ -61,7 +61,7 @@ pub(super) enum JoinRefusal {
 }
 
 /// The first message of a new node, which has proved nothing yet.
-pub(super) struct Opening {
+pub(super) struct JoinOpening {
     pub id: String,
     proof: [u8; HANDSHAKE_LEN],
 }
@@ -75,11 +75,11 @@ pub(super) struct JoinChannel {
     keys: SecureChannel,
 }
 
-impl Opening {
+impl JoinOpening {
     /// Reads the message that follows the preambles.
-    pub async fn read(stream: &mut Halves) -> io::Result<Opening> {
+    pub async fn read(stream: &mut Halves) -> io::Result<JoinOpening> {
         let id = String::from_utf8_lossy(&read::<ID_LEN>(stream).await?).into_owned();
-        Ok(Opening { id, proof: read(stream).await? })
+        Ok(JoinOpening { id, proof: read(stream).await? })
     }
 
     /// Returns the reply, if the node has the invitation with this key.

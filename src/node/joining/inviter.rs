@@ -10,8 +10,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 
 use super::Cookies;
-use super::claims::Claims;
-use super::exchange::{Acceptance, JoinAnswer, JoinChannel, JoinRefusal, JoinRequest, Opening};
+use super::claims::InvitationClaims;
+use super::exchange::{Acceptance, JoinAnswer, JoinChannel, JoinOpening, JoinRefusal, JoinRequest};
 use super::invitation::{ADDRESSES_MAX, Invitation};
 use crate::access::network_of;
 use crate::access::token_text::digest;
@@ -22,7 +22,7 @@ use crate::cluster::link::Halves;
 use crate::cluster::requests::Unanswered;
 use crate::cluster::transport::InvitationHandler;
 use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::{Pending, clock};
+use crate::machine::{SimulatedFuture, clock};
 use crate::node::blocking::blocking;
 use crate::node::configuration::Configuration;
 use crate::node::requests::GetClaims;
@@ -124,12 +124,16 @@ impl Inviter {
     }
 
     /// Returns the claims on an invitation that this node knows.
-    pub fn claims(&self, id: &str) -> Claims {
+    pub fn claims(&self, id: &str) -> InvitationClaims {
         // A claim is granted before it stops being pending, so this order misses none.
         let running = Vec::from_iter(self.pending.lock().iter().filter_map(Weak::upgrade));
         let pending = running.iter().filter(|it| it.0 == id).map(|it| it.1.clone()).collect();
         let is_revoked = self.broker.tables.invitation(id).is_some_and(|it| it.is_revoked);
-        Claims { pending, is_revoked, granted: self.broker.tables.invitation_uses(id).into_keys().collect() }
+        InvitationClaims {
+            pending,
+            is_revoked,
+            granted: self.broker.tables.invitation_uses(id).into_keys().collect(),
+        }
     }
 
     /// Returns the addresses of this node, and one of each member as far as there is room. Live members come first.
@@ -149,7 +153,7 @@ impl Inviter {
     }
 
     /// Checks the first message of a new node, unless its address has to pause.
-    fn verify(&self, opening: &Opening, remote: SocketAddr) -> Result<Acceptance, JoinRefusal> {
+    fn verify(&self, opening: &JoinOpening, remote: SocketAddr) -> Result<Acceptance, JoinRefusal> {
         let (mut guesses, network, now) = (self.guesses.lock(), network_of(remote.ip()), clock::now());
         let count = guesses.get(&network, now).copied().unwrap_or(0);
         if count >= GUESSES_MAX || !self.cluster.transport.is_ready() {
@@ -202,7 +206,7 @@ impl Inviter {
     }
 
     /// Returns the claims that the reachable members know, and the other members.
-    async fn claims_of_all(&self, id: &str) -> Result<(Claims, Vec<NodeName>), JoinRefusal> {
+    async fn claims_of_all(&self, id: &str) -> Result<(InvitationClaims, Vec<NodeName>), JoinRefusal> {
         let (mut claims, mut silent) = (self.claims(id), Vec::new());
         for (member, answer) in
             self.cluster.requests.ask(&GetClaims { invitation: id.to_owned() }, &|_| true).await
@@ -234,7 +238,7 @@ impl Inviter {
     }
 
     async fn answer_invited(self: Arc<Self>, mut stream: Halves, remote: SocketAddr) -> io::Result<()> {
-        let opening = Opening::read(&mut stream).await?;
+        let opening = JoinOpening::read(&mut stream).await?;
         let mut channel = JoinChannel::accept(stream, self.verify(&opening, remote)).await?;
         let request: JoinRequest = channel.receive().await?;
         let (id, node) = (&opening.id, &request.node);
@@ -248,7 +252,7 @@ impl Inviter {
 }
 
 impl InvitationHandler for Inviter {
-    fn handle(self: Arc<Self>, stream: Halves, remote: SocketAddr) -> Pending<io::Result<()>> {
+    fn handle(self: Arc<Self>, stream: Halves, remote: SocketAddr) -> SimulatedFuture<io::Result<()>> {
         Box::pin(self.answer_invited(stream, remote))
     }
 }

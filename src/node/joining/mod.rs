@@ -30,7 +30,7 @@ mod inviter;
 mod redemption;
 mod rotation;
 
-pub(super) use claims::Claims;
+pub(super) use claims::InvitationClaims;
 pub(super) use cookies::{CookieStep, Cookies};
 pub(super) use enrolment::{check_invitation, enrol};
 #[cfg(any(test, fuzzing))]

@@ -1,11 +1,11 @@
 //! Metrics of the clients' data on this node.
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::backlog::Blocks;
 use crate::broker::Census;
 use crate::observation::trace::Tracer;
 
-impl Page {
+impl MetricsPage {
     pub fn broker(&mut self, census: &Census) {
         self.gauges(
             "sessions",

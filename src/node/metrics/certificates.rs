@@ -2,10 +2,10 @@
 
 use std::time::SystemTime;
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::node::tls_files::TlsFilesInUse;
 
-impl Page {
+impl MetricsPage {
     /// Adds the time until each certificate ends.
     pub(super) fn certificates(&mut self, files: &TlsFilesInUse, now: SystemTime) {
         let values = files.expiries().map(|(setting, expiry)| {

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::page::Page;
+use super::page::MetricsPage;
 
-impl Page {
+impl MetricsPage {
     pub fn configuration(
         &mut self,
         site: &str,

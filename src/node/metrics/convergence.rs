@@ -1,10 +1,10 @@
 //! Metrics of how far this node has the data that others have written.
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::cluster::ClusterStatus;
 use crate::cluster::sets::ROUTES;
 
-impl Page {
+impl MetricsPage {
     pub fn convergence(&mut self, snapshot: &ClusterStatus) {
         let own = snapshot.heads.iter().find(|(set, _)| *set == ROUTES).map(|(_, head)| *head);
         let own = own.unwrap_or_default();

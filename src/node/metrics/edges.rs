@@ -1,10 +1,10 @@
 //! Metrics of edges and queues. Each edge is shown by the node that has its session.
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::admin::view::{EdgeState, EdgeView, QueueStateView};
 use crate::node::inspection::queues::QueuePart;
 
-impl Page {
+impl MetricsPage {
     pub fn edges(&mut self, all: &[EdgeView], now_ms: u64) {
         let here = || all.iter().filter(|edge| edge.node.is_some() && edge.state != EdgeState::New);
         let enrolled = all.iter().filter(|edge| edge.state != EdgeState::New).count();

@@ -2,11 +2,11 @@
 
 use std::time::Instant;
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::backlog::BacklogSize;
 use crate::cluster::{Cluster, Peer};
 
-impl Page {
+impl MetricsPage {
     pub fn forwards(&mut self, cluster: &Cluster, now: Instant) {
         self.gauge(
             "shared_unconsumed",

@@ -3,21 +3,21 @@
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::admin::view::RecordedHistoryView;
 use crate::broker::Broker;
 use crate::history::HistoryCounts;
 use crate::node::histories;
 
-type Counter = (&'static str, &'static str, fn(&HistoryCounts) -> &AtomicU64);
+type HistoryCounterSpec = (&'static str, &'static str, fn(&HistoryCounts) -> &AtomicU64);
 
-const COUNTERS: [Counter; 3] = [
+const COUNTERS: [HistoryCounterSpec; 3] = [
     ("history_recorded_total", "Publishes that this node has recorded.", |it| &it.recorded),
     ("history_read_total", "Records that this node has read for its subscribers.", |it| &it.read),
     ("history_gaps_total", "Times that records were deleted before a subscriber got them.", |it| &it.gaps),
 ];
 
-impl Page {
+impl MetricsPage {
     pub fn histories(&mut self, broker: &Broker) {
         let (views, now_ms) = (histories::of_node(broker), broker.histories.now() / 1000);
         let mut gauges = |name, help, value: &dyn Fn(&RecordedHistoryView) -> f64| {

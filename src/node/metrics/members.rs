@@ -2,10 +2,10 @@
 
 use rumormq_gossip::{LinkState, MemberState, MemberStatus};
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::cluster::{Cluster, ClusterStatus, state_label};
 
-impl Page {
+impl MetricsPage {
     /// Adds the metrics of the members. `unheard` more of them are not in the replicated sets.
     pub fn members(&mut self, snapshot: &ClusterStatus, unheard: usize) {
         let states = [

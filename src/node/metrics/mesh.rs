@@ -1,10 +1,10 @@
 //! Metrics of this node's links, and of its paths to the other members.
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::admin::view::LinkView;
 use crate::node::members::mesh::MemberPaths;
 
-impl Page {
+impl MetricsPage {
     pub fn mesh(&mut self, links: &[LinkView], paths: &MemberPaths) {
         self.gauges(
             "link_transport",

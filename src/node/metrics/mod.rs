@@ -20,7 +20,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use page::Page;
+use page::MetricsPage;
 use parking_lot::Mutex;
 use prometheus::TextEncoder;
 use prometheus::proto::MetricFamily;
@@ -42,7 +42,7 @@ pub(super) fn render(
     (agreed, faults): (&BTreeMap<String, String>, usize),
     tls_files: &Mutex<TlsFilesInUse>,
 ) -> String {
-    let mut page = Page::default();
+    let mut page = MetricsPage::default();
     let now = clock::now();
     let snapshot = cluster.sets.status(now);
     page.convergence(&snapshot);

@@ -7,9 +7,9 @@ use rumormq_gossip::Sizes;
 
 /// The families of the page. The methods take names without their prefix.
 #[derive(Default)]
-pub(super) struct Page(pub Vec<MetricFamily>);
+pub(super) struct MetricsPage(pub Vec<MetricFamily>);
 
-impl Page {
+impl MetricsPage {
     pub fn gauge(&mut self, name: &str, help: &str, value: f64) {
         self.gauges(name, help, &[], [(vec![], value)]);
     }

@@ -1,6 +1,6 @@
 //! Metrics of sinks and rules.
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::admin::view::{RuleView, SinkView, SinksView};
 
 type Metric<V, T> = (&'static str, &'static str, fn(&V) -> T);
@@ -32,7 +32,7 @@ const RULE_COUNTERS: [Metric<RuleView, u64>; 4] = [
     }),
 ];
 
-impl Page {
+impl MetricsPage {
     pub fn sinks(&mut self, SinksView { sinks, rules, .. }: &SinksView) {
         for (name, help, value) in GAUGES {
             self.gauges(name, help, &["sink"], sinks.iter().map(|sink| (vec![&*sink.name], value(sink))));

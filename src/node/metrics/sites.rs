@@ -4,15 +4,15 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use rumormq_gossip::MemberState;
 
-use super::page::Page;
+use super::page::MetricsPage;
 use crate::cluster::context::SiteStatus;
 use crate::cluster::wan_link::WanLinkCounters;
 use crate::cluster::{Cluster, ClusterStatus};
 
-type Gauge = fn(&SiteStatus) -> f64;
-type Counter = fn(&WanLinkCounters) -> &AtomicU64;
+type SiteGaugeGetter = fn(&SiteStatus) -> f64;
+type WanCounterGetter = fn(&WanLinkCounters) -> &AtomicU64;
 
-const GAUGES: [(&str, &str, Gauge); 6] = [
+const GAUGES: [(&str, &str, SiteGaugeGetter); 6] = [
     ("site_up", "1 if the other site is reachable, otherwise 0.", |it| {
         f64::from(u8::from(it.wan_link.is_some()))
     }),
@@ -37,7 +37,7 @@ const GAUGES: [(&str, &str, Gauge); 6] = [
     ),
 ];
 
-const COUNTERS: [(&str, &str, Counter); 7] = [
+const COUNTERS: [(&str, &str, WanCounterGetter); 7] = [
     ("line_opened_total", "WAN links to the site that this node has held.", |it| &it.opened),
     ("line_sent_bytes_total", "Bytes sent on WAN links to the site, without packet headers.", |it| &it.sent),
     ("line_received_bytes_total", "Bytes received on WAN links from the site.", |it| &it.received),
@@ -55,7 +55,7 @@ const COUNTERS: [(&str, &str, Counter); 7] = [
     ),
 ];
 
-impl Page {
+impl MetricsPage {
     pub fn sites(&mut self, cluster: &Cluster, snapshot: &ClusterStatus) {
         let live = snapshot.members.iter().filter(|member| member.state.is_some_and(MemberState::is_live));
         let near = 1 + live.filter(|member| !cluster.context.is_far(&member.replica.name)).count();

@@ -9,16 +9,16 @@ use crate::broker::Broker;
 use crate::custody::saver::DiskJob;
 use crate::machine::{BlockingTask, spawn_blocking};
 use crate::node::blocking::blocking;
-use crate::store::{Changes, StateFile, StoreError};
+use crate::store::{StateFile, StoreChanges, StoreError};
 
 /// The state file, with the changes that are not written yet.
 pub(super) struct DiskWriter {
     state: Arc<StateFile>,
     broker: Arc<Broker>,
     errors: IntCounter,
-    changes: Changes,
-    writing: Option<BlockingTask<Done>>,
-    syncing: Option<BlockingTask<Done>>,
+    changes: StoreChanges,
+    writing: Option<BlockingTask<DiskJobResult>>,
+    syncing: Option<BlockingTask<DiskJobResult>>,
     /// Whether the volume was nearly full after the last job.
     is_short: bool,
     /// Whether the operator has set no budget.
@@ -26,10 +26,10 @@ pub(super) struct DiskWriter {
 }
 
 /// The result of a job.
-pub(super) struct Done {
+pub(super) struct DiskJobResult {
     pub job: DiskJob,
     /// The names of the blocks that were written, or the error with the changes that were not.
-    result: Result<Vec<u64>, (StoreError, Changes)>,
+    result: Result<Vec<u64>, (StoreError, StoreChanges)>,
     free: Option<u64>,
 }
 
@@ -40,7 +40,7 @@ impl DiskWriter {
         errors: IntCounter,
         follows_volume: bool,
     ) -> DiskWriter {
-        let changes = Changes::default();
+        let changes = StoreChanges::default();
         DiskWriter {
             state,
             broker,
@@ -54,7 +54,7 @@ impl DiskWriter {
     }
 
     /// Adds changes to those of the next write.
-    pub fn add(&mut self, changes: Changes) {
+    pub fn add(&mut self, changes: StoreChanges) {
         self.changes.append(changes);
     }
 
@@ -66,7 +66,7 @@ impl DiskWriter {
     /// Starts a job.
     pub fn start(&mut self, job: DiskJob) {
         let (running, changes) = match job {
-            DiskJob::Sync => (&mut self.syncing, Changes::default()),
+            DiskJob::Sync => (&mut self.syncing, StoreChanges::default()),
             DiskJob::Write | DiskJob::WriteAndSync => (&mut self.writing, std::mem::take(&mut self.changes)),
         };
         let state = self.state.clone();
@@ -75,7 +75,7 @@ impl DiskWriter {
     }
 
     /// Resolves when a job has ended. Returns `None` if none runs.
-    pub async fn finished(&mut self) -> Option<Done> {
+    pub async fn finished(&mut self) -> Option<DiskJobResult> {
         let ended = tokio::select! {
             biased;
             Some(ended) = finished(&mut self.writing) => ended,
@@ -87,7 +87,11 @@ impl DiskWriter {
 
     /// Reports the result of a job, and returns whether it has succeeded. `has_worked` says whether the disk had until
     /// then. After a failure the node keeps serving.
-    pub fn handle_done(&mut self, Done { job, result, free }: Done, has_worked: bool) -> bool {
+    pub fn handle_done(
+        &mut self,
+        DiskJobResult { job, result, free }: DiskJobResult,
+        has_worked: bool,
+    ) -> bool {
         let blocks = &self.broker.context.blocks;
         let volume = free.and_then(|free| blocks.volume(Some(free)));
         if let Some(volume) = volume.filter(|_| self.follows_volume) {
@@ -159,7 +163,7 @@ impl DiskWriter {
     }
 }
 
-fn run(state: &StateFile, job: DiskJob, changes: Changes) -> Done {
+fn run(state: &StateFile, job: DiskJob, changes: StoreChanges) -> DiskJobResult {
     let result = match job {
         DiskJob::Write => state.write_unsynced(&changes),
         DiskJob::WriteAndSync => state.write(&changes),
@@ -173,11 +177,11 @@ fn run(state: &StateFile, job: DiskJob, changes: Changes) -> Done {
         Ok(()) => Ok(changes.put_blocks().collect()),
         Err(error) => Err((error, changes)),
     };
-    Done { job, result, free: state.free_bytes() }
+    DiskJobResult { job, result, free: state.free_bytes() }
 }
 
 /// Waits for the job, if one runs. Panics go on here.
-async fn finished(job: &mut Option<BlockingTask<Done>>) -> Option<Done> {
+async fn finished(job: &mut Option<BlockingTask<DiskJobResult>>) -> Option<DiskJobResult> {
     let ended = job.as_mut()?.await;
     *job = None;
     Some(ended.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic())))

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::{mpsc, oneshot};
 
-use super::disk::{DiskWriter, Done};
-use super::{CHECK_EVERY, Request};
+use super::disk::{DiskJobResult, DiskWriter};
+use super::{CHECK_EVERY, SaverRequest};
 use crate::broker::{
     BatchCompletion, BatchWaiters, Broker, CollectedBatch, FullSync, write_blocks, write_changes,
 };
@@ -18,7 +18,7 @@ use crate::cluster::{Cluster, wakeups};
 use crate::custody::saver::{DiskState, ForKeeper, KeeperState, PendingByBatch, ReplicaWindow, SaveTracker};
 use crate::machine::clock::Clocks;
 use crate::machine::{clock, spawn};
-use crate::store::Changes;
+use crate::store::StoreChanges;
 
 /// The time between two syncs of the data directory. Changes for which nothing waits are collected before each.
 const SYNC_EVERY: Duration = Duration::from_millis(50);
@@ -29,7 +29,7 @@ const SWEEP_EVERY: Duration = Duration::from_secs(1);
 /// The largest step of the wall clock that stored times may be off by.
 const STEP_MAX: Duration = Duration::from_secs(30);
 
-pub(super) struct Driver {
+pub(super) struct SaverDriver {
     saver: SaveTracker,
     disk: Option<DiskWriter>,
     /// The replica on the keeper, with the older state that it has still to get.
@@ -59,7 +59,7 @@ pub(super) struct Driver {
     cluster: Arc<Cluster>,
 }
 
-impl Driver {
+impl SaverDriver {
     /// Creates the driver of a state whose times are by these `clocks`.
     pub fn new(
         disk: Option<DiskWriter>,
@@ -67,8 +67,8 @@ impl Driver {
         clocks: Clocks,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
-    ) -> Driver {
-        let mut driver = Driver {
+    ) -> SaverDriver {
+        let mut driver = SaverDriver {
             saver: SaveTracker::new(disk.is_some()),
             disk,
             replica: None,
@@ -94,7 +94,7 @@ impl Driver {
     }
 
     /// Runs the task. If the sender of requests is dropped, the task ends without saving, like a crash.
-    pub async fn run(mut self, mut requests: mpsc::UnboundedReceiver<Request>) {
+    pub async fn run(mut self, mut requests: mpsc::UnboundedReceiver<SaverRequest>) {
         let mut timer = std::pin::pin!(tokio::time::sleep_until(self.tick_at.into()));
         loop {
             let due = self.step(clock::now()).await.into();
@@ -111,22 +111,22 @@ impl Driver {
             tokio::select! {
                 biased;
                 request = requests.recv() => match request {
-                    Some(Request::Flush(done)) => {
+                    Some(SaverRequest::Flush(done)) => {
                         self.save_all().await;
                         self.flushes.push(self.saver.collected(), vec![done]);
                     }
-                    Some(Request::ReplicateAll(done)) => {
+                    Some(SaverRequest::ReplicateAll(done)) => {
                         if std::mem::replace(&mut self.scope, ReplicaScope::Sessions) != ReplicaScope::Sessions {
                             self.end_replicating();
                             self.cluster.replicas.begin_replica_anew();
                         }
                         let _ = done.send(());
                     }
-                    Some(Request::EndReplica(done)) => {
+                    Some(SaverRequest::EndReplica(done)) => {
                         self.stop_replicating();
                         let _ = done.send(());
                     }
-                    Some(Request::End { keeps_state }) => return self.end(keeps_state).await,
+                    Some(SaverRequest::End { keeps_state }) => return self.end(keeps_state).await,
                     None => return,
                 },
                 Some(done) = async { disk?.finished().await } => self.handle_done(done),
@@ -214,7 +214,7 @@ impl Driver {
         if !self.broker.storage.notes_unsaved() {
             return; // There is neither a disk nor a keeper, nor was there ever one.
         }
-        let (mut nothing, mut changes) = (FullSync::default(), Changes::default());
+        let (mut nothing, mut changes) = (FullSync::default(), StoreChanges::default());
         self.broker.storage.bundle_sleepers(&mut changes).await;
         let with_full_sync = self.saver.replica.as_ref().is_some_and(ReplicaWindow::may_fill);
         let full_sync =
@@ -232,14 +232,14 @@ impl Driver {
             .as_ref()
             .map(|_| self.broker.storage.begin_full_sync(ReplicaScope::Sessions).with_disk());
         while let Some(full_sync) = &mut rest {
-            let mut changes = Changes::default();
+            let mut changes = StoreChanges::default();
             let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
             rest.take_if(|it| it.is_complete());
             self.handle_batch(changes, saving);
         }
     }
 
-    fn handle_batch(&mut self, changes: Changes, saving: CollectedBatch) {
+    fn handle_batch(&mut self, changes: StoreChanges, saving: CollectedBatch) {
         let CollectedBatch { number, origins, waiting, stored, mut passed_on, is_passing, blocks } = saving;
         let for_keeper = self.replica.as_ref().map(|(_, full_sync)| {
             let (mut bytes, has_sessions) =
@@ -271,7 +271,7 @@ impl Driver {
         }
     }
 
-    fn handle_done(&mut self, done: Done) {
+    fn handle_done(&mut self, done: DiskJobResult) {
         if let Some((queue, disk)) = self.saver.disk.as_mut().zip(self.disk.as_mut()) {
             let job = done.job;
             let has_succeeded = disk.handle_done(done, queue.works());

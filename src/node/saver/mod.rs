@@ -23,7 +23,7 @@ use crate::custody::ProgressDeadline;
 use crate::machine::{clock, spawn};
 use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
 use disk::DiskWriter;
-use driver::Driver;
+use driver::SaverDriver;
 
 /// The time between two searches for a node that can have the replica.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
@@ -31,7 +31,7 @@ const CHECK_EVERY: Duration = Duration::from_millis(20);
 const STALL_MAX: Duration = Duration::from_secs(5);
 
 /// The data directory of a node.
-pub(super) struct Directory {
+pub(super) struct SaverDirectory {
     /// The directory itself.
     pub dir: Arc<DataDir>,
     /// When a write reaches the disk.
@@ -45,12 +45,12 @@ pub(super) struct Directory {
 }
 
 /// The task that collects changes.
-pub(super) struct Saver {
-    requests: mpsc::UnboundedSender<Request>,
+pub(super) struct SaverHandle {
+    requests: mpsc::UnboundedSender<SaverRequest>,
     task: JoinHandle<()>,
 }
 
-enum Request {
+enum SaverRequest {
     /// Collects all changes now, and waits until the keeper has them or is silent.
     Flush(oneshot::Sender<()>),
     /// Sends the keeper all of the state from now on, and not only the wills.
@@ -61,17 +61,17 @@ enum Request {
     End { keeps_state: bool },
 }
 
-impl Saver {
+impl SaverHandle {
     /// Restores the broker's state from the directory, and saves changes from then on. Another node gets the changes
     /// within `scope`, too.
     pub(super) async fn start(
-        directory: Option<Directory>,
+        directory: Option<SaverDirectory>,
         scope: ReplicaScope,
         budget: BacklogBudget,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
         configuration: Arc<Configuration>,
-    ) -> Result<Saver, StoreError> {
+    ) -> Result<SaverHandle, StoreError> {
         let fsync = directory.as_ref().map(|directory| directory.fsync);
         let stored_at =
             clock::held_back(directory.as_ref().map_or(Duration::ZERO, |it| it.skipped), clock::Clocks::read);
@@ -91,7 +91,10 @@ impl Saver {
             broker.storage.gate.wait_for_disk();
         }
         let (requests, asked) = mpsc::unbounded_channel();
-        Ok(Saver { requests, task: spawn(Driver::new(disk, scope, stored_at, broker, cluster).run(asked)) })
+        Ok(SaverHandle {
+            requests,
+            task: spawn(SaverDriver::new(disk, scope, stored_at, broker, cluster).run(asked)),
+        })
     }
 
     /// Saves all changes, and waits until all that the node answers for is on another node. After `deadline`, it waits
@@ -99,7 +102,7 @@ impl Saver {
     pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
         let mut patience = ProgressDeadline::new(deadline, STALL_MAX);
         loop {
-            self.ask(Request::Flush).await;
+            self.ask(SaverRequest::Flush).await;
             if cluster.replicas.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
                 return;
             }
@@ -109,15 +112,15 @@ impl Saver {
 
     /// Lets the keeper have all that the node answers for, and not only the wills.
     pub(super) async fn replicate_all(&self) {
-        self.ask(Request::ReplicateAll).await;
+        self.ask(SaverRequest::ReplicateAll).await;
     }
 
     /// Sends the keeper nothing more, because it takes over its replica.
     pub(super) async fn end_replica(&self) {
-        self.ask(Request::EndReplica).await;
+        self.ask(SaverRequest::EndReplica).await;
     }
 
-    async fn ask(&self, request: fn(oneshot::Sender<()>) -> Request) {
+    async fn ask(&self, request: fn(oneshot::Sender<()>) -> SaverRequest) {
         let (done, is_done) = oneshot::channel();
         let _ = self.requests.send(request(done));
         let _ = is_done.await;
@@ -134,18 +137,18 @@ impl Saver {
     }
 
     async fn end(self, keeps_state: bool) {
-        let _ = self.requests.send(Request::End { keeps_state });
+        let _ = self.requests.send(SaverRequest::End { keeps_state });
         let _ = self.task.await;
     }
 }
 
 async fn load(
-    directory: Directory,
+    directory: SaverDirectory,
     budget: BacklogBudget,
     broker: Arc<Broker>,
     configuration: Arc<Configuration>,
 ) -> Result<DiskWriter, StoreError> {
-    let Directory { dir, fsync, errors, skipped, last_budget } = directory;
+    let SaverDirectory { dir, fsync, errors, skipped, last_budget } = directory;
     let sync = if fsync == Fsync::Never { Sync::No } else { Sync::Yes };
     let to = broker.clone();
     let state = blocking(move || {

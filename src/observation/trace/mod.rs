@@ -16,4 +16,4 @@ pub use event::{Happening, TraceEvent, cut};
 pub use packets::{message, packet};
 pub use selector::{ClientPattern, Selector, SelectorError};
 pub use tap::Tap;
-pub use tracer::{Order, Part, Trace, Tracer, TracerFull};
+pub use tracer::{Order, Trace, TracePart, Tracer, TracerFull};

@@ -176,7 +176,7 @@ fn a_trace_ends_with_its_time_or_when_nobody_reads_it() {
     tracer.tidy(after(5));
     assert!(short.is_over() && !topic.is_over() && !tracer.is_on_clients());
     short.push(1, |_| panic!("nobody wants it"));
-    assert_eq!(short.read(0, usize::MAX, after(5), 1), Part::default(), "it holds nothing");
+    assert_eq!(short.read(0, usize::MAX, after(5), 1), TracePart::default(), "it holds nothing");
     topic.read(0, 1, after(14), 1);
     tracer.tidy(after(28));
     assert!(!topic.is_over(), "it was read {} s ago", 14);

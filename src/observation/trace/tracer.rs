@@ -54,19 +54,19 @@ pub struct Trace {
     over: AtomicBool,
     /// The lock guards the queue and the time of the last read. No other lock is taken while it is held. It is taken
     /// under clients' locks.
-    state: Mutex<State>,
+    state: Mutex<TraceState>,
     lost: Arc<AtomicU64>,
 }
 
 #[derive(Debug)]
-struct State {
+struct TraceState {
     queue: EventQueue,
     read_at: Instant,
 }
 
 /// The result of a read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Part {
+pub struct TracePart {
     /// The events, the oldest first.
     pub events: Vec<TraceEvent>,
 }
@@ -168,7 +168,7 @@ impl Trace {
         // than a million events a second. All numbers are exact in JavaScript.
         let queue = EventQueue::new(now_ms << 10);
         let ends_at = now + order.time;
-        let state = Mutex::new(State { queue, read_at: now });
+        let state = Mutex::new(TraceState { queue, read_at: now });
         Trace { order, ends_at, over: AtomicBool::new(false), state, lost }
     }
 
@@ -190,10 +190,10 @@ impl Trace {
     }
 
     /// Returns the events after number `after`, with at most `bytes_max` bytes.
-    pub fn read(&self, after: u64, bytes_max: usize, now: Instant, now_ms: u64) -> Part {
+    pub fn read(&self, after: u64, bytes_max: usize, now: Instant, now_ms: u64) -> TracePart {
         let mut state = self.state.lock();
         state.read_at = now;
-        Part { events: state.queue.read(after, bytes_max, now_ms) }
+        TracePart { events: state.queue.read(after, bytes_max, now_ms) }
     }
 
     /// Ends the trace and releases its queue. Clients without activity keep their reference to it for a while.

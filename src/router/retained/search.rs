@@ -12,18 +12,18 @@ use crate::topic::{Level, TopicFilter};
 /// there from the beginning to the end of the search is found exactly once. A message that is added or removed
 /// meanwhile may be found.
 #[derive(Debug, Default)]
-pub struct Search {
+pub struct RetainedTreeSearch {
     /// The lists that are partly searched, the outermost first. `None` before the search begins.
-    rests: Option<Vec<Rest>>,
+    rests: Option<Vec<UnsearchedList>>,
     /// Whether a leading wildcard also matches topics that begin with $.
     unhidden: bool,
 }
 
 /// A list of descendants of `node` that was searched up to `last`.
 #[derive(Debug)]
-struct Rest {
+struct UnsearchedList {
     node: RetainedSlot,
-    list: List,
+    list: DescendantList,
     /// The last node that was visited. At the beginning this is the root, which is in no list and comes before all
     /// other nodes.
     last: NodeId,
@@ -32,7 +32,7 @@ struct Rest {
 }
 
 #[derive(Clone, Copy, Debug)]
-enum List {
+enum DescendantList {
     Children,
     /// Grandchildren, by the hash of their level.
     Grandchildren(u32),
@@ -42,19 +42,19 @@ enum List {
 struct Walk<'a, M> {
     store: &'a RetainedTrie<M>,
     levels: SmallVec<[Level<'a>; 16]>,
-    lists: SmallVec<[(Rest, Members<'a>); 4]>,
+    lists: SmallVec<[(UnsearchedList, DescendantRange<'a>); 4]>,
     unhidden: bool,
 }
 
-enum Members<'a> {
+enum DescendantRange<'a> {
     Children(Range<'a, (NodeId, NodeId)>),
     Grandchildren(Range<'a, (NodeId, u32, NodeId)>),
 }
 
-impl Search {
+impl RetainedTreeSearch {
     /// Creates a search in which a leading wildcard also matches topics that begin with $, for operators.
-    pub fn unhidden() -> Search {
-        Search { rests: None, unhidden: true }
+    pub fn unhidden() -> RetainedTreeSearch {
+        RetainedTreeSearch { rests: None, unhidden: true }
     }
 
     /// Returns whether the search is complete.
@@ -73,7 +73,7 @@ impl<M> RetainedTrie<M> {
     pub fn search_on(
         &self,
         filter: &TopicFilter,
-        search: &mut Search,
+        search: &mut RetainedTreeSearch,
         found: &mut impl Extend<RetainedSlot>,
         mut limit: usize,
         mut steps: usize,
@@ -106,8 +106,8 @@ impl<'a, M> Walk<'a, M> {
     fn step(&mut self) -> Option<RetainedSlot> {
         let (rest, members) = self.lists.last_mut()?;
         let next = match members {
-            Members::Children(range) => range.next().map(|(_, node)| *node),
-            Members::Grandchildren(range) => range.next().map(|(_, _, node)| *node),
+            DescendantRange::Children(range) => range.next().map(|(_, node)| *node),
+            DescendantRange::Grandchildren(range) => range.next().map(|(_, _, node)| *node),
         };
         let Some(node) = next else {
             self.lists.pop();
@@ -117,13 +117,13 @@ impl<'a, M> Walk<'a, M> {
         let (depth, from_root) = (rest.depth, rest.node.node == ROOT);
         let tree = &self.store.tree;
         let first_level = match rest.list {
-            List::Children => node,
-            List::Grandchildren(_) => tree.parent(node),
+            DescendantList::Children => node,
+            DescendantList::Grandchildren(_) => tree.parent(node),
         };
         // A leading wildcard does not match topics that begin with $ [MQTT-4.7.2-1].
         let hidden = from_root && !self.unhidden && tree.level(first_level).starts_with('$');
         let is_other = match (rest.list, self.levels.get(depth.wrapping_sub(1))) {
-            (List::Grandchildren(_), Some(Level::Literal(level))) => tree.level(node) != *level,
+            (DescendantList::Grandchildren(_), Some(Level::Literal(level))) => tree.level(node) != *level,
             _ => false,
         };
         if hidden || is_other { None } else { self.visit(node, depth) }
@@ -142,16 +142,16 @@ impl<'a, M> Walk<'a, M> {
                 Some(Level::SingleLevel) => {
                     let (list, depth) = match self.levels.get(depth + 1) {
                         Some(Level::Literal(level)) => {
-                            (List::Grandchildren(self.store.hasher.level(level) as u32), depth + 2)
+                            (DescendantList::Grandchildren(self.store.hasher.level(level) as u32), depth + 2)
                         }
-                        _ => (List::Children, depth + 1),
+                        _ => (DescendantList::Children, depth + 1),
                     };
                     self.enter(node, list, depth);
                     return None;
                 }
                 Some(Level::MultiLevel) => {
                     // The same `#` applies to each child, so the list covers all descendants.
-                    self.enter(node, List::Children, depth);
+                    self.enter(node, DescendantList::Children, depth);
                     return self.message(node);
                 }
             }
@@ -162,23 +162,23 @@ impl<'a, M> Walk<'a, M> {
         self.store.tree[node].message.as_ref().map(|_| self.store.place_of(node))
     }
 
-    fn enter(&mut self, node: NodeId, list: List, depth: usize) {
+    fn enter(&mut self, node: NodeId, list: DescendantList, depth: usize) {
         if self.store.tree.has_edges(node) {
-            self.go_on(Rest { node: self.store.place_of(node), list, last: ROOT, depth });
+            self.go_on(UnsearchedList { node: self.store.place_of(node), list, last: ROOT, depth });
         }
     }
 
     /// Continues in a list, unless its node was removed, and all of its descendants with it.
-    fn go_on(&mut self, rest: Rest) {
+    fn go_on(&mut self, rest: UnsearchedList) {
         if !self.store.is_there(rest.node) {
             return;
         }
         let (node, next) = (rest.node.node, rest.last + 1);
         let members = match rest.list {
-            List::Children => {
-                Members::Children(self.store.children.range((node, next)..=(node, NodeId::MAX)))
+            DescendantList::Children => {
+                DescendantRange::Children(self.store.children.range((node, next)..=(node, NodeId::MAX)))
             }
-            List::Grandchildren(hash) => Members::Grandchildren(
+            DescendantList::Grandchildren(hash) => DescendantRange::Grandchildren(
                 self.store.grandchildren.range((node, hash, next)..=(node, hash, NodeId::MAX)),
             ),
         };

@@ -16,7 +16,7 @@ fn search(
     steps: usize,
     mut meanwhile: impl FnMut(&mut RetainedTrie<u8>),
 ) -> Vec<(String, u8)> {
-    let (mut search, mut found) = (Search::default(), Vec::new());
+    let (mut search, mut found) = (RetainedTreeSearch::default(), Vec::new());
     while !search.is_over() {
         let mut places = Vec::new();
         retained.search_on(filter, &mut search, &mut places, limit, steps);
@@ -115,7 +115,7 @@ proptest! {
 
 /// Returns the steps and the results of a whole search.
 fn cost(retained: &RetainedTrie<u8>, text: &str) -> (usize, usize) {
-    let (mut search, mut found) = (Search::default(), Vec::new());
+    let (mut search, mut found) = (RetainedTreeSearch::default(), Vec::new());
     let left = retained.search_on(&filter(text), &mut search, &mut found, usize::MAX, usize::MAX);
     assert!(search.is_over());
     (usize::MAX - left, found.len())

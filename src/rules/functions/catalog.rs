@@ -6,13 +6,14 @@ use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, SHA256};
 
 use super::collections::{self, dotted_path, element, listed_path, object};
 use super::{
-    Call, Function, Outcome, binary, compression, date_parsing, hashes, numbers, sprintf, text, time,
+    Call, FunctionResult, SqlFunction, binary, compression, date_parsing, hashes, numbers, sprintf, text,
+    time,
 };
-use crate::rules::{Fields, Value};
+use crate::rules::{ObjectFields, Value};
 
-pub const IS_NULL: Function = lenient("is_null", 1..=1, |call| Ok(call.value(0).is_null().into())).truth();
+pub const IS_NULL: SqlFunction = lenient("is_null", 1..=1, |call| Ok(call.value(0).is_null().into())).truth();
 
-pub static FUNCTIONS: &[Function] = &[
+pub static FUNCTIONS: &[SqlFunction] = &[
     // JSON
     strict("json_decode", 1..=1, collections::json_decode).truth(),
     lenient("json_encode", 1..=1, |call| Ok(Value::of_bytes(&call.value(0).to_json()?))),
@@ -27,7 +28,7 @@ pub static FUNCTIONS: &[Function] = &[
     strict("is_empty", 1..=1, collections::is_empty).truth(),
     // Objects
     strict("map", 1..=1, |call| object(call.value(0)).map(Value::Object)),
-    strict("map_new", 0..=0, |_| Ok(Fields::new().into())),
+    strict("map_new", 0..=0, |_| Ok(ObjectFields::new().into())),
     lenient("map_get", 2..=3, |call| collections::get_at(call, &dotted_path(call)?)).truth(),
     lenient("map_put", 3..=3, |call| collections::put_at(call, &dotted_path(call)?)),
     lenient("mget", 2..=3, |call| collections::get_at(call, &listed_path(call)?)).truth(),
@@ -100,9 +101,9 @@ pub static FUNCTIONS: &[Function] = &[
     strict("bitsr", 2..=2, |call| numbers::shifted(call.int(0)?, call.int(1)?.saturating_neg())),
     // Null and types
     IS_NULL,
-    Function { name: "is_null_var", ..IS_NULL },
+    SqlFunction { name: "is_null_var", ..IS_NULL },
     IS_NOT_NULL,
-    Function { name: "is_not_null_var", ..IS_NOT_NULL },
+    SqlFunction { name: "is_not_null_var", ..IS_NOT_NULL },
     lenient("coalesce", 1..=100, |call| collections::coalesce(call, Value::is_null)).truth(),
     lenient("coalesce_ne", 1..=100, |call| {
         collections::coalesce(call, |it| it.is_null() || *it == "".into())
@@ -155,32 +156,32 @@ pub static FUNCTIONS: &[Function] = &[
     strict("uuid_v4_no_hyphen", 0..=0, |call| hashes::uuid_v4(call, "")).varying(),
 ];
 
-const IS_NOT_NULL: Function =
+const IS_NOT_NULL: SqlFunction =
     lenient("is_not_null", 1..=1, |call| Ok((!call.value(0).is_null()).into())).truth();
 
 /// Returns a function that gives null if an argument is null.
 const fn strict(
     name: &'static str,
     arguments: RangeInclusive<usize>,
-    run: fn(&Call<'_>) -> Outcome,
-) -> Function {
-    Function { name, arguments, takes_null: false, may_give_truth: false, varies: false, run }
+    run: fn(&Call<'_>) -> FunctionResult,
+) -> SqlFunction {
+    SqlFunction { name, arguments, takes_null: false, may_give_truth: false, varies: false, run }
 }
 
 const fn lenient(
     name: &'static str,
     arguments: RangeInclusive<usize>,
-    run: fn(&Call<'_>) -> Outcome,
-) -> Function {
-    Function { takes_null: true, ..strict(name, arguments, run) }
+    run: fn(&Call<'_>) -> FunctionResult,
+) -> SqlFunction {
+    SqlFunction { takes_null: true, ..strict(name, arguments, run) }
 }
 
-impl Function {
-    const fn truth(self) -> Function {
-        Function { may_give_truth: true, ..self }
+impl SqlFunction {
+    const fn truth(self) -> SqlFunction {
+        SqlFunction { may_give_truth: true, ..self }
     }
 
-    const fn varying(self) -> Function {
-        Function { varies: true, ..self }
+    const fn varying(self) -> SqlFunction {
+        SqlFunction { varies: true, ..self }
     }
 }

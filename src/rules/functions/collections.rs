@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
-use super::{Call, Outcome};
+use super::{Call, FunctionResult};
 use crate::rules::evaluation::put;
 use crate::rules::operators::are_equal;
 use crate::rules::syntax::DEPTH_MAX;
-use crate::rules::{Fields, RuleFailure, Value};
+use crate::rules::{ObjectFields, RuleFailure, Value};
 
 /// Returns the value that a path enters: a text that is JSON stands for its content.
 pub fn entered(value: &Value) -> Value {
@@ -19,7 +19,7 @@ pub fn entered(value: &Value) -> Value {
 }
 
 /// Returns the element with this index, counted from 1, or from -1 at the end. Beyond the array it is null.
-pub fn element(elements: &[Value], index: i128) -> Outcome {
+pub fn element(elements: &[Value], index: i128) -> FunctionResult {
     let at = match index {
         0 => return Err("arrays count from 1, and the index is 0".into()),
         1.. => index - 1,
@@ -28,12 +28,12 @@ pub fn element(elements: &[Value], index: i128) -> Outcome {
     Ok(usize::try_from(at).ok().and_then(|at| elements.get(at)).cloned().unwrap_or_default())
 }
 
-pub fn json_decode(call: &Call<'_>) -> Outcome {
+pub fn json_decode(call: &Call<'_>) -> FunctionResult {
     let Some(json) = call.value(0).as_bytes() else { return Ok(call.value(0).clone()) };
     Value::parse_json(json).map_err(|error| RuleFailure(format!("it is no JSON: {error}")))
 }
 
-pub fn length(call: &Call<'_>) -> Outcome {
+pub fn length(call: &Call<'_>) -> FunctionResult {
     let length = match call.value(0) {
         Value::Array(elements) => elements.len(),
         Value::Object(fields) => fields.len(),
@@ -44,11 +44,11 @@ pub fn length(call: &Call<'_>) -> Outcome {
     Ok((length as u64).into())
 }
 
-pub fn contains(call: &Call<'_>) -> Outcome {
+pub fn contains(call: &Call<'_>) -> FunctionResult {
     Ok(call.array(1)?.iter().any(|element| are_equal(element, call.value(0))).into())
 }
 
-pub fn is_empty(call: &Call<'_>) -> Outcome {
+pub fn is_empty(call: &Call<'_>) -> FunctionResult {
     match entered(call.value(0)) {
         Value::Array(elements) => Ok(elements.is_empty().into()),
         Value::Object(fields) => Ok(fields.is_empty().into()),
@@ -57,19 +57,19 @@ pub fn is_empty(call: &Call<'_>) -> Outcome {
 }
 
 /// Takes `([start,] length, array)` with elements counted from 1.
-pub fn sublist(call: &Call<'_>) -> Outcome {
+pub fn sublist(call: &Call<'_>) -> FunctionResult {
     let (start, length) = if call.has(2) { (call.count(0)?, 1) } else { (1, 0) };
     let skipped = start.checked_sub(1).ok_or("arrays count from 1, and the start is 0")?;
     Ok(call.array(length + 1)?.iter().skip(skipped).take(call.count(length)?).cloned().collect())
 }
 
 /// Returns the first argument that is not missing.
-pub fn coalesce(call: &Call<'_>, is_missing: fn(&Value) -> bool) -> Outcome {
+pub fn coalesce(call: &Call<'_>, is_missing: fn(&Value) -> bool) -> FunctionResult {
     let candidates = if let [Value::Array(elements)] = call.arguments { elements } else { call.arguments };
     Ok(candidates.iter().find(|value| !is_missing(value)).cloned().unwrap_or_default())
 }
 
-pub fn get_at(call: &Call<'_>, path: &[SmolStr]) -> Outcome {
+pub fn get_at(call: &Call<'_>, path: &[SmolStr]) -> FunctionResult {
     let step = |value: Value, key: &SmolStr| match entered(&value) {
         Value::Object(fields) => fields.get(key).cloned(),
         _ => None,
@@ -78,20 +78,20 @@ pub fn get_at(call: &Call<'_>, path: &[SmolStr]) -> Outcome {
     Ok(found.filter(|found| !found.is_null()).unwrap_or_else(|| call.value(2).clone()))
 }
 
-pub fn put_at(call: &Call<'_>, path: &[SmolStr]) -> Outcome {
+pub fn put_at(call: &Call<'_>, path: &[SmolStr]) -> FunctionResult {
     let mut fields = Arc::unwrap_or_clone(object(call.value(2))?);
     put(&mut fields, path, call.value(1).clone());
     Ok(fields.into())
 }
 
-pub fn map_to_entries(call: &Call<'_>) -> Outcome {
+pub fn map_to_entries(call: &Call<'_>) -> FunctionResult {
     let entry = |(key, value): (&SmolStr, &Value)| {
         Value::object([("key", Value::Text(key.clone())), ("value", value.clone())])
     };
     Ok(object(call.value(0))?.iter().map(entry).collect())
 }
 
-pub fn object(value: &Value) -> Result<Arc<Fields>, RuleFailure> {
+pub fn object(value: &Value) -> Result<Arc<ObjectFields>, RuleFailure> {
     match entered(value) {
         Value::Object(fields) => Ok(fields),
         Value::Null => Ok(Arc::default()),

@@ -3,23 +3,23 @@
 use md5::{Digest, Md5};
 use ring::digest::{self, Algorithm, SHA256};
 
-use super::{Call, Outcome};
+use super::{Call, FunctionResult};
 use crate::rules::{RuleFailure, Value};
 
-pub fn md5(call: &Call<'_>) -> Outcome {
+pub fn md5(call: &Call<'_>) -> FunctionResult {
     Ok(hex::encode(Md5::digest(call.bytes(0)?)).into())
 }
 
-pub fn sha(call: &Call<'_>, algorithm: &'static Algorithm) -> Outcome {
+pub fn sha(call: &Call<'_>, algorithm: &'static Algorithm) -> FunctionResult {
     Ok(hex::encode(digest::digest(algorithm, &call.bytes(0)?)).into())
 }
 
-pub fn hash_to_range(call: &Call<'_>) -> Outcome {
+pub fn hash_to_range(call: &Call<'_>) -> FunctionResult {
     let (least, size) = range(call)?;
     Ok(Value::Int(least + remainder(digest::digest(&SHA256, &call.bytes(0)?).as_ref(), size)))
 }
 
-pub fn map_to_range(call: &Call<'_>) -> Outcome {
+pub fn map_to_range(call: &Call<'_>) -> FunctionResult {
     let (least, size) = range(call)?;
     let place = match call.value(0).as_bytes() {
         Some(bytes) => remainder(bytes, size),
@@ -40,13 +40,13 @@ fn remainder(number: &[u8], divisor: i128) -> i128 {
     number.iter().fold(0, |rest, byte| (rest << 8 | i128::from(*byte)) % divisor)
 }
 
-pub fn random(call: &Call<'_>) -> Outcome {
+pub fn random(call: &Call<'_>) -> FunctionResult {
     const BITS: u32 = f64::MANTISSA_DIGITS;
     Ok(Value::Float((random_bits(call) >> (128 - BITS)) as f64 / (1u64 << BITS) as f64))
 }
 
 /// Returns a UUID with the version and variant of RFC 9562, section 5.4.
-pub fn uuid_v4(call: &Call<'_>, hyphen: &str) -> Outcome {
+pub fn uuid_v4(call: &Call<'_>, hyphen: &str) -> FunctionResult {
     let digits = format!("{:032x}", random_bits(call) & !(0xf << 76 | 0b11 << 62) | 4 << 76 | 0b10 << 62);
     Ok([0..8, 8..12, 12..16, 16..20, 20..32].map(|group| &digits[group]).join(hyphen).into())
 }

@@ -23,15 +23,15 @@ pub(super) use catalog::IS_NULL;
 pub(super) use collections::{element, entered};
 use regex_lite::Regex;
 
-use super::{Input, RowId, RuleFailure, Value, nearest, operators};
+use super::{RowId, RuleFailure, RuleInput, Value, nearest, operators};
 
-type Outcome = Result<Value, RuleFailure>;
+type FunctionResult = Result<Value, RuleFailure>;
 
 /// The most bytes that functions which expand their arguments make, for one rule and one message.
 pub(super) const EXPANDED_BYTES_MAX: usize = 256 << 20;
 
 /// A function.
-pub(super) struct Function {
+pub(super) struct SqlFunction {
     pub name: &'static str,
     arguments: RangeInclusive<usize>,
     /// Whether it is called with arguments that are null.
@@ -40,7 +40,7 @@ pub(super) struct Function {
     pub may_give_truth: bool,
     /// Whether its result depends on the time or the row. Whether it fails does not.
     pub varies: bool,
-    run: fn(&Call<'_>) -> Outcome,
+    run: fn(&Call<'_>) -> FunctionResult,
 }
 
 /// The arguments of one call.
@@ -55,11 +55,11 @@ pub(super) struct Call<'a> {
     /// The rest of [`EXPANDED_BYTES_MAX`].
     pub expansion_left: &'a Cell<usize>,
     /// The message, unless the arguments are constants.
-    pub input: Option<&'a Input<'a>>,
+    pub input: Option<&'a RuleInput<'a>>,
 }
 
 /// Returns the function with this name, if it takes so many arguments.
-pub(super) fn find(name: &str, count: usize) -> Result<&'static Function, String> {
+pub(super) fn find(name: &str, count: usize) -> Result<&'static SqlFunction, String> {
     let Some(function) = FUNCTIONS.iter().find(|function| function.name.eq_ignore_ascii_case(name)) else {
         let known = nearest(name, FUNCTIONS.iter().map(|function| function.name)).unwrap_or_default();
         return Err(match strsim::jaro_winkler(&name.to_lowercase(), known) > 0.85 {
@@ -75,13 +75,13 @@ pub(super) fn find(name: &str, count: usize) -> Result<&'static Function, String
     }
 }
 
-impl Function {
+impl SqlFunction {
     /// Returns whether its second argument is a regular expression.
     pub fn takes_regex(&self) -> bool {
         self.name.starts_with("regex_")
     }
 
-    pub fn call(&self, call: &Call<'_>) -> Outcome {
+    pub fn call(&self, call: &Call<'_>) -> FunctionResult {
         if !self.takes_null && call.arguments.iter().any(Value::is_null) {
             return Ok(Value::Null);
         }
@@ -89,7 +89,7 @@ impl Function {
     }
 }
 
-impl fmt::Debug for Function {
+impl fmt::Debug for SqlFunction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name)
     }
@@ -144,7 +144,7 @@ impl Call<'_> {
     }
 
     /// Counts a result that can be far longer than the arguments, so that a short message cannot cause long work.
-    fn expanded(&self, result: Value) -> Outcome {
+    fn expanded(&self, result: Value) -> FunctionResult {
         let left = self.expansion_left.get().checked_sub(result.as_bytes().map_or(0, <[u8]>::len));
         self.expansion_left.set(left.unwrap_or(0));
         let too_much = || {

@@ -1,27 +1,27 @@
 //! Functions that convert, round and shift.
 
-use super::{Call, Outcome};
+use super::{Call, FunctionResult};
 use crate::rules::operators::{number, whole};
 use crate::rules::{RuleFailure, Value};
 
 /// The most decimals of a number in a text.
 pub const DECIMALS_MAX: usize = 253;
 
-pub fn str(value: &Value) -> Outcome {
+pub fn str(value: &Value) -> FunctionResult {
     let Value::Float(number) = value else { return Ok(Value::of_bytes(&value.to_bytes()?)) };
     Ok(compact(&format!("{number:.10}")))
 }
 
-pub fn str_utf8(call: &Call<'_>) -> Outcome {
+pub fn str_utf8(call: &Call<'_>) -> FunctionResult {
     Ok((*str(call.value(0))?.to_text()?).into())
 }
 
-pub fn str_utf16_le(call: &Call<'_>) -> Outcome {
+pub fn str_utf16_le(call: &Call<'_>) -> FunctionResult {
     let bytes: Vec<u8> = str(call.value(0))?.to_text()?.encode_utf16().flat_map(u16::to_le_bytes).collect();
     Value::of_parts([&*bytes])
 }
 
-pub fn float2str(call: &Call<'_>) -> Outcome {
+pub fn float2str(call: &Call<'_>) -> FunctionResult {
     Ok(compact(&fixed(call.float(0)?, call.count(1)?.min(DECIMALS_MAX))))
 }
 
@@ -50,7 +50,7 @@ fn compact(number: &str) -> Value {
     if text.ends_with('.') { format!("{text}0").into() } else { text.into() }
 }
 
-pub fn bool(call: &Call<'_>) -> Outcome {
+pub fn bool(call: &Call<'_>) -> FunctionResult {
     match call.value(0) {
         Value::Bool(truth) => Some(*truth),
         Value::Text(text) => text.parse().ok(),
@@ -61,12 +61,12 @@ pub fn bool(call: &Call<'_>) -> Outcome {
 }
 
 /// Applies a function of mathematics.
-pub fn real(call: &Call<'_>, function: fn(f64) -> f64) -> Outcome {
+pub fn real(call: &Call<'_>, function: fn(f64) -> f64) -> FunctionResult {
     Value::finite(function(call.float(0)?))
 }
 
 /// Shifts to the left, or to the right if `bits` is negative.
-pub fn shifted(number: i128, bits: i128) -> Outcome {
+pub fn shifted(number: i128, bits: i128) -> FunctionResult {
     let distance = bits.unsigned_abs().min(127) as u32;
     if bits < 0 || number == 0 {
         return Ok(Value::Int(number >> distance));
@@ -75,14 +75,14 @@ pub fn shifted(number: i128, bits: i128) -> Outcome {
     result.map(Value::Int).ok_or_else(|| RuleFailure::from("the result is too large"))
 }
 
-pub fn rounded(call: &Call<'_>, round: fn(f64) -> f64) -> Outcome {
+pub fn rounded(call: &Call<'_>, round: fn(f64) -> f64) -> FunctionResult {
     match number_of(call.value(0))? {
         Value::Float(number) => whole(round(number)),
         other => Ok(other),
     }
 }
 
-pub fn abs(call: &Call<'_>) -> Outcome {
+pub fn abs(call: &Call<'_>) -> FunctionResult {
     Ok(match number_of(call.value(0))? {
         Value::Float(number) => Value::Float(number.abs()),
         Value::Int(number) => Value::Int(number.saturating_abs()),
@@ -90,7 +90,7 @@ pub fn abs(call: &Call<'_>) -> Outcome {
     })
 }
 
-pub fn float(call: &Call<'_>) -> Outcome {
+pub fn float(call: &Call<'_>) -> FunctionResult {
     let number = number_of(call.value(0))?.as_float().unwrap_or_default();
     if !call.has(1) {
         return Value::finite(number);
@@ -98,6 +98,6 @@ pub fn float(call: &Call<'_>) -> Outcome {
     Value::finite(format!("{number:.*}", call.count(1)?.min(DECIMALS_MAX)).parse().unwrap_or(number))
 }
 
-fn number_of(value: &Value) -> Outcome {
+fn number_of(value: &Value) -> FunctionResult {
     if let Value::Bool(truth) = value { Ok(u64::from(*truth).into()) } else { number(value) }
 }

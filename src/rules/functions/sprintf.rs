@@ -5,13 +5,13 @@ use std::iter::Peekable;
 use std::str::Chars;
 
 use super::numbers::{DECIMALS_MAX, fixed};
-use super::{Call, Outcome};
+use super::{Call, FunctionResult};
 use crate::rules::value::BoundedBuffer;
 use crate::rules::{ROW_BYTES_MAX, RuleFailure, Value};
 
 type Formatted = Result<String, RuleFailure>;
 
-pub fn sprintf(call: &Call<'_>) -> Outcome {
+pub fn sprintf(call: &Call<'_>) -> FunctionResult {
     let format = call.text(0)?;
     let mut reader = FormatReader { call, format: format.chars().peekable(), used: 0 };
     let mut result = BoundedBuffer::default();
@@ -37,7 +37,7 @@ struct FormatReader<'a> {
 
 /// The layout of one value.
 #[derive(Default)]
-struct Layout {
+struct FormatSpec {
     is_left: bool,
     width: Option<usize>,
     precision: Option<usize>,
@@ -70,7 +70,7 @@ impl FormatReader<'_> {
         }
     }
 
-    fn layout(&mut self) -> Result<Layout, RuleFailure> {
+    fn layout(&mut self) -> Result<FormatSpec, RuleFailure> {
         let (has_minus, width) = (self.takes('-'), self.number()?);
         let precision = if self.takes('.') { self.number()? } else { None };
         let fill = match self.takes('.').then(|| self.format.next()).flatten() {
@@ -81,7 +81,7 @@ impl FormatReader<'_> {
             let size = usize::try_from(number.unsigned_abs()).ok().filter(|size| *size <= ROW_BYTES_MAX);
             size.ok_or_else(RuleFailure::too_long)
         };
-        Ok(Layout {
+        Ok(FormatSpec {
             is_left: has_minus != width.is_some_and(i128::is_negative),
             width: width.map(size).transpose()?,
             precision: precision.map(size).transpose()?,
@@ -144,7 +144,7 @@ impl FormatReader<'_> {
     }
 }
 
-impl Layout {
+impl FormatSpec {
     /// Returns a text that is cut or filled to the precision, and then aligned.
     fn text(&self, text: &str) -> Formatted {
         let Some(length) = self.length()? else { return Ok(text.to_owned()) };

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::{Call, EXPANDED_BYTES_MAX, FUNCTIONS};
 use crate::rules::tests::{all_give, run};
-use crate::rules::{Input, RowId, RowIds, RuleEvent, Statement, Value};
+use crate::rules::{RowId, RowIds, RuleEvent, RuleInput, Statement, Value};
 
 #[track_caller]
 fn all_fail(cases: &[(&str, &str)]) {
@@ -252,7 +252,7 @@ fn random_values_differ_by_row_and_call_and_repeat_with_the_identifier() {
     let (statement, payload) = (Statement::parse(sql).unwrap(), json!(vec![0; 200]).to_string());
     let rows_of = |letter: RowId| {
         let (mut ids, mut rows) = (letter.derived(), Vec::new());
-        let input = Input::new(RuleEvent::Publish, payload.as_bytes(), &|_| Value::Null, 0);
+        let input = RuleInput::new(RuleEvent::Publish, payload.as_bytes(), &|_| Value::Null, 0);
         let mut take = |_, fields| {
             rows.push(fields);
             Ok(())

@@ -3,7 +3,7 @@
 use ::time::format_description::well_known::Rfc3339;
 use ::time::{OffsetDateTime, UtcOffset};
 
-use super::{Call, Outcome};
+use super::{Call, FunctionResult};
 use crate::rules::{RuleFailure, Value};
 
 /// The units, each with its nanoseconds and the digits of its fraction.
@@ -24,32 +24,32 @@ pub fn parse_rfc3339(text: &str) -> Option<i128> {
     OffsetDateTime::parse(text, &Rfc3339).ok().map(OffsetDateTime::unix_timestamp_nanos)
 }
 
-pub(super) fn now_timestamp(call: &Call<'_>) -> Outcome {
+pub(super) fn now_timestamp(call: &Call<'_>) -> FunctionResult {
     Ok(Value::Int(i128::from(call.now_ns) / unit(call, 0)?.0))
 }
 
-pub(super) fn now_rfc3339(call: &Call<'_>) -> Outcome {
+pub(super) fn now_rfc3339(call: &Call<'_>) -> FunctionResult {
     in_rfc3339(call.now_ns.into(), unit(call, 0)?.1)
 }
 
-pub(super) fn unix_ts_to_rfc3339(call: &Call<'_>) -> Outcome {
+pub(super) fn unix_ts_to_rfc3339(call: &Call<'_>) -> FunctionResult {
     let (factor, fraction) = unit(call, 1)?;
     in_rfc3339(nanoseconds(call, 0, factor)?, fraction)
 }
 
-pub(super) fn rfc3339_to_unix_ts(call: &Call<'_>) -> Outcome {
+pub(super) fn rfc3339_to_unix_ts(call: &Call<'_>) -> FunctionResult {
     let time = OffsetDateTime::parse(&call.text(0)?, &Rfc3339);
     let time = time.map_err(|_| "it is no time such as 2026-01-31T12:00:00Z")?;
     Ok(Value::Int(time.unix_timestamp_nanos().div_euclid(unit(call, 1)?.0)))
 }
 
-pub(super) fn format_date(call: &Call<'_>) -> Outcome {
+pub(super) fn format_date(call: &Call<'_>) -> FunctionResult {
     let factor = unit(call, 0)?.0;
     let time = if call.has(3) { nanoseconds(call, 3, factor)? } else { call.now_ns.into() };
     format(time, offset_argument(call, 1)?, &call.text(2)?)
 }
 
-pub(super) fn timezone_to_offset_seconds(call: &Call<'_>) -> Outcome {
+pub(super) fn timezone_to_offset_seconds(call: &Call<'_>) -> FunctionResult {
     Ok(Value::Int(offset_argument(call, 0)?.whole_seconds().into()))
 }
 
@@ -88,11 +88,11 @@ pub(super) fn offset_of(value: &Value) -> Option<UtcOffset> {
     UtcOffset::from_whole_seconds(seconds).ok()
 }
 
-fn in_rfc3339(nanoseconds: i128, fraction: &str) -> Outcome {
+fn in_rfc3339(nanoseconds: i128, fraction: &str) -> FunctionResult {
     format(nanoseconds, UtcOffset::UTC, &format!("%Y-%m-%dT%H:%M:%S{fraction}%:z"))
 }
 
-fn format(nanoseconds: i128, offset: UtcOffset, pattern: &str) -> Outcome {
+fn format(nanoseconds: i128, offset: UtcOffset, pattern: &str) -> FunctionResult {
     let time = OffsetDateTime::from_unix_timestamp_nanos(nanoseconds)
         .ok()
         .and_then(|it| it.checked_to_offset(offset));

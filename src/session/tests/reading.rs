@@ -11,7 +11,7 @@ use crate::codec::packet::QoS;
 use crate::custody::{OwnStream, Read, ReadEntry, SessionPart, SessionStreamPosition};
 use crate::message::{ApplicationMessage, PublishId};
 use crate::session::frames::Frames;
-use crate::session::{Delivered, Delivery, MessageSource, Session};
+use crate::session::{Delivered, DeliveryOptions, MessageSource, Session};
 use crate::topic::{Topic, TopicFilter};
 
 const ORIGIN: u64 = 7;
@@ -72,7 +72,8 @@ impl World {
         let application = ApplicationMessage::plain(topic(), b"", QoS::AtLeastOnce);
         let mut frames = Frames::new(&application, Instant::now());
         frames.set_publish(PublishId { origin: ORIGIN, number });
-        let delivery = Delivery { qos: QoS::AtLeastOnce, retain: false, identifiers: &[], token: None };
+        let delivery =
+            DeliveryOptions { qos: QoS::AtLeastOnce, retain: false, identifiers: &[], token: None };
         self.session.deliver_from(source, &mut frames, delivery)
     }
 

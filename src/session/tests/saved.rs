@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use proptest::prelude::*;
 
-use super::super::ack_ring::Owed;
+use super::super::ack_ring::OwedAck;
 use super::super::frames::Frames;
 use super::super::image::{MessageImage, MessageProgress};
-use super::super::saved::{Difference, SavedMessages, SavedQueued};
-use super::super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
+use super::super::saved::{SavedQueued, SavedSessionState, SessionDiff};
+use super::super::{DeliveryOptions, Incoming, Negotiated, Session, SessionLimits};
 use super::script::take_bytes;
 use crate::codec::packet::{Ack, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::custody::SessionPart;
@@ -25,7 +25,7 @@ struct Disk {
 }
 
 impl Disk {
-    fn apply(&mut self, difference: Difference) {
+    fn apply(&mut self, difference: SessionDiff) {
         for number in difference.removed {
             self.messages.remove(&number);
         }
@@ -36,13 +36,13 @@ impl Disk {
         self.progress = difference.progress.or(self.progress.take());
     }
 
-    fn restore(&self, now: Instant) -> (Session, SavedMessages) {
+    fn restore(&self, now: Instant) -> (Session, SavedSessionState) {
         let messages = self.messages.iter().map(|(number, (how, message))| {
             (*number, how.clone().into_queued(*number, message.clone()).expect("as it was"))
         });
         let progress = self.progress.clone().expect("written");
         let image = MessageImage::new(progress, messages.collect());
-        let saved = SavedMessages::of(&image);
+        let saved = SavedSessionState::of(&image);
         let mut session = Session::from_image(image, limits(), now).expect("a session");
         session.doubt_unreleased();
         (session, saved)
@@ -111,7 +111,7 @@ fn deliver(session: &mut Session, number: usize, step: &Step, share: &Arc<Subscr
         expires_at: expires.then_some(now + Duration::from_secs(5)),
     };
     let token = shared.then(|| Arc::new(DeliveryToken::local(share.clone())));
-    let delivery = Delivery { qos, retain: false, identifiers: &[], token: token.as_ref() };
+    let delivery = DeliveryOptions { qos, retain: false, identifiers: &[], token: token.as_ref() };
     session.deliver(&mut Frames::new(&application, now), delivery);
 }
 
@@ -120,7 +120,7 @@ proptest! {
     fn a_session_goes_on_from_what_was_written(steps in steps()) {
         let mut now = Instant::now();
         let share = Arc::new(SubscriptionFilter::parse("$share/g/t").expect("a filter"));
-        let (mut session, mut saved, mut disk) = (Session::new(limits()), SavedMessages::default(), Disk::default());
+        let (mut session, mut saved, mut disk) = (Session::new(limits()), SavedSessionState::default(), Disk::default());
         for (number, step) in steps.iter().enumerate() {
             match *step {
                 Step::Deliver { .. } => deliver(&mut session, number, step, &share, now),
@@ -134,7 +134,7 @@ proptest! {
                     }
                 }
                 Step::Publish { id } => {
-                    let owed = Owed {
+                    let owed = OwedAck {
                         packet_id: PacketId::new(id).expect("not zero"),
                         qos: QoS::ExactlyOnce,
                         reason: ReasonCode::Success,
@@ -181,7 +181,7 @@ proptest! {
 /// A message that comes and goes between two writes is never written.
 #[test]
 fn a_client_that_keeps_up_costs_no_writes() {
-    let (now, mut saved) = (Instant::now(), SavedMessages::default());
+    let (now, mut saved) = (Instant::now(), SavedSessionState::default());
     let mut session = Session::new(limits());
     let share = Arc::new(SubscriptionFilter::parse("$share/g/t").expect("a filter"));
     session.save(&mut saved);
@@ -202,6 +202,6 @@ fn a_client_that_keeps_up_costs_no_writes() {
             now,
         );
     }
-    let Difference { added, removed, .. } = session.save(&mut saved);
+    let SessionDiff { added, removed, .. } = session.save(&mut saved);
     assert!(added.is_empty() && removed.is_empty(), "{added:?} {removed:?}");
 }

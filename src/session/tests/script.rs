@@ -15,11 +15,11 @@ use std::num::{NonZeroU16, NonZeroU32};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::super::ack_ring::{Owed, Slot};
+use super::super::ack_ring::{AckSlot, OwedAck};
 use super::super::frames::Frames;
 use super::super::image::{AcceptLocal, MessageImage, PortableQueued};
 use super::super::outbox::MAX_SLICES;
-use super::super::{Delivery, Incoming, Negotiated, Session, SessionLimits};
+use super::super::{DeliveryOptions, Incoming, Negotiated, Session, SessionLimits};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode};
 use crate::custody::SessionPart;
@@ -73,7 +73,7 @@ struct Script {
     /// Whether the socket accepts nothing.
     stalled: bool,
     /// Publishes that wait for confirmations, by packet identifier.
-    slots: Vec<(PacketId, Slot)>,
+    slots: Vec<(PacketId, AckSlot)>,
     actual: Vec<String>,
     /// Number of messages so far. Each gets its own identifier.
     published: u64,
@@ -109,7 +109,7 @@ impl Script {
         let refused = options.contains(&"refused");
         let reason = if refused { ReasonCode::QuotaExceeded } else { ReasonCode::Success };
         let pending = option(options, "pending=").unwrap_or(0);
-        let slot = self.session.acknowledge(Owed { packet_id, qos, reason }, pending);
+        let slot = self.session.acknowledge(OwedAck { packet_id, qos, reason }, pending);
         self.slots.extend(slot.map(|slot| (packet_id, slot)));
     }
 
@@ -143,7 +143,7 @@ impl Script {
             "message" => self.message(&words),
             "confirm" => {
                 let packet_id: PacketId = words[1].parse().expect("a packet identifier");
-                let of = |(id, slot): &(PacketId, Slot)| (*id == packet_id).then_some(*slot);
+                let of = |(id, slot): &(PacketId, AckSlot)| (*id == packet_id).then_some(*slot);
                 let slot = self.slots.iter().rev().find_map(of).expect("a publish that waits");
                 self.session.confirm(slot);
             }
@@ -237,7 +237,7 @@ impl Script {
             expires_at: option(words, "expiry=").map(|secs| self.now + Duration::from_secs(secs)),
         };
         let granted = words.iter().find_map(|word| word.strip_prefix("granted="));
-        let delivery = Delivery {
+        let delivery = DeliveryOptions {
             qos: granted.map_or(QoS::ExactlyOnce, qos),
             retain: words.contains(&"retain"),
             identifiers: &identifiers,

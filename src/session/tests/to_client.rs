@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use super::super::frames::Frames;
 use super::super::outbox::MAX_SLICES;
-use super::super::{Delivered, Delivery, Negotiated, Session};
+use super::super::{Delivered, DeliveryOptions, Negotiated, Session};
 use super::script::{run, take_bytes};
 use crate::codec::packet::{PacketId, PropertySet, ProtocolVersion, QoS};
 use crate::message::{ApplicationMessage, Message, SHARED_PAYLOAD_MIN};
@@ -357,7 +357,7 @@ fn a_large_payload_is_shared_by_all_outboxes() {
             topic_alias_maximum: 0,
             problem_information: true,
         });
-        let delivery = Delivery { qos: QoS::AtMostOnce, retain: false, identifiers: &[], token: None };
+        let delivery = DeliveryOptions { qos: QoS::AtMostOnce, retain: false, identifiers: &[], token: None };
         assert_eq!(session.deliver(&mut frames, delivery), Delivered::Sent);
         session
     });
@@ -387,7 +387,8 @@ fn a_transient_session_knows_topic_and_time_of_each_message_in_flight() {
     let sent = [("a", early), ("a", early), ("b", early), ("b", late)];
     for (topic, now) in sent {
         Message::new(Topic::new(topic).expect("a topic"), "payload").with_application(|application| {
-            let delivery = Delivery { qos: QoS::AtLeastOnce, retain: false, identifiers: &[], token: None };
+            let delivery =
+                DeliveryOptions { qos: QoS::AtLeastOnce, retain: false, identifiers: &[], token: None };
             assert_eq!(session.deliver(&mut Frames::new(application, now), delivery), Delivered::Sent);
         });
         assert!(take_bytes(&mut session).ends_with(b"payload"));

@@ -20,11 +20,11 @@ pub(super) use self::redaction::Redaction;
 pub(super) use self::reference::{RESERVED, References, references_in, replace_references};
 use crate::http_client::ServiceHeaders;
 use crate::pki;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 /// The places of a sink's secrets and certificates.
 #[derive(Clone)]
-pub(super) struct Credentials {
+pub(super) struct SinkCredentials {
     pub username: Option<String>,
     pub password: Option<Secret>,
     pub token: Option<Secret>,
@@ -58,7 +58,7 @@ pub(crate) trait SecretGate: Send + Sync {
 }
 
 /// The content of a sink's secrets and certificates.
-pub(super) struct Secrets {
+pub(super) struct SinkSecrets {
     pub username: Option<String>,
     pub password: Option<Zeroizing<String>>,
     pub token: Option<Zeroizing<String>>,
@@ -67,9 +67,9 @@ pub(super) struct Secrets {
     pub references: References,
 }
 
-impl Credentials {
+impl SinkCredentials {
     /// Reads the files and variables. It blocks.
-    pub fn read(&self) -> Result<Secrets, String> {
+    pub fn read(&self) -> Result<SinkSecrets, String> {
         if let Some(gate) = &self.gate {
             self.all().try_for_each(|(secret, is_identity)| match &secret {
                 Secret::File(path) if is_identity => gate.check_identity(path),
@@ -77,12 +77,12 @@ impl Credentials {
             })?;
         }
         let headers = self.header_file.as_ref().map(|path| {
-            let text = text_file::read(path, Kind::SECRET).map_err(|error| error.to_string());
+            let text = text_file::read(path, TextFileKind::SECRET).map_err(|error| error.to_string());
             let headers =
                 text.and_then(|text| ServiceHeaders::parse(&text).map_err(|error| error.to_string()));
             headers.map_err(|reason| format!("cannot use {}: {reason}", path.display()))
         });
-        Ok(Secrets {
+        Ok(SinkSecrets {
             username: self.username.clone(),
             password: self.password.as_ref().map(Secret::read).transpose()?,
             token: self.token.as_ref().map(Secret::read).transpose()?,
@@ -96,8 +96,16 @@ impl Credentials {
     /// Returns all files and variables that are read, each with whether it is the certificate or its key.
     fn all(&self) -> impl Iterator<Item = (Secret, bool)> {
         // A new field does not compile until it is listed here.
-        let Credentials { username: _, password, token, header_file, ca_file, identity, references, gate: _ } =
-            self;
+        let SinkCredentials {
+            username: _,
+            password,
+            token,
+            header_file,
+            ca_file,
+            identity,
+            references,
+            gate: _,
+        } = self;
         let files = header_file.iter().chain(ca_file).cloned().map(Secret::File);
         let others = password.iter().chain(token).chain(references).cloned().chain(files);
         let identity = identity.iter().flat_map(|(certificate, key)| [certificate, key]);
@@ -105,7 +113,7 @@ impl Credentials {
     }
 }
 
-impl Secrets {
+impl SinkSecrets {
     /// Returns what hides these secrets in the answers of a target.
     pub fn redaction(&self) -> Redaction {
         let login = self.username.as_ref().zip(self.password.as_deref());

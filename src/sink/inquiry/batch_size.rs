@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::sink::writing::{Blame, Failure};
+use crate::sink::writing::{Blame, WriteFailure};
 
 /// A failure after this time may be the timeout of a gateway or of the server, which a smaller batch would meet.
 pub(super) const SLOW_FAILURE: Duration = Duration::from_millis(900);
@@ -19,7 +19,7 @@ impl BatchSize {
         rows: usize,
         took: Duration,
         timeout: Duration,
-        failure: Option<&Failure>,
+        failure: Option<&WriteFailure>,
     ) {
         self.0 = match failure {
             Some(failure) if failure.blame == Blame::Target || failure.among == 1 => self.0,

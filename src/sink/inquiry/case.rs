@@ -6,8 +6,8 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use super::Request;
-use crate::sink::writing::{Blame, Failure};
+use super::RowSelection;
+use crate::sink::writing::{Blame, WriteFailure};
 
 /// The rows of a short search, and the most that a search tries in their order. Beyond them it asks the newest row.
 const SEARCH_ROWS: (usize, usize) = (4, 1024);
@@ -17,10 +17,10 @@ const SEARCH_SHARE: u32 = 50;
 pub(super) const WAIT_MAX: Duration = Duration::from_secs(300);
 
 /// The oldest row of a backlog, which has failed alone.
-pub(super) struct Case {
+pub(super) struct FailedRow {
     pub place: u64,
     /// Its last failure, and the number of all.
-    pub failure: Failure,
+    pub failure: WriteFailure,
     pub failures: u32,
     /// Whether other rows of a batch that has failed with it have passed since.
     pub has_outlasted_others: bool,
@@ -36,8 +36,8 @@ pub(super) struct Case {
     has_tried_all: bool,
 }
 
-/// One pass over the rows behind that of a [`Case`], one row at a time.
-pub(super) struct Search {
+/// One pass over the rows behind that of a [`FailedRow`], one row at a time.
+pub(super) struct RowSearch {
     /// The next row is the first behind this place.
     after: u64,
     /// The number of rows that were tried, and the most.
@@ -47,16 +47,16 @@ pub(super) struct Search {
     suspects: VecDeque<u64>,
 }
 
-impl Case {
+impl FailedRow {
     /// Opens a case. If `is_wary`, the first search waits, too.
     pub fn new(
         place: u64,
-        failure: Failure,
+        failure: WriteFailure,
         has_outlasted_others: bool,
         is_wary: bool,
         now: Instant,
-    ) -> Case {
-        Case {
+    ) -> FailedRow {
+        FailedRow {
             place,
             failure,
             failures: 0,
@@ -79,7 +79,7 @@ impl Case {
     }
 
     /// Begins a search after a request that took this time. Bad rows come in runs: `last_run` is the length of the last.
-    pub fn begin_search(&mut self, last_run: usize, took: Duration) -> Search {
+    pub fn begin_search(&mut self, last_run: usize, took: Duration) -> RowSearch {
         let affordable = WAIT_MAX.as_nanos() / (self.pace.as_nanos() * u128::from(SEARCH_SHARE)).max(1);
         let affordable = usize::try_from(affordable).unwrap_or(usize::MAX);
         let grown = (2 * self.reach.max(last_run)).clamp(SEARCH_ROWS.0, SEARCH_ROWS.1);
@@ -92,11 +92,11 @@ impl Case {
             SEARCH_ROWS.1.min(affordable.clamp(1, SEARCH_ROWS.0) << doublings)
         };
         self.pace = took;
-        Search { after: self.place, tried: 0, rows, suspects: [self.place].into() }
+        RowSearch { after: self.place, tried: 0, rows, suspects: [self.place].into() }
     }
 
     /// Ends a search in which no row has passed.
-    pub fn end_search(&mut self, search: &Search, now: Instant) {
+    pub fn end_search(&mut self, search: &RowSearch, now: Instant) {
         let requests = if self.is_eager() { 0 } else { search.tried as u32 };
         self.wait = (now, requests * SEARCH_SHARE);
         self.has_tried_all |= search.tried > SEARCH_ROWS.0 && search.tried != search.rows;
@@ -114,9 +114,9 @@ impl Case {
     }
 }
 
-impl Search {
-    pub fn poll_request(&self) -> Request {
-        if self.tried < SEARCH_ROWS.1 { Request::After(self.after) } else { Request::Newest }
+impl RowSearch {
+    pub fn poll_request(&self) -> RowSelection {
+        if self.tried < SEARCH_ROWS.1 { RowSelection::After(self.after) } else { RowSelection::Newest }
     }
 
     /// Returns whether the search is at the row right behind that of the case.

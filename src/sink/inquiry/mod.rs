@@ -24,8 +24,8 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use self::batch_size::{BatchSize, SLOW_FAILURE};
-use self::case::{Case, Search};
-use super::writing::{Attempt, Away, Blame, Failure, Purpose};
+use self::case::{FailedRow, RowSearch};
+use super::writing::{Blame, TargetUnavailable, WriteAttempt, WriteFailure, WritePurpose};
 use crate::sensitive::Sensitive;
 use crate::suspicion::{SHORT_PAUSES, Suspicion};
 
@@ -38,7 +38,7 @@ const LONE_SEARCHES: u32 = 5;
 
 /// The state of a sink's attempts. `poll_request` says what to send, and `handle_*` take the result.
 pub(super) struct Inquiry {
-    phase: Phase,
+    phase: InquiryPhase,
     size: BatchSize,
     /// The failures since a row has last left the backlog, after each of which the sink has paused.
     suspicion: Suspicion,
@@ -46,20 +46,20 @@ pub(super) struct Inquiry {
     patience: u32,
     /// The number of rows that the last witness has convicted. Bad rows come in runs.
     last_run: usize,
-    credit: Credit,
+    credit: TargetTrust,
     /// The place of a witness that the target has kept.
     written: Option<u64>,
 }
 
-enum Phase {
+enum InquiryPhase {
     Flowing,
     /// So many of the oldest rows have failed together.
     Halving {
         rows: usize,
         have_others_passed: bool,
     },
-    Repeating(Case),
-    Searching(Case, Search),
+    Repeating(FailedRow),
+    Searching(FailedRow, RowSearch),
     /// The places of the suspects, and the failures of the first since the witness.
     Confirming {
         suspects: VecDeque<u64>,
@@ -68,7 +68,7 @@ enum Phase {
 }
 
 /// The weight of the target's word about a row that has no other row to be compared with.
-enum Credit {
+enum TargetTrust {
     Untried,
     /// The target has taken a row.
     Proven,
@@ -78,7 +78,7 @@ enum Credit {
 
 /// The rows to send.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Request {
+pub(super) enum RowSelection {
     /// Up to so many of the oldest rows.
     Oldest(usize),
     /// The first row behind this place, as evidence.
@@ -89,7 +89,7 @@ pub(super) enum Request {
 
 /// The effects of an attempt.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Ruling {
+pub(super) struct AttemptEffects {
     /// The number of rows at the beginning of the attempt that leave the backlog.
     pub done: usize,
     /// The indexes of those that become dead letters, with the reasons.
@@ -111,15 +111,15 @@ pub(super) struct Timing {
     pub now: Instant,
 }
 
-impl Request {
-    pub fn purpose(self) -> Purpose {
-        if matches!(self, Request::Oldest(_)) { Purpose::Write } else { Purpose::Evidence }
+impl RowSelection {
+    pub fn purpose(self) -> WritePurpose {
+        if matches!(self, RowSelection::Oldest(_)) { WritePurpose::Write } else { WritePurpose::Evidence }
     }
 }
 
 impl Default for Inquiry {
     fn default() -> Inquiry {
-        let (phase, size, credit) = (Phase::Flowing, BatchSize::UNLIMITED, Credit::Untried);
+        let (phase, size, credit) = (InquiryPhase::Flowing, BatchSize::UNLIMITED, TargetTrust::Untried);
         Inquiry {
             phase,
             size,
@@ -133,33 +133,40 @@ impl Default for Inquiry {
 }
 
 impl Inquiry {
-    pub fn poll_request(&self) -> Request {
+    pub fn poll_request(&self) -> RowSelection {
         match &self.phase {
-            Phase::Flowing if self.written.is_none() => Request::Oldest(self.size.0),
-            Phase::Halving { rows, .. } => Request::Oldest((rows / 2).max(1)),
-            Phase::Searching(_, search) => search.poll_request(),
-            Phase::Flowing | Phase::Repeating(_) | Phase::Confirming { .. } => Request::Oldest(1),
+            InquiryPhase::Flowing if self.written.is_none() => RowSelection::Oldest(self.size.0),
+            InquiryPhase::Halving { rows, .. } => RowSelection::Oldest((rows / 2).max(1)),
+            InquiryPhase::Searching(_, search) => search.poll_request(),
+            InquiryPhase::Flowing | InquiryPhase::Repeating(_) | InquiryPhase::Confirming { .. } => {
+                RowSelection::Oldest(1)
+            }
         }
     }
 
     /// Handles the place of the oldest row before it is sent. Returns a ruling if the target has that row already.
-    pub fn handle_oldest(&mut self, place: u64) -> Option<Ruling> {
+    pub fn handle_oldest(&mut self, place: u64) -> Option<AttemptEffects> {
         let witness = self.written.take_if(|witness| *witness <= place)?;
-        (witness == place).then(|| Ruling { done: 1, ..Ruling::default() })
+        (witness == place).then(|| AttemptEffects { done: 1, ..AttemptEffects::default() })
     }
 
     /// Handles the attempt for the last request, whose rows are at these places.
-    pub fn handle_attempt(&mut self, places: &[u64], attempt: Attempt, timing: Timing) -> Ruling {
+    pub fn handle_attempt(
+        &mut self,
+        places: &[u64],
+        attempt: WriteAttempt,
+        timing: Timing,
+    ) -> AttemptEffects {
         if attempt.has_passed() {
-            self.credit = Credit::Proven;
+            self.credit = TargetTrust::Proven;
         }
-        match std::mem::replace(&mut self.phase, Phase::Flowing) {
-            Phase::Searching(mut case, search) => {
+        match std::mem::replace(&mut self.phase, InquiryPhase::Flowing) {
+            InquiryPhase::Searching(mut case, search) => {
                 case.handle_request(timing.took);
                 self.handle_evidence(case, search, places[0], attempt, timing.now)
             }
             phase => {
-                if matches!(phase, Phase::Flowing) {
+                if matches!(phase, InquiryPhase::Flowing) {
                     self.size.handle_attempt(
                         places.len(),
                         timing.took,
@@ -169,8 +176,8 @@ impl Inquiry {
                 }
                 self.phase =
                     if attempt.done > 0 { self.after_progress(phase, places[0], &attempt) } else { phase };
-                let Attempt { done, refused, skipped, failure, .. } = attempt;
-                let ruling = Ruling { done, refused, skipped, ..Ruling::default() };
+                let WriteAttempt { done, refused, skipped, failure, .. } = attempt;
+                let ruling = AttemptEffects { done, refused, skipped, ..AttemptEffects::default() };
                 match failure {
                     Some(failure) => self.handle_failure(places[done], failure, ruling, timing),
                     None => ruling,
@@ -180,64 +187,73 @@ impl Inquiry {
     }
 
     /// Handles a request for evidence that has found no row. `waiting` is the number of rows in the backlog.
-    pub fn handle_no_row(&mut self, waiting: usize, now: Instant) -> Ruling {
-        let Phase::Searching(case, search) = std::mem::replace(&mut self.phase, Phase::Flowing) else {
-            return Ruling::default();
+    pub fn handle_no_row(&mut self, waiting: usize, now: Instant) -> AttemptEffects {
+        let InquiryPhase::Searching(case, search) = std::mem::replace(&mut self.phase, InquiryPhase::Flowing)
+        else {
+            return AttemptEffects::default();
         };
-        let Failure { blame, away, .. } = &case.failure;
+        let WriteFailure { blame, away, .. } = &case.failure;
         let is_credible = match &self.credit {
-            Credit::Untried => *blame >= Blame::Data,
-            Credit::Proven => *blame >= Blame::Request,
-            Credit::Spent(reason) => *blame >= Blame::Request && !case.failure.is_like(reason.reveal()),
+            TargetTrust::Untried => *blame >= Blame::Data,
+            TargetTrust::Proven => *blame >= Blame::Request,
+            TargetTrust::Spent(reason) => *blame >= Blame::Request && !case.failure.is_like(reason.reveal()),
         };
         // An outage may have begun after the earlier rows, so they only support an answer that calls the row bad.
         let is_settled = case.has_outlasted_others && *blame >= Blame::Request;
         if waiting == 1 && (is_settled || is_credible && case.searches >= LONE_SEARCHES) {
-            self.credit = Credit::Spent(away.reason.clone());
+            self.credit = TargetTrust::Spent(away.reason.clone());
             return self.confirm([case.place].into());
         }
         self.end_search(case, &search, now)
     }
 
     /// Returns the phase that follows when rows from this place on are done.
-    fn after_progress(&mut self, phase: Phase, place: u64, attempt: &Attempt) -> Phase {
+    fn after_progress(&mut self, phase: InquiryPhase, place: u64, attempt: &WriteAttempt) -> InquiryPhase {
         self.suspicion = Suspicion::default();
         match phase {
-            Phase::Halving { rows, have_others_passed } if rows > attempt.done => Phase::Halving {
-                rows: rows - attempt.done,
-                have_others_passed: have_others_passed || attempt.has_passed(),
-            },
-            Phase::Confirming { ref suspects, .. }
+            InquiryPhase::Halving { rows, have_others_passed } if rows > attempt.done => {
+                InquiryPhase::Halving {
+                    rows: rows - attempt.done,
+                    have_others_passed: have_others_passed || attempt.has_passed(),
+                }
+            }
+            InquiryPhase::Confirming { ref suspects, .. }
                 if suspects.front().is_some_and(|first| place < *first) =>
             {
                 phase
             }
             // The failures of this row were the target's, and so may all others have been.
-            Phase::Repeating(_) | Phase::Confirming { .. } => {
+            InquiryPhase::Repeating(_) | InquiryPhase::Confirming { .. } => {
                 (self.patience, self.last_run) = (PATIENCE.2.min(self.patience + PATIENCE.1), 0);
                 self.written = None;
-                Phase::Flowing
+                InquiryPhase::Flowing
             }
-            _ => Phase::Flowing,
+            _ => InquiryPhase::Flowing,
         }
     }
 
     /// Handles the failure of the rows from this place on, which are the oldest.
-    fn handle_failure(&mut self, place: u64, failure: Failure, mut ruling: Ruling, timing: Timing) -> Ruling {
+    fn handle_failure(
+        &mut self,
+        place: u64,
+        failure: WriteFailure,
+        mut ruling: AttemptEffects,
+        timing: Timing,
+    ) -> AttemptEffects {
         let is_unclear = failure.blame <= Blame::Unclear;
         if failure.blame == Blame::Target {
             return self.wait(failure.away, ruling);
         }
         ruling.waiting_for = (is_unclear && timing.took >= SLOW_FAILURE).then(|| failure.away.reason.clone());
-        let have_others_passed = matches!(self.phase, Phase::Halving { have_others_passed: true, .. });
-        let mut case = match std::mem::replace(&mut self.phase, Phase::Flowing) {
+        let have_others_passed = matches!(self.phase, InquiryPhase::Halving { have_others_passed: true, .. });
+        let mut case = match std::mem::replace(&mut self.phase, InquiryPhase::Flowing) {
             _ if failure.among > 1 => {
-                self.phase = Phase::Halving { rows: failure.among, have_others_passed };
+                self.phase = InquiryPhase::Halving { rows: failure.among, have_others_passed };
                 return ruling;
             }
-            Phase::Confirming { mut suspects, failures } if suspects.front() == Some(&place) => {
+            InquiryPhase::Confirming { mut suspects, failures } if suspects.front() == Some(&place) => {
                 if is_unclear && failures < 2 + 2 * self.patience {
-                    self.phase = Phase::Confirming { suspects, failures: failures + 1 };
+                    self.phase = InquiryPhase::Confirming { suspects, failures: failures + 1 };
                     return ruling;
                 }
                 suspects.pop_front();
@@ -245,16 +261,20 @@ impl Inquiry {
                 return self.refuse(failure, ruling);
             }
             phase if failure.blame == Blame::Row => {
-                self.phase = if matches!(phase, Phase::Confirming { .. }) { phase } else { Phase::Flowing };
+                self.phase = if matches!(phase, InquiryPhase::Confirming { .. }) {
+                    phase
+                } else {
+                    InquiryPhase::Flowing
+                };
                 return self.refuse(failure, ruling);
             }
-            Phase::Repeating(mut case) if case.place == place => {
+            InquiryPhase::Repeating(mut case) if case.place == place => {
                 case.failure = failure;
                 case
             }
             _ => {
                 let is_wary = is_unclear && self.patience > PATIENCE.0;
-                Case::new(place, failure, have_others_passed, is_wary, timing.now)
+                FailedRow::new(place, failure, have_others_passed, is_wary, timing.now)
             }
         };
         case.handle_request(timing.took);
@@ -262,30 +282,30 @@ impl Inquiry {
         // The row is sent twice between two pauses, in case that a balancer has one bad server among its two.
         let (is_second, is_patient) = (case.failures % 2 == 0, case.failures <= 2 * self.patience);
         if is_unclear && !is_second {
-            self.phase = Phase::Repeating(case);
+            self.phase = InquiryPhase::Repeating(case);
             return ruling;
         }
         if is_unclear && is_patient || !case.is_search_due(timing.now) {
             return self.repeat_later(case, ruling);
         }
         let search = case.begin_search(self.last_run, timing.took);
-        self.phase = Phase::Searching(case, search);
+        self.phase = InquiryPhase::Searching(case, search);
         ruling
     }
 
     /// Handles the attempt with a later row, which is at this place.
     fn handle_evidence(
         &mut self,
-        case: Case,
-        mut search: Search,
+        case: FailedRow,
+        mut search: RowSearch,
         place: u64,
-        attempt: Attempt,
+        attempt: WriteAttempt,
         now: Instant,
-    ) -> Ruling {
+    ) -> AttemptEffects {
         let is_called_bad = case.failure.blame >= Blame::Request;
         // A row that the target skips has not met all that may be broken there.
         if attempt.has_passed() && (is_called_bad || attempt.skipped == 0) {
-            let is_next = search.poll_request() != Request::Newest;
+            let is_next = search.poll_request() != RowSelection::Newest;
             self.written = (is_next && !attempt.is_rehearsal).then_some(place);
             let suspects = search.suspects_before(place);
             self.last_run = suspects.len();
@@ -293,8 +313,8 @@ impl Inquiry {
         }
         let has_failed = match attempt.failure {
             Some(failure) if failure.blame == Blame::Target => {
-                self.phase = Phase::Repeating(case);
-                return self.wait(failure.away, Ruling::default());
+                self.phase = InquiryPhase::Repeating(case);
+                return self.wait(failure.away, AttemptEffects::default());
             }
             // The target calls two rows bad for two reasons, so it looks at them.
             Some(failure)
@@ -308,43 +328,46 @@ impl Inquiry {
             failure => failure.is_some(),
         };
         if search.handle_row(place, has_failed) {
-            self.phase = Phase::Searching(case, search);
-            return Ruling::default();
+            self.phase = InquiryPhase::Searching(case, search);
+            return AttemptEffects::default();
         }
         self.end_search(case, &search, now)
     }
 
-    fn end_search(&mut self, mut case: Case, search: &Search, now: Instant) -> Ruling {
+    fn end_search(&mut self, mut case: FailedRow, search: &RowSearch, now: Instant) -> AttemptEffects {
         case.end_search(search, now);
-        self.repeat_later(case, Ruling::default())
+        self.repeat_later(case, AttemptEffects::default())
     }
 
-    fn repeat_later(&mut self, case: Case, ruling: Ruling) -> Ruling {
+    fn repeat_later(&mut self, case: FailedRow, ruling: AttemptEffects) -> AttemptEffects {
         let remark = match (case.has_others(), case.searches) {
             (true, _) => "; the next rows fail, too, so the target counts as at fault",
             (false, 1..) => "; the next row will show whether this row or the target is at fault",
             (false, 0) => "",
         };
-        let away = Away::because(format!("{}{remark}", case.failure.away.reason.reveal()));
-        self.phase = Phase::Repeating(case);
+        let away = TargetUnavailable::because(format!("{}{remark}", case.failure.away.reason.reveal()));
+        self.phase = InquiryPhase::Repeating(case);
         self.wait(away, ruling)
     }
 
-    fn confirm(&mut self, suspects: VecDeque<u64>) -> Ruling {
-        self.phase =
-            if suspects.is_empty() { Phase::Flowing } else { Phase::Confirming { suspects, failures: 0 } };
-        Ruling::default()
+    fn confirm(&mut self, suspects: VecDeque<u64>) -> AttemptEffects {
+        self.phase = if suspects.is_empty() {
+            InquiryPhase::Flowing
+        } else {
+            InquiryPhase::Confirming { suspects, failures: 0 }
+        };
+        AttemptEffects::default()
     }
 
     /// Makes a dead letter of the row behind those that are done.
-    fn refuse(&mut self, failure: Failure, mut ruling: Ruling) -> Ruling {
+    fn refuse(&mut self, failure: WriteFailure, mut ruling: AttemptEffects) -> AttemptEffects {
         (self.suspicion, self.patience) = (Suspicion::default(), PATIENCE.0.max(self.patience - 1));
         ruling.refused.push((ruling.done, failure.away.reason));
-        Ruling { done: ruling.done + 1, waiting_for: None, ..ruling }
+        AttemptEffects { done: ruling.done + 1, waiting_for: None, ..ruling }
     }
 
-    fn wait(&mut self, away: Away, ruling: Ruling) -> Ruling {
+    fn wait(&mut self, away: TargetUnavailable, ruling: AttemptEffects) -> AttemptEffects {
         let pause = self.suspicion.handle_failure(0, SHORT_PAUSES).max(away.retry_after.min(RETRY_AFTER_MAX));
-        Ruling { waiting_for: Some(away.reason), pause, ..ruling }
+        AttemptEffects { waiting_for: Some(away.reason), pause, ..ruling }
     }
 }

@@ -54,20 +54,20 @@ impl<'a> Bench<'a> {
         while !self.backlog.is_empty() && self.elapsed < end {
             let request = self.inquiry.poll_request();
             let rows: Vec<u64> = match request {
-                Request::Oldest(count) => self.backlog.iter().copied().take(count.min(1000)).collect(),
-                Request::After(place) => self.backlog.range(place + 1..).copied().take(1).collect(),
-                Request::Newest => self.backlog.last().copied().into_iter().collect(),
+                RowSelection::Oldest(count) => self.backlog.iter().copied().take(count.min(1000)).collect(),
+                RowSelection::After(place) => self.backlog.range(place + 1..).copied().take(1).collect(),
+                RowSelection::Newest => self.backlog.last().copied().into_iter().collect(),
             };
             let ruling = match (request, rows.first()) {
                 (_, None) => self.inquiry.handle_no_row(self.backlog.len(), self.began + self.elapsed),
-                (Request::Oldest(_), Some(place))
+                (RowSelection::Oldest(_), Some(place))
                     if let Some(ruling) = self.inquiry.handle_oldest(*place) =>
                 {
                     ruling
                 }
                 _ => self.send(&rows, request.purpose()),
             };
-            assert!(ruling.done == 0 || request.purpose() == Purpose::Write);
+            assert!(ruling.done == 0 || request.purpose() == WritePurpose::Write);
             rows[..ruling.done].iter().for_each(|row| assert_eq!(self.backlog.pop_first(), Some(*row)));
             self.letters.extend(ruling.refused.iter().map(|(index, _)| rows[*index]));
             self.waiting_for =
@@ -77,17 +77,17 @@ impl<'a> Bench<'a> {
         self
     }
 
-    fn send(&mut self, rows: &[u64], purpose: Purpose) -> Ruling {
+    fn send(&mut self, rows: &[u64], purpose: WritePurpose) -> AttemptEffects {
         let took = Duration::from_millis((self.millis)(rows.len()));
-        let failure =
-            (self.target)(rows, self.elapsed).map(|(blame, reason)| Failure::of(blame, rows.len(), reason));
-        let is_rehearsal = self.rehearses && purpose == Purpose::Evidence;
+        let failure = (self.target)(rows, self.elapsed)
+            .map(|(blame, reason)| WriteFailure::of(blame, rows.len(), reason));
+        let is_rehearsal = self.rehearses && purpose == WritePurpose::Evidence;
         if failure.is_none() && !is_rehearsal {
             self.arrived.extend(rows);
         }
         (self.requests, self.elapsed) = (self.requests + 1, self.elapsed + took);
         let done = if failure.is_none() { rows.len() } else { 0 };
-        let attempt = Attempt { done, is_rehearsal, failure, ..Attempt::default() };
+        let attempt = WriteAttempt { done, is_rehearsal, failure, ..WriteAttempt::default() };
         self.inquiry.handle_attempt(
             rows,
             attempt,

@@ -8,16 +8,16 @@ use crate::sink::keys::ContentKeys;
 
 /// The keys `value` and `times` of a sink.
 #[derive(Clone)]
-pub(super) struct Content {
+pub(super) struct SinkContent {
     /// The field that is sent in place of the whole row.
     value: Option<RowTemplate>,
     times: Vec<String>,
 }
 
-impl Content {
-    pub fn of(keys: &ContentKeys) -> Result<Content, String> {
+impl SinkContent {
+    pub fn of(keys: &ContentKeys) -> Result<SinkContent, String> {
         let value = keys.value.as_deref().map(field_named).transpose()?;
-        Ok(Content { value, times: keys.times.clone().unwrap_or_default() })
+        Ok(SinkContent { value, times: keys.times.clone().unwrap_or_default() })
     }
 
     /// Returns whether the bytes are the row as JSON.

@@ -4,15 +4,17 @@ use hyper::header::{CONTENT_TYPE, HeaderName, HeaderValue};
 use hyper::{HeaderMap, Method};
 use percent_encoding::percent_encode;
 
-use super::content::Content;
-use super::service::{Declined, Service, check_url};
+use super::content::SinkContent;
+use super::service::{HttpErrorResponse, SinkHttpService, check_url};
 use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::config::one_of;
-use crate::sink::credentials::{RESERVED, Secrets, replace_references};
+use crate::sink::credentials::{RESERVED, SinkSecrets, replace_references};
 use crate::sink::keys::{ContentKeys, HeaderKeys, HttpKeys, ServerKeys};
-use crate::sink::writing::{Away, Blame, Failure, Purpose, Sent, Target};
+use crate::sink::writing::{
+    Blame, SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose,
+};
 
 /// The codes of ClickHouse's errors that call a row bad. It sends them with the status 500, too.
 const CLICKHOUSE_ROW_ERRORS: [u32; 22] =
@@ -25,14 +27,14 @@ pub struct HttpConfig {
     /// The address for rows to fill. Only a [`Webhook`] has the values of the references in it.
     url: RowTemplate,
     method: Method,
-    format: Format,
+    format: HttpBodyFormat,
     headers: Vec<(HeaderName, String)>,
     refused_statuses: Option<Vec<u16>>,
-    content: Content,
+    content: SinkContent,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Format {
+enum HttpBodyFormat {
     Array,
     Lines,
     Row,
@@ -40,7 +42,7 @@ enum Format {
 
 pub struct Webhook {
     config: HttpConfig,
-    service: Service,
+    service: SinkHttpService,
     /// The address, if all rows have the same.
     url: Option<ServiceUrl>,
 }
@@ -63,9 +65,14 @@ impl HttpConfig {
         }
         let url = RowTemplate::parse(&replace_references(&address, |_| "x".to_owned()))?;
         check_url("http", &url.example("x"), server)?;
-        let formats = [("array", Format::Array), ("lines", Format::Lines), ("row", Format::Row)];
-        let (format, content) = (one_of("format", keys.format.as_deref(), &formats)?, Content::of(content)?);
-        if !content.is_row() && format != Format::Row {
+        let formats = [
+            ("array", HttpBodyFormat::Array),
+            ("lines", HttpBodyFormat::Lines),
+            ("row", HttpBodyFormat::Row),
+        ];
+        let (format, content) =
+            (one_of("format", keys.format.as_deref(), &formats)?, SinkContent::of(content)?);
+        if !content.is_row() && format != HttpBodyFormat::Row {
             return Err("value needs format = \"row\"".to_owned());
         }
         let mut headers = Vec::new();
@@ -109,22 +116,22 @@ impl Webhook {
     pub(in crate::sink) fn new(
         config: &HttpConfig,
         sink: &SinkConfig,
-        secrets: Secrets,
-    ) -> Result<Webhook, Away> {
+        secrets: SinkSecrets,
+    ) -> Result<Webhook, TargetUnavailable> {
         let url = RowTemplate::parse(&secrets.references.fill_address(&config.address));
         let config = &HttpConfig {
-            url: url.map_err(|_| Away::because("the address is not valid"))?,
+            url: url.map_err(|_| TargetUnavailable::because("the address is not valid"))?,
             ..config.clone()
         };
         let mut headers = HeaderMap::new();
         for (name, value) in &config.headers {
-            headers.insert(name, secrets.references.fill(value).parse().map_err(Away::because)?);
+            headers.insert(name, secrets.references.fill(value).parse().map_err(TargetUnavailable::because)?);
         }
-        let mut service = Service::new(sink, secrets, "Bearer")?;
+        let mut service = SinkHttpService::new(sink, secrets, "Bearer")?;
         let media_type = match config.format {
             _ if !config.content.is_row() => "application/octet-stream",
-            Format::Lines => "application/x-ndjson",
-            Format::Array | Format::Row => "application/json",
+            HttpBodyFormat::Lines => "application/x-ndjson",
+            HttpBodyFormat::Array | HttpBodyFormat::Row => "application/json",
         };
         service.headers.insert(CONTENT_TYPE, HeaderValue::from_static(media_type));
         service.headers.extend(headers);
@@ -133,13 +140,13 @@ impl Webhook {
     }
 
     /// Sends HEAD. Any answer will do that does not refuse the credentials.
-    pub(in crate::sink) async fn probe(&self) -> Result<(), Away> {
-        let url = self.config.url.example("x").parse().map_err(Away::because)?;
+    pub(in crate::sink) async fn probe(&self) -> Result<(), TargetUnavailable> {
+        let url = self.config.url.example("x").parse().map_err(TargetUnavailable::because)?;
         self.service.probe(Method::HEAD, &url, |status| matches!(status, 401 | 403 | 502..=504)).await
     }
 
-    fn blame(&self, declined: &Declined) -> Blame {
-        let Declined { status, text, .. } = declined;
+    fn blame(&self, declined: &HttpErrorResponse) -> Blame {
+        let HttpErrorResponse { status, text, .. } = declined;
         let code = text.strip_prefix("Code: ").and_then(|rest| rest.split([',', '.']).next()?.parse().ok());
         match (&self.config.refused_statuses, code.filter(|_| text.contains("DB::"))) {
             (Some(statuses), _) if statuses.contains(status) => Blame::Row,
@@ -153,7 +160,7 @@ impl Webhook {
     }
 }
 
-impl Target for Webhook {
+impl SinkTarget for Webhook {
     type Item = HttpItem;
 
     fn encode(&mut self, row: &Row) -> Result<HttpItem, RuleFailure> {
@@ -176,15 +183,19 @@ impl Target for Webhook {
         Ok(HttpItem(self.url.is_none().then(own_url).transpose()?, row.id, body))
     }
 
-    async fn send(&mut self, items: &[HttpItem], _: Purpose) -> Result<Sent, Failure> {
+    async fn send(
+        &mut self,
+        items: &[HttpItem],
+        _: WritePurpose,
+    ) -> Result<TargetConfirmation, WriteFailure> {
         let HttpItem(own_url, id, _) = &items[0];
         let together = items.iter().take_while(|item| item.0 == *own_url).map(|item| &item.2[..]);
         let bodies: Vec<&[u8]> =
-            together.take(if self.config.format == Format::Row { 1 } else { usize::MAX }).collect();
+            together.take(if self.config.format == HttpBodyFormat::Row { 1 } else { usize::MAX }).collect();
         let body = match self.config.format {
-            Format::Array => [&b"["[..], &bodies.join(&b','), b"]"].concat(),
-            Format::Lines => [&bodies.join(&b'\n')[..], b"\n"].concat(),
-            Format::Row => {
+            HttpBodyFormat::Array => [&b"["[..], &bodies.join(&b','), b"]"].concat(),
+            HttpBodyFormat::Lines => [&bodies.join(&b'\n')[..], b"\n"].concat(),
+            HttpBodyFormat::Row => {
                 self.service.headers.extend(
                     id.to_string().parse().ok().map(|id| (HeaderName::from_static("idempotency-key"), id)),
                 );
@@ -194,9 +205,9 @@ impl Target for Webhook {
         let url = own_url
             .as_ref()
             .or(self.url.as_ref())
-            .ok_or_else(|| Away::because("the address is not valid"))?;
+            .ok_or_else(|| TargetUnavailable::because("the address is not valid"))?;
         match self.service.request(self.config.method.clone(), url, body, bodies.len()).await? {
-            None => Ok(Sent::all(bodies.len())),
+            None => Ok(TargetConfirmation::all(bodies.len())),
             Some(declined) => Err(declined.failure(self.blame(&declined), bodies.len())),
         }
     }

@@ -13,33 +13,35 @@ use krafka::producer::{Acks, Producer};
 use krafka::{CloseOptions, Compression, Kafka, KrafkaError, Record};
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 
-use super::content::Content;
+use super::content::SinkContent;
 use super::http::constant_headers;
 use crate::machine::spawn_blocking;
 use crate::pki::{FileError, files};
 use crate::rules::{ROW_BYTES_MAX, Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::config::one_of;
-use crate::sink::credentials::{Credentials, Secrets};
+use crate::sink::credentials::{SinkCredentials, SinkSecrets};
 use crate::sink::keys::{ContentKeys, HeaderKeys, KafkaKeys, ServerKeys};
-use crate::sink::writing::{Away, Blame, Failure, Purpose, Sent, Target};
+use crate::sink::writing::{
+    Blame, SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose,
+};
 
 /// The longest wait for the partitions of a topic.
 const METADATA_MAX: Duration = Duration::from_secs(3);
 /// The most topics, and the most rows ahead of their turn, that a producer remembers.
 const REMEMBERED_MAX: usize = 10_000;
 
-type Login = fn(String, String) -> AuthConfig;
+type SaslConfigFn = fn(String, String) -> AuthConfig;
 
 #[derive(Clone)]
 pub struct KafkaConfig {
     servers: String,
     topic: RowTemplate,
     key: Option<RowTemplate>,
-    content: Content,
+    content: SinkContent,
     headers: Vec<(String, String)>,
     has_tls: bool,
-    login: Login,
+    login: SaslConfigFn,
     compression: Compression,
 }
 
@@ -76,7 +78,7 @@ impl KafkaConfig {
         if keys.sasl.is_some() && server.username.is_none() || has_files && keys.tls == Some(false) {
             return Err("sasl needs username, and certificates need tls".to_owned());
         }
-        let logins: [(_, Login); 3] = [
+        let logins: [(_, SaslConfigFn); 3] = [
             ("SCRAM-SHA-512", AuthConfig::sasl_scram_sha512),
             ("SCRAM-SHA-256", AuthConfig::sasl_scram_sha256),
             ("PLAIN", AuthConfig::sasl_plain),
@@ -92,7 +94,7 @@ impl KafkaConfig {
             servers: servers.join(","),
             topic,
             key: keys.key.as_deref().map(RowTemplate::parse).transpose()?,
-            content: Content::of(content)?,
+            content: SinkContent::of(content)?,
             headers: constant_headers(headers)?,
             has_tls: keys.tls.unwrap_or(has_files),
             login: one_of("sasl", keys.sasl.as_deref(), &logins)?,
@@ -116,8 +118,8 @@ impl KafkaProducer {
     pub(in crate::sink) async fn open(
         config: &KafkaConfig,
         sink: &SinkConfig,
-        secrets: Secrets,
-    ) -> Result<KafkaProducer, Away> {
+        secrets: SinkSecrets,
+    ) -> Result<KafkaProducer, TargetUnavailable> {
         let filled = |(name, value): &(String, String)| (name.clone(), secrets.references.fill(value).into());
         let headers = config.headers.iter().map(filled).collect();
         let login = secrets
@@ -127,14 +129,16 @@ impl KafkaProducer {
         let mut security = login.unwrap_or_else(AuthConfig::plaintext);
         if config.has_tls {
             let credentials = sink.credentials.clone();
-            let tls = spawn_blocking(move || tls_of(&credentials)).await.map_err(Away::because)?;
-            security = security.with_tls(tls.map_err(Away::because)?);
+            let tls =
+                spawn_blocking(move || tls_of(&credentials)).await.map_err(TargetUnavailable::because)?;
+            security = security.with_tls(tls.map_err(TargetUnavailable::because)?);
         }
         let client = Kafka::builder(&config.servers).client_id("rumormq").security(security);
         // Rows must not create topics. The producer gives up just before the sink does, and says why.
         let client =
             client.allow_auto_create_topics(config.topic.is_constant()).request_timeout(sink.timeout / 3);
-        let client = client.connect_timeout(sink.timeout / 3).connect().await.map_err(Away::because)?;
+        let client =
+            client.connect_timeout(sink.timeout / 3).connect().await.map_err(TargetUnavailable::because)?;
         let producer = client
             .producer()
             .acks(Acks::All)
@@ -144,7 +148,7 @@ impl KafkaProducer {
         let producer =
             producer.batch_size(256 << 10).linger(Duration::from_millis(5)).max_block(METADATA_MAX);
         let producer = producer.max_request_size(2 * ROW_BYTES_MAX).delivery_timeout(sink.timeout * 9 / 10);
-        let producer = Some(producer.build().await.map_err(Away::because)?);
+        let producer = Some(producer.build().await.map_err(TargetUnavailable::because)?);
         let opened = KafkaProducer {
             config: config.clone(),
             headers,
@@ -154,7 +158,7 @@ impl KafkaProducer {
             ahead: HashSet::new(),
         };
         if let Some(producer) = opened.producer.as_ref().filter(|_| config.topic.is_constant()) {
-            producer.partitions_for(config.topic.beginning()).await.map_err(Away::because)?;
+            producer.partitions_for(config.topic.beginning()).await.map_err(TargetUnavailable::because)?;
         }
         Ok(opened)
     }
@@ -177,28 +181,32 @@ impl KafkaProducer {
     }
 
     /// Returns the failure of so many records, of which the first is for this topic.
-    fn failure(&mut self, error: &KrafkaError, among: usize, topic: &str) -> Failure {
+    fn failure(&mut self, error: &KrafkaError, among: usize, topic: &str) -> WriteFailure {
         use ErrorCode::*;
         let code = match error {
             KrafkaError::Broker { code, .. } => *code,
             KrafkaError::UnknownTopic { .. } => UnknownTopicOrPartition,
-            _ => return Failure::of(Blame::Target, among, error),
+            _ => return WriteFailure::of(Blame::Target, among, error),
         };
         match code {
             MessageTooLarge | RecordListTooLarge | InvalidRecord | InvalidTimestamp => {
-                Failure::of(Blame::Data, among, error)
+                WriteFailure::of(Blame::Data, among, error)
             }
             InvalidTopic | TopicAuthorizationFailed | UnknownTopicOrPartition | UnknownTopicId => {
                 self.known_topics.remove(topic);
                 let blame = if self.config.topic.is_constant() { Blame::Target } else { Blame::Data };
-                Failure::of(blame, 1, format!("Kafka says {code:?} of the topic ({topic})"))
+                WriteFailure::of(blame, 1, format!("Kafka says {code:?} of the topic ({topic})"))
             }
-            _ => Failure::of(if code.is_retriable() { Blame::Target } else { Blame::Unclear }, among, error),
+            _ => WriteFailure::of(
+                if code.is_retriable() { Blame::Target } else { Blame::Unclear },
+                among,
+                error,
+            ),
         }
     }
 }
 
-impl Target for KafkaProducer {
+impl SinkTarget for KafkaProducer {
     type Item = (RowId, Record);
 
     fn encode(&mut self, row: &Row) -> Result<Self::Item, RuleFailure> {
@@ -217,7 +225,11 @@ impl Target for KafkaProducer {
         }
     }
 
-    async fn send(&mut self, records: &[Self::Item], _: Purpose) -> Result<Sent, Failure> {
+    async fn send(
+        &mut self,
+        records: &[Self::Item],
+        _: WritePurpose,
+    ) -> Result<TargetConfirmation, WriteFailure> {
         let (mut deliveries, mut failure) = (Vec::new(), None);
         for (index, (id, record)) in records.iter().enumerate() {
             if self.ahead.contains(id) {
@@ -225,7 +237,7 @@ impl Target for KafkaProducer {
             }
             let queued = match (self.find_topic(&record.topic).await, &self.producer) {
                 (Ok(()), Some(producer)) => producer.enqueue(record.clone()).await,
-                (Ok(()), None) => return Err(Away::because("the producer has ended").into()),
+                (Ok(()), None) => return Err(TargetUnavailable::because("the producer has ended").into()),
                 (Err(error), _) => Err(error),
             };
             match queued {
@@ -254,7 +266,7 @@ impl Target for KafkaProducer {
         );
         match failure {
             Some((0, among, error)) => Err(self.failure(&error, among, &records[0].1.topic)),
-            _ => Ok(Sent::all(count)),
+            _ => Ok(TargetConfirmation::all(count)),
         }
     }
 }
@@ -272,7 +284,7 @@ impl Drop for KafkaProducer {
 }
 
 /// Reads the certificates as all others of a node are read, and gives them to the library as plain PEM.
-fn tls_of(credentials: &Credentials) -> Result<TlsConfig, FileError> {
+fn tls_of(credentials: &SinkCredentials) -> Result<TlsConfig, FileError> {
     let pem = |label: &str, der: &[u8]| {
         format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", BASE64_STANDARD.encode(der))
     };

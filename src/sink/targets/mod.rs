@@ -15,9 +15,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::SinkConfig;
-use super::credentials::Secrets;
+use super::credentials::SinkSecrets;
 use super::keys::SinkTable;
-use super::writing::{Attempt, Away, Purpose, attempt};
+use super::writing::{TargetUnavailable, WriteAttempt, WritePurpose, attempt};
 use crate::broker::Broker;
 use crate::machine::spawn_blocking;
 use crate::rules::Row;
@@ -35,7 +35,7 @@ pub(super) enum TargetConfig {
 }
 
 /// A connection to a target.
-pub(super) enum Connection {
+pub(super) enum TargetConnection {
     Http(http::Webhook),
     InfluxDb(influxdb::InfluxDb),
     #[cfg(feature = "kafka")]
@@ -69,21 +69,24 @@ impl TargetConfig {
     }
 }
 
-impl Connection {
-    pub async fn open(config: &SinkConfig, broker: &Arc<Broker>) -> Result<Connection, Away> {
-        within(config.timeout, Connection::open_with(config, Some(broker))).await
+impl TargetConnection {
+    pub async fn open(
+        config: &SinkConfig,
+        broker: &Arc<Broker>,
+    ) -> Result<TargetConnection, TargetUnavailable> {
+        within(config.timeout, TargetConnection::open_with(config, Some(broker))).await
     }
 
     /// Connects, and asks what the target can say without a row.
-    pub async fn try_out(config: &SinkConfig) -> Result<(), Away> {
+    pub async fn try_out(config: &SinkConfig) -> Result<(), TargetUnavailable> {
         let trial = async {
             match &config.target {
                 TargetConfig::Republish(_) => Ok(()),
-                _ => match Connection::open_with(config, None).await? {
-                    Connection::Http(webhook) => webhook.probe().await,
-                    Connection::InfluxDb(database) => database.probe().await,
+                _ => match TargetConnection::open_with(config, None).await? {
+                    TargetConnection::Http(webhook) => webhook.probe().await,
+                    TargetConnection::InfluxDb(database) => database.probe().await,
                     #[cfg(feature = "postgres")]
-                    Connection::Postgres(table) => table.probe().await,
+                    TargetConnection::Postgres(table) => table.probe().await,
                     _ => Ok(()),
                 },
             }
@@ -91,50 +94,62 @@ impl Connection {
         within(config.timeout, trial).await
     }
 
-    pub async fn attempt(&mut self, rows: &[Row], purpose: Purpose, timeout: Duration) -> Attempt {
+    pub async fn attempt(&mut self, rows: &[Row], purpose: WritePurpose, timeout: Duration) -> WriteAttempt {
         match self {
-            Connection::Http(target) => attempt(target, rows, purpose, timeout).await,
-            Connection::InfluxDb(target) => attempt(target, rows, purpose, timeout).await,
+            TargetConnection::Http(target) => attempt(target, rows, purpose, timeout).await,
+            TargetConnection::InfluxDb(target) => attempt(target, rows, purpose, timeout).await,
             #[cfg(feature = "kafka")]
-            Connection::Kafka(target) => attempt(&mut **target, rows, purpose, timeout).await,
+            TargetConnection::Kafka(target) => attempt(&mut **target, rows, purpose, timeout).await,
             #[cfg(feature = "postgres")]
-            Connection::Postgres(target) => match within(timeout, target.refresh(rows)).await {
+            TargetConnection::Postgres(target) => match within(timeout, target.refresh(rows)).await {
                 Ok(()) => attempt(target, rows, purpose, timeout).await,
                 Err(away) => away.into(),
             },
-            Connection::Republish(target) => attempt(target, rows, purpose, timeout).await,
+            TargetConnection::Republish(target) => attempt(target, rows, purpose, timeout).await,
         }
     }
 
-    async fn open_with(config: &SinkConfig, broker: Option<&Arc<Broker>>) -> Result<Connection, Away> {
+    async fn open_with(
+        config: &SinkConfig,
+        broker: Option<&Arc<Broker>>,
+    ) -> Result<TargetConnection, TargetUnavailable> {
         Ok(match &config.target {
             TargetConfig::Http(http) => {
-                Connection::Http(http::Webhook::new(http, config, secrets(config).await?)?)
+                TargetConnection::Http(http::Webhook::new(http, config, secrets(config).await?)?)
             }
             TargetConfig::InfluxDb(influx) => {
-                Connection::InfluxDb(influxdb::InfluxDb::new(influx, config, secrets(config).await?)?)
+                TargetConnection::InfluxDb(influxdb::InfluxDb::new(influx, config, secrets(config).await?)?)
             }
             #[cfg(feature = "kafka")]
-            TargetConfig::Kafka(kafka) => Connection::Kafka(Box::new(
+            TargetConfig::Kafka(kafka) => TargetConnection::Kafka(Box::new(
                 kafka::KafkaProducer::open(kafka, config, secrets(config).await?).await?,
             )),
             #[cfg(feature = "postgres")]
-            TargetConfig::Postgres(postgres) => Connection::Postgres(
+            TargetConfig::Postgres(postgres) => TargetConnection::Postgres(
                 postgres::PostgresTable::open(postgres, config, secrets(config).await?).await?,
             ),
             TargetConfig::Republish(republish) => {
-                let broker = broker.cloned().ok_or_else(|| Away::because("only a node can publish"))?;
-                Connection::Republish(republish::Republisher { config: republish.clone(), broker })
+                let broker =
+                    broker.cloned().ok_or_else(|| TargetUnavailable::because("only a node can publish"))?;
+                TargetConnection::Republish(republish::Republisher { config: republish.clone(), broker })
             }
         })
     }
 }
 
-async fn within<T>(timeout: Duration, work: impl Future<Output = Result<T, Away>>) -> Result<T, Away> {
-    tokio::time::timeout(timeout, Box::pin(work)).await.unwrap_or_else(|_| Err(Away::late(timeout)))
+async fn within<T>(
+    timeout: Duration,
+    work: impl Future<Output = Result<T, TargetUnavailable>>,
+) -> Result<T, TargetUnavailable> {
+    tokio::time::timeout(timeout, Box::pin(work))
+        .await
+        .unwrap_or_else(|_| Err(TargetUnavailable::late(timeout)))
 }
 
-async fn secrets(config: &SinkConfig) -> Result<Secrets, Away> {
+async fn secrets(config: &SinkConfig) -> Result<SinkSecrets, TargetUnavailable> {
     let credentials = config.credentials.clone();
-    spawn_blocking(move || credentials.read()).await.map_err(Away::because)?.map_err(Away::because)
+    spawn_blocking(move || credentials.read())
+        .await
+        .map_err(TargetUnavailable::because)?
+        .map_err(TargetUnavailable::because)
 }

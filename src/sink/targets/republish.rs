@@ -5,16 +5,18 @@ use std::time::Duration;
 
 use percent_encoding::percent_encode_byte;
 
-use super::content::Content;
+use super::content::SinkContent;
 use crate::broker::{Broker, NotPublished, Unpublished};
 use crate::codec::packet::PropertySet;
 use crate::codec::packet::QoS;
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
-use crate::rules::{EVENT_MARK, PublishProperties, Row, RowOrigin, RowTemplate, RuleFailure};
+use crate::rules::{EVENT_MARK, Row, RowOrigin, RowTemplate, RuleFailure, RulePublishProperties};
 use crate::sink::config::check_topic;
 use crate::sink::keys::{ContentKeys, RepublishKeys};
-use crate::sink::writing::{Away, Blame, Failure, Purpose, Sent, Target};
+use crate::sink::writing::{
+    Blame, SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose,
+};
 use crate::topic::{Topic, discouraged_character};
 
 /// The most messages of one turn.
@@ -23,7 +25,7 @@ const TURN: usize = 256;
 #[derive(Clone)]
 pub struct RepublishConfig {
     topic: RowTemplate,
-    content: Content,
+    content: SinkContent,
     qos: QoS,
     retain: Option<bool>,
     pub(in crate::sink) keeps_properties: bool,
@@ -48,7 +50,7 @@ impl RepublishConfig {
         let keeps_properties = keys.keep_properties.unwrap_or(false);
         Ok(RepublishConfig {
             topic,
-            content: Content::of(content)?,
+            content: SinkContent::of(content)?,
             qos,
             retain: keys.retain,
             keeps_properties,
@@ -56,7 +58,7 @@ impl RepublishConfig {
     }
 }
 
-impl Target for Republisher {
+impl SinkTarget for Republisher {
     /// It is `None` if the message has expired.
     type Item = Option<(Message, RowOrigin)>;
 
@@ -87,20 +89,29 @@ impl Target for Republisher {
         }
     }
 
-    async fn send(&mut self, items: &[Self::Item], _: Purpose) -> Result<Sent, Failure> {
+    async fn send(
+        &mut self,
+        items: &[Self::Item],
+        _: WritePurpose,
+    ) -> Result<TargetConfirmation, WriteFailure> {
         let messages: Vec<_> = items.iter().take(TURN).map_while(Option::as_ref).collect();
-        let Some((first, _)) = messages.first() else { return Ok(Sent { skipped: 1, ..Sent::all(1) }) };
-        self.broker.publishing.check_message(first).map_err(Away::because)?;
+        let Some((first, _)) = messages.first() else {
+            return Ok(TargetConfirmation { skipped: 1, ..TargetConfirmation::all(1) });
+        };
+        self.broker.publishing.check_message(first).map_err(TargetUnavailable::because)?;
         match self.broker.publishing.republish(messages).await {
-            Ok(0) => Err(Away::because("the receivers have not confirmed the messages in time").into()),
-            Ok(count) => Ok(Sent::all(count)),
+            Ok(0) => {
+                Err(TargetUnavailable::because("the receivers have not confirmed the messages in time")
+                    .into())
+            }
+            Ok(count) => Ok(TargetConfirmation::all(count)),
             Err(NotPublished::Other(error @ (Unpublished::Topic | Unpublished::SystemTopic))) => {
-                Err(Failure::of(Blame::Row, 1, error))
+                Err(WriteFailure::of(Blame::Row, 1, error))
             }
             Err(NotPublished::Other(Unpublished::DelayedFull)) => {
-                Err(Away::because("a budget for backlogs is used up").into())
+                Err(TargetUnavailable::because("a budget for backlogs is used up").into())
             }
-            Err(error) => Err(Away::because(error).into()),
+            Err(error) => Err(TargetUnavailable::because(error).into()),
         }
     }
 }
@@ -126,7 +137,7 @@ pub(in crate::sink) fn message(
     topic: Topic<'_>,
     payload: &[u8],
     qos: QoS,
-    kept: &PublishProperties,
+    kept: &RulePublishProperties,
     row: &Row,
 ) -> Message {
     let (id, users) =

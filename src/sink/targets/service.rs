@@ -6,13 +6,13 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use hyper::header::{AUTHORIZATION, RETRY_AFTER};
 use hyper::{HeaderMap, Method};
 
-use crate::http_client::{Connector, HttpClient, HttpError, ServiceUrl, read_body};
+use crate::http_client::{HttpClient, HttpError, ServerConnector, ServiceUrl, read_body};
 use crate::machine::clock;
 use crate::sensitive::Sensitive;
 use crate::sink::SinkConfig;
-use crate::sink::credentials::{Redaction, Secrets};
+use crate::sink::credentials::{Redaction, SinkSecrets};
 use crate::sink::keys::ServerKeys;
-use crate::sink::writing::{Away, Blame, Failure};
+use crate::sink::writing::{Blame, TargetUnavailable, WriteFailure};
 
 /// The most bytes of an answer that are read, and that an error shows.
 const ANSWER_MAX: usize = 1 << 20;
@@ -21,14 +21,14 @@ const SHOWN_MAX: usize = 300;
 const HANDSHAKE_MAX: Duration = Duration::from_secs(3);
 
 /// The connections to a service, and the headers of each request.
-pub(super) struct Service {
+pub(super) struct SinkHttpService {
     client: HttpClient,
     pub headers: HeaderMap,
     redaction: Redaction,
 }
 
 /// An answer with a status other than 2xx.
-pub(super) struct Declined {
+pub(super) struct HttpErrorResponse {
     pub status: u16,
     pub text: String,
     retry_after: Option<Duration>,
@@ -44,9 +44,13 @@ pub(super) fn check_url(key: &str, url: &str, server: &ServerKeys) -> Result<Ser
     }
 }
 
-impl Service {
+impl SinkHttpService {
     /// Prepares requests with a user and a password, or with a token after this word.
-    pub fn new(sink: &SinkConfig, secrets: Secrets, scheme: &str) -> Result<Service, Away> {
+    pub fn new(
+        sink: &SinkConfig,
+        secrets: SinkSecrets,
+        scheme: &str,
+    ) -> Result<SinkHttpService, TargetUnavailable> {
         let redaction = secrets.redaction();
         let login =
             secrets.username.zip(secrets.password).map(|(user, password)| format!("{user}:{}", *password));
@@ -55,12 +59,12 @@ impl Service {
         if let Some(value) = secrets.token.map(|token| format!("{scheme} {}", token.trim())).or(basic) {
             headers.insert(
                 AUTHORIZATION,
-                value.parse().map_err(|_| Away::because("the token has a control character"))?,
+                value.parse().map_err(|_| TargetUnavailable::because("the token has a control character"))?,
             );
         }
-        let connector = Connector::default().with_timeout(sink.timeout * 2 / 3);
+        let connector = ServerConnector::default().with_timeout(sink.timeout * 2 / 3);
         let connector = if sink.uses_proxy { connector.with_proxies_of_environment() } else { connector };
-        Ok(Service { client: HttpClient::with_tls(secrets.tls, connector), headers, redaction })
+        Ok(SinkHttpService { client: HttpClient::with_tls(secrets.tls, connector), headers, redaction })
     }
 
     /// Sends a request without a body. It fails with the statuses that `is_fault` accepts, and at a port for TLS.
@@ -69,14 +73,14 @@ impl Service {
         method: Method,
         url: &ServiceUrl,
         is_fault: fn(u16) -> bool,
-    ) -> Result<(), Away> {
+    ) -> Result<(), TargetUnavailable> {
         let answer = self.request(method, url, Vec::new(), 1).await;
         let is_doubtful = match &answer {
             Ok(declined) => declined.as_ref().is_some_and(|it| it.status == 400),
             Err(failure) => failure.blame == Blame::NoAnswer,
         };
         if is_doubtful && tokio::time::timeout(HANDSHAKE_MAX, self.client.lacks_tls(url)).await == Ok(true) {
-            return Err(Away::because(format!("{} expects TLS: write https://", url.server())));
+            return Err(TargetUnavailable::because(format!("{} expects TLS: write https://", url.server())));
         }
         match answer.map_err(|failure| failure.away)? {
             Some(declined) if is_fault(declined.status) => Err(declined.failure(Blame::Target, 1).away),
@@ -91,10 +95,10 @@ impl Service {
         url: &ServiceUrl,
         body: Vec<u8>,
         rows: usize,
-    ) -> Result<Option<Declined>, Failure> {
+    ) -> Result<Option<HttpErrorResponse>, WriteFailure> {
         let response = self.client.send(method, url, &self.headers, body.into()).await.map_err(|error| {
             let blame = if matches!(error, HttpError::Broken(_)) { Blame::NoAnswer } else { Blame::Target };
-            Failure::of(blame, rows, format!("{}: {error}", url.server()))
+            WriteFailure::of(blame, rows, format!("{}: {error}", url.server()))
         });
         let (head, body) = response?.into_parts();
         let body = read_body(body, ANSWER_MAX).await.unwrap_or_default();
@@ -105,7 +109,7 @@ impl Service {
                 value.trim().parse().map(Duration::from_secs).ok().or_else(until_date)
             });
         let (status, text) = (head.status.as_u16(), String::from_utf8_lossy(&body).trim().to_owned());
-        Ok((!head.status.is_success()).then(|| Declined {
+        Ok((!head.status.is_success()).then(|| HttpErrorResponse {
             status,
             text,
             retry_after,
@@ -114,7 +118,7 @@ impl Service {
     }
 }
 
-impl Declined {
+impl HttpErrorResponse {
     /// Returns the party at fault, by the rules of HTTP alone.
     pub fn blame(&self) -> Blame {
         match self.status {
@@ -127,10 +131,12 @@ impl Declined {
     }
 
     /// Returns the failure of so many rows.
-    pub fn failure(&self, blame: Blame, among: usize) -> Failure {
-        let away =
-            Away { reason: self.reason(&self.text), retry_after: self.retry_after.unwrap_or_default() };
-        Failure { away, blame, among }
+    pub fn failure(&self, blame: Blame, among: usize) -> WriteFailure {
+        let away = TargetUnavailable {
+            reason: self.reason(&self.text),
+            retry_after: self.retry_after.unwrap_or_default(),
+        };
+        WriteFailure { away, blame, among }
     }
 
     /// Returns the status with the beginning of this part of the answer.

@@ -1,6 +1,6 @@
 //! The times in rows. All targets read them alike.
 
-use crate::rules::{Fields, RuleFailure, Value, parse_rfc3339, rfc3339};
+use crate::rules::{ObjectFields, RuleFailure, Value, parse_rfc3339, rfc3339};
 
 /// The forms of a time, for errors.
 pub(super) const A_TIME: &str = "a time in RFC 3339, or a number";
@@ -24,7 +24,7 @@ pub(super) fn nanoseconds(time: &Value) -> Option<i128> {
 }
 
 /// Returns the fields, with those of these names in RFC 3339 and UTC.
-pub(super) fn in_rfc3339(fields: &Fields, names: &[String]) -> Result<Fields, RuleFailure> {
+pub(super) fn in_rfc3339(fields: &ObjectFields, names: &[String]) -> Result<ObjectFields, RuleFailure> {
     let mut fields = fields.clone();
     for name in names {
         if let Some(time) = fields.get_mut(name.as_str()).filter(|time| !time.is_null()) {

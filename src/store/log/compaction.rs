@@ -1,20 +1,20 @@
 //! Gives the space of dead entries back: copies the live entries of the oldest segment forward, and removes it.
 
-use super::entry::{Batch, Kind};
-use super::scanner::{Found, Scanner};
-use super::{Log, SEGMENT_BYTES, Segment};
+use super::entry::{LogBatch, LogEntryKind};
+use super::scanner::{Scanner, SegmentItem};
+use super::{LogSegment, SEGMENT_BYTES, SegmentLog};
 use crate::store::StoreError;
 use crate::store::disk::Sync;
-use crate::store::engine::Room;
+use crate::store::engine::FreeSpace;
 use crate::store::names::DAMAGED;
 
-impl Log {
+impl SegmentLog {
     /// Returns whether compaction is worth its writes.
-    pub fn wants_compaction(&self, room: Room) -> bool {
+    pub fn wants_compaction(&self, room: FreeSpace) -> bool {
         let live = self.index.live_bytes();
         let tolerated = match room {
-            Room::Plenty => live + (2 << 20),
-            Room::Scarce => (live / 8).clamp(128 << 10, 512 << 10),
+            FreeSpace::Plenty => live + (2 << 20),
+            FreeSpace::Scarce => (live / 8).clamp(128 << 10, 512 << 10),
         };
         self.has_damaged_segments() || self.size() > live + tolerated
     }
@@ -29,22 +29,22 @@ impl Log {
         if self.older.is_empty() {
             self.close_segment()?;
         }
-        let (Segment { name, len, .. }, from) = (self.oldest(), self.copied_until);
+        let (LogSegment { name, len, .. }, from) = (self.oldest(), self.copied_until);
         let until = len.min(from.saturating_add(SEGMENT_BYTES as u32));
-        let (mut batch, mut first_fault) = (Batch::default(), None);
+        let (mut batch, mut first_fault) = (LogBatch::default(), None);
         let reached = if self.disk.files().has(&name.file()).unwrap_or(true) {
             Scanner::open(&self.disk, name)?.scan(from..until, |found| match found {
-                Found::Entry(offset, entry) => {
+                SegmentItem::Entry(offset, entry) => {
                     let live = self.index.get(entry.table, entry.key).map(|live| (live.segment, live.offset));
                     match entry.value {
                         Some(value) if live == Some((name.number, offset)) => {
-                            batch.push(Kind::Put, entry.table, entry.key, value);
+                            batch.push(LogEntryKind::Put, entry.table, entry.key, value);
                         }
                         Some(_) => {}
                         None => first_fault = first_fault.or(Some(offset)),
                     }
                 }
-                Found::Unreadable(range) => first_fault = first_fault.or(Some(range.start)),
+                SegmentItem::Unreadable(range) => first_fault = first_fault.or(Some(range.start)),
             })?
         } else {
             from

@@ -3,7 +3,7 @@
 //! | bytes | field (numbers are little-endian) |
 //! |---|---|
 //! | 4 | checksum of the rest of the head, the segment's salt and the entry's offset |
-//! | 1 | [`Kind`] |
+//! | 1 | [`LogEntryKind`] |
 //! | 1, 4, 4 | lengths of table name, key and value |
 //! | 4, 4 | checksum of table name and key; checksum of the value |
 //! | | table name, key, value |
@@ -15,7 +15,7 @@ pub const HEAD: usize = 22;
 
 /// The meaning of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum LogEntryKind {
     /// The key has this value.
     Put = 0xf1,
     /// The key is removed.
@@ -28,8 +28,8 @@ pub enum Kind {
 
 /// The head of an entry.
 #[derive(Clone, Copy, Debug)]
-pub struct Head {
-    kind: Kind,
+pub struct LogEntryHead {
+    kind: LogEntryKind,
     table: usize,
     key: usize,
     value: usize,
@@ -37,8 +37,8 @@ pub struct Head {
 
 /// An entry whose table and key are sound.
 #[derive(Clone, Copy, Debug)]
-pub struct Entry<'a> {
-    pub kind: Kind,
+pub struct LogEntry<'a> {
+    pub kind: LogEntryKind,
     pub table: &'a [u8],
     pub key: &'a [u8],
     /// `None` if the value is damaged.
@@ -47,17 +47,18 @@ pub struct Entry<'a> {
     pub len: u32,
 }
 
-impl Head {
+impl LogEntryHead {
     /// Reads the head at the start of `bytes`. Returns `None` unless it was written to this offset with this salt.
-    pub fn decode(bytes: &[u8], salt: u32, offset: u32) -> Option<Head> {
-        Head::unchecked(bytes).filter(|_| word(bytes, 0) == head_checksum(bytes, salt, offset))
+    pub fn decode(bytes: &[u8], salt: u32, offset: u32) -> Option<LogEntryHead> {
+        LogEntryHead::unchecked(bytes).filter(|_| word(bytes, 0) == head_checksum(bytes, salt, offset))
     }
 
-    fn unchecked(bytes: &[u8]) -> Option<Head> {
+    fn unchecked(bytes: &[u8]) -> Option<LogEntryHead> {
         let code = bytes.get(..HEAD)?[4];
-        let kind =
-            [Kind::Put, Kind::Remove, Kind::Commit, Kind::Close].into_iter().find(|it| *it as u8 == code)?;
-        Some(Head {
+        let kind = [LogEntryKind::Put, LogEntryKind::Remove, LogEntryKind::Commit, LogEntryKind::Close]
+            .into_iter()
+            .find(|it| *it as u8 == code)?;
+        Some(LogEntryHead {
             kind,
             table: bytes[5].into(),
             key: word(bytes, 6) as usize,
@@ -71,26 +72,27 @@ impl Head {
     }
 
     /// Reads the entry at the start of `bytes`. Returns `None` if it is cut off, or if table or key is damaged.
-    pub fn entry(self, bytes: &[u8]) -> Option<Entry<'_>> {
+    pub fn entry(self, bytes: &[u8]) -> Option<LogEntry<'_>> {
         let entry = self.split(bytes.get(..self.len())?);
         let value = entry.value.filter(|value| hash(value) == word(bytes, 18));
-        (hash(&bytes[HEAD..self.len() - self.value]) == word(bytes, 14)).then_some(Entry { value, ..entry })
+        (hash(&bytes[HEAD..self.len() - self.value]) == word(bytes, 14))
+            .then_some(LogEntry { value, ..entry })
     }
 
-    fn split(self, bytes: &[u8]) -> Entry<'_> {
+    fn split(self, bytes: &[u8]) -> LogEntry<'_> {
         let (table, rest) = bytes[HEAD..self.len()].split_at(self.table);
         let (key, value) = rest.split_at(self.key);
-        Entry { kind: self.kind, table, key, value: Some(value), len: self.len() as u32 }
+        LogEntry { kind: self.kind, table, key, value: Some(value), len: self.len() as u32 }
     }
 }
 
 /// Entries that are appended together.
 #[derive(Debug, Default)]
-pub struct Batch(Vec<u8>);
+pub struct LogBatch(Vec<u8>);
 
-impl Batch {
+impl LogBatch {
     /// Adds an entry. The name of a table has at most 255 bytes.
-    pub fn push(&mut self, kind: Kind, table: &[u8], key: &[u8], value: &[u8]) {
+    pub fn push(&mut self, kind: LogEntryKind, table: &[u8], key: &[u8], value: &[u8]) {
         let start = self.0.len();
         self.0.extend_from_slice(&[0, 0, 0, 0, kind as u8, table.len() as u8]);
         for word in [key.len() as u32, value.len() as u32, 0, hash(value)] {
@@ -116,7 +118,7 @@ impl Batch {
     /// Returns the bytes for this offset of the segment with this salt.
     pub fn encode(&mut self, salt: u32, offset: u32) -> &[u8] {
         let mut at = 0;
-        while let Some(head) = Head::unchecked(&self.0[at..]) {
+        while let Some(head) = LogEntryHead::unchecked(&self.0[at..]) {
             let checksum = head_checksum(&self.0[at..], salt, offset + at as u32);
             self.0[at..at + 4].copy_from_slice(&checksum.to_le_bytes());
             at += head.len();
@@ -125,10 +127,10 @@ impl Batch {
     }
 
     /// Returns the entries, each with its offset in the batch.
-    pub fn entries(&self) -> impl Iterator<Item = (u32, Entry<'_>)> {
+    pub fn entries(&self) -> impl Iterator<Item = (u32, LogEntry<'_>)> {
         let mut next = 0;
         std::iter::from_fn(move || {
-            let (at, head) = (next, Head::unchecked(&self.0[next..])?);
+            let (at, head) = (next, LogEntryHead::unchecked(&self.0[next..])?);
             next += head.len();
             Some((at as u32, head.split(&self.0[at..])))
         })

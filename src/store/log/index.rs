@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, RandomState};
 
 use hashbrown::HashTable;
 
-use super::entry::{Entry, Kind};
+use super::entry::{LogEntry, LogEntryKind};
 
 /// The position of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,21 +16,21 @@ pub struct EntryPosition {
 }
 
 /// 96 bits of a keyed hash. They stand for a key, so that a key of any length takes a slot of 24 bytes.
-type Digest = [u32; 3];
-type Slots = HashTable<(Digest, EntryPosition)>;
+type KeyDigest = [u32; 3];
+type IndexSlots = HashTable<(KeyDigest, EntryPosition)>;
 
 /// The live entries. Nothing that it returns depends on the order of its hash tables.
 #[derive(Default)]
-pub struct Index {
-    tables: BTreeMap<Box<[u8]>, Slots>,
+pub struct LogIndex {
+    tables: BTreeMap<Box<[u8]>, IndexSlots>,
     hasher: RandomState,
     live_bytes: u64,
 }
 
-impl Index {
+impl LogIndex {
     /// Notes an entry that is later than all before. A damaged value removes its key, so that no older value returns.
-    pub fn apply(&mut self, segment: u32, offset: u32, entry: Entry<'_>) {
-        if !matches!(entry.kind, Kind::Put | Kind::Remove) {
+    pub fn apply(&mut self, segment: u32, offset: u32, entry: LogEntry<'_>) {
+        if !matches!(entry.kind, LogEntryKind::Put | LogEntryKind::Remove) {
             return;
         }
         let digest = self.digest(entry.key);
@@ -38,7 +38,7 @@ impl Index {
             Some(slots) => slots,
             None => self.tables.entry(entry.table.into()).or_default(),
         };
-        let is_put = entry.kind == Kind::Put && entry.value.is_some();
+        let is_put = entry.kind == LogEntryKind::Put && entry.value.is_some();
         let position = EntryPosition { segment, offset, len: if is_put { entry.len } else { 0 } };
         let former = match slots.find_entry(hash(&digest), |slot| slot.0 == digest) {
             // A removal leaves a mark in the table, and marks make it grow.
@@ -86,12 +86,12 @@ impl Index {
         self.live_bytes
     }
 
-    fn digest(&self, key: &[u8]) -> Digest {
+    fn digest(&self, key: &[u8]) -> KeyDigest {
         let [low, high] = [0u8, 1].map(|half| self.hasher.hash_one((half, key)));
         [low as u32, (low >> 32) as u32, high as u32]
     }
 }
 
-fn hash(digest: &Digest) -> u64 {
+fn hash(digest: &KeyDigest) -> u64 {
     u64::from(digest[0]) | u64::from(digest[1]) << 32
 }

@@ -16,9 +16,9 @@ use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 
-pub(super) use self::entry::{Batch, Kind, word};
+pub(super) use self::entry::{LogBatch, LogEntryKind, word};
 use self::extent::Extent;
-use self::index::Index;
+use self::index::LogIndex;
 use super::disk::{Disk, Sync};
 use super::names::{EXTENT, LogName};
 use super::{Damage, StoreError};
@@ -31,15 +31,15 @@ const ZEROED_AHEAD: u32 = 32 << 10;
 const PAGE: u32 = 4096;
 
 /// The segments of the log, and the index of their live entries.
-pub(super) struct Log {
+pub(super) struct SegmentLog {
     disk: Disk,
-    index: Index,
+    index: LogIndex,
     /// The closed segments, oldest first.
-    older: VecDeque<Segment>,
+    older: VecDeque<LogSegment>,
     /// The segment that takes batches.
-    newest: Segment,
+    newest: LogSegment,
     /// `None` while the file of the newest segment may be missing, or may hold the remains of a failed write.
-    tail: Option<Tail>,
+    tail: Option<LogTail>,
     /// The last bytes of the newest segment, which are not synced. They are written again after an error, because the
     /// kernel may have dropped them.
     unsynced: Vec<u8>,
@@ -54,21 +54,21 @@ pub(super) struct Log {
 }
 
 #[derive(Clone, Copy)]
-struct Segment {
+struct LogSegment {
     name: LogName,
     /// The end of its last entry.
     len: u32,
     is_damaged: bool,
 }
 
-impl Segment {
-    fn new(name: LogName) -> Segment {
-        Segment { name, len: 0, is_damaged: false }
+impl LogSegment {
+    fn new(name: LogName) -> LogSegment {
+        LogSegment { name, len: 0, is_damaged: false }
     }
 }
 
 /// The files that a batch is written to.
-struct Tail {
+struct LogTail {
     segment: Box<dyn File>,
     /// The segment once more, for a [`PendingSync`]. The kernel reports a lost write once to each open file.
     twin: Arc<dyn File>,
@@ -85,22 +85,22 @@ pub(super) struct PendingSync {
     end: u32,
 }
 
-impl Log {
+impl SegmentLog {
     /// Creates a log in a directory that has none.
-    pub fn create(disk: Disk) -> Result<Log, StoreError> {
-        let mut log = Log::empty(disk);
+    pub fn create(disk: Disk) -> Result<SegmentLog, StoreError> {
+        let mut log = SegmentLog::empty(disk);
         log.begin_segment(1);
         log.sync_extent()?;
         Ok(log)
     }
 
     /// Returns a log that needs a first segment. The number 0 stands for none.
-    fn empty(disk: Disk) -> Log {
-        Log {
+    fn empty(disk: Disk) -> SegmentLog {
+        SegmentLog {
             disk,
-            index: Index::default(),
+            index: LogIndex::default(),
             older: VecDeque::new(),
-            newest: Segment::new(LogName { number: 0, salt: 0 }),
+            newest: LogSegment::new(LogName { number: 0, salt: 0 }),
             tail: None,
             unsynced: Vec::new(),
             obsolete: Vec::new(),
@@ -127,8 +127,8 @@ impl Log {
     }
 
     /// Appends a batch. With [`Sync::Yes`], it waits until the disk has this batch and all before it. After an error a
-    /// start may find the batch, until [`Log::settle`].
-    pub fn append(&mut self, mut batch: Batch, sync: Sync) -> Result<(), StoreError> {
+    /// start may find the batch, until [`SegmentLog::settle`].
+    pub fn append(&mut self, mut batch: LogBatch, sync: Sync) -> Result<(), StoreError> {
         if batch.len() == 0 {
             return if sync == Sync::Yes { self.sync() } else { Ok(()) };
         }
@@ -141,8 +141,8 @@ impl Log {
             self.close_segment()?;
         }
         self.settle()?;
-        let Segment { name, len: start, .. } = self.newest;
-        batch.push(Kind::Commit, &[], &[], &self.synced().to_le_bytes());
+        let LogSegment { name, len: start, .. } = self.newest;
+        batch.push(LogEntryKind::Commit, &[], &[], &self.synced().to_le_bytes());
         let bytes = batch.encode(name.salt, start);
         let end = start + bytes.len() as u32;
         self.with_tail(|disk, tail| {
@@ -168,10 +168,10 @@ impl Log {
         Ok(())
     }
 
-    /// Returns the sync that brings all batches to the disk, unless it has them. Pass its result to [`Log::finish_sync`].
+    /// Returns the sync that brings all batches to the disk, unless it has them. Pass its result to [`SegmentLog::finish_sync`].
     pub fn begin_sync(&mut self) -> Result<Option<PendingSync>, StoreError> {
         self.settle()?;
-        let Segment { name, len: end, .. } = self.newest;
+        let LogSegment { name, len: end, .. } = self.newest;
         let tail = self.tail.as_ref().filter(|_| !self.unsynced.is_empty());
         Ok(tail.map(|tail| PendingSync { file: tail.twin.clone(), name, end }))
     }
@@ -222,14 +222,14 @@ impl Log {
         Extent { first: self.oldest().name.number, last: self.newest.name.number, end: self.synced() }
     }
 
-    fn oldest(&self) -> Segment {
+    fn oldest(&self) -> LogSegment {
         *self.older.front().unwrap_or(&self.newest)
     }
 
     fn close_segment(&mut self) -> Result<(), StoreError> {
-        let Segment { name, len, .. } = self.newest;
-        let mut close = Batch::default();
-        close.push(Kind::Close, &[], &[], &[]);
+        let LogSegment { name, len, .. } = self.newest;
+        let mut close = LogBatch::default();
+        close.push(LogEntryKind::Close, &[], &[], &[]);
         let end = len + close.len() as u32;
         self.with_tail(|disk, tail| {
             tail.segment.write(len.into(), close.encode(name.salt, len))?;
@@ -242,7 +242,10 @@ impl Log {
     }
 
     /// Works with the newest segment. After an error, the next call first cuts off what the work has left.
-    fn with_tail(&mut self, work: impl FnOnce(&Disk, &mut Tail) -> io::Result<()>) -> Result<(), StoreError> {
+    fn with_tail(
+        &mut self,
+        work: impl FnOnce(&Disk, &mut LogTail) -> io::Result<()>,
+    ) -> Result<(), StoreError> {
         let tail = self.tail.take().map_or_else(|| self.open_tail(), Ok);
         let worked = tail.and_then(|mut tail| work(&self.disk, &mut tail).map(|()| tail));
         self.tail = Some(worked.map_err(|error| self.disk.failed("write", &self.newest.name.file())(error))?);
@@ -250,8 +253,8 @@ impl Log {
     }
 
     /// Opens the newest segment, and waits until the disk has exactly the batches that this log knows.
-    fn open_tail(&mut self) -> io::Result<Tail> {
-        let (files, Segment { name, len, .. }) = (self.disk.files(), self.newest);
+    fn open_tail(&mut self) -> io::Result<LogTail> {
+        let (files, LogSegment { name, len, .. }) = (self.disk.files(), self.newest);
         let (segment, extent) = (files.open(&name.file())?, files.open(EXTENT)?);
         segment.resize(len.into())?;
         if !self.unsynced.is_empty() {
@@ -260,11 +263,11 @@ impl Log {
         self.disk.sync(&*segment)?;
         self.disk.sync_names()?;
         self.unsynced = Vec::new();
-        Ok(Tail { segment, twin: files.open(&name.file())?.into(), extent, size: len })
+        Ok(LogTail { segment, twin: files.open(&name.file())?.into(), extent, size: len })
     }
 }
 
-impl Tail {
+impl LogTail {
     /// Writes zeros after `end`, as far as there is room. Larger writes would make the kernel cache larger pages.
     fn zero_ahead(&mut self, end: u32) {
         self.size = self.size.max(end);

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::Log;
+use super::SegmentLog;
 use super::index::EntryPosition;
 use super::scanner::Scanner;
 use crate::store::StoreError;
@@ -12,7 +12,7 @@ const PART_BYTES: u64 = 32 << 20;
 /// The most bytes between two entries that are read with one call.
 const MAX_GAP: u32 = 8 << 10;
 
-impl Log {
+impl SegmentLog {
     /// Calls `visit` with each key of a table and its value, in the order of the keys.
     pub fn for_each(&mut self, table: &[u8], mut visit: impl FnMut(&[u8], &[u8])) -> Result<(), StoreError> {
         let positions = self.index.positions(table);

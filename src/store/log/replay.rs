@@ -3,10 +3,10 @@
 use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 
-use super::entry::{HEAD, Kind, word};
+use super::entry::{HEAD, LogEntryKind, word};
 use super::extent::Extent;
-use super::scanner::{Found, Scanner};
-use super::{Log, Segment};
+use super::scanner::{Scanner, SegmentItem};
+use super::{LogSegment, SegmentLog};
 use crate::store::StoreError;
 use crate::store::disk::Disk;
 use crate::store::names::{EXTENT, LogName};
@@ -15,13 +15,13 @@ use crate::store::names::{EXTENT, LogName};
 const SECTOR: u32 = 512;
 const COST: &str = "the changes there are lost, and their keys may have older values";
 
-impl Log {
+impl SegmentLog {
     /// Reads all segments, and notes their damage.
-    pub fn read(disk: Disk) -> Result<Log, StoreError> {
+    pub fn read(disk: Disk) -> Result<SegmentLog, StoreError> {
         let extent = Extent::read(&disk)?;
         let mut names: Vec<_> = disk.names()?.iter().filter_map(|name| LogName::parse(name)).collect();
         names.sort_by_key(|name| name.number);
-        let mut log = Log::empty(disk);
+        let mut log = SegmentLog::empty(disk);
         if extent.is_none() {
             let what =
                 "the file is missing or unreadable, so a loss at either end of the log would not be noticed";
@@ -48,7 +48,7 @@ impl Log {
     /// Adds an empty segment. Its file is created with the next write.
     pub(super) fn begin_segment(&mut self, number: u32) {
         let name = LogName { number, salt: RandomState::new().hash_one(number) as u32 };
-        let before = std::mem::replace(&mut self.newest, Segment::new(name));
+        let before = std::mem::replace(&mut self.newest, LogSegment::new(name));
         self.older.extend((before.name.number != 0).then_some(before));
         self.tail = None;
     }
@@ -72,12 +72,12 @@ impl Log {
         };
         let (mut is_closed, mut damage) = (false, Vec::new());
         scanner.scan(0..len, |found| match found {
-            Found::Entry(offset, entry) => {
-                is_closed = entry.kind == Kind::Close;
+            SegmentItem::Entry(offset, entry) => {
+                is_closed = entry.kind == LogEntryKind::Close;
                 self.index.apply(name.number, offset, entry);
                 if entry.value.is_none() {
                     let what = match entry.kind {
-                        Kind::Put => {
+                        LogEntryKind::Put => {
                             format!("a value in the table \"{}\" is lost", entry.table.escape_ascii())
                         }
                         _ => "the end of a batch is unreadable; nothing is lost".to_owned(),
@@ -85,7 +85,7 @@ impl Log {
                     damage.push((offset, what));
                 }
             }
-            Found::Unreadable(range) => {
+            SegmentItem::Unreadable(range) => {
                 // These bytes may have closed the segment.
                 is_closed = true;
                 damage.push((range.start, format!("{} bytes are unreadable; {COST}", range.len())));
@@ -95,7 +95,7 @@ impl Log {
             damage.push((scanner.size, format!("the file is cut off; {COST}")));
         }
         self.begin_segment(name.number);
-        self.newest = Segment { name, len, is_damaged: !damage.is_empty() };
+        self.newest = LogSegment { name, len, is_damaged: !damage.is_empty() };
         if self.newest.is_damaged {
             self.damaged_until = name.number + 1;
         }
@@ -109,10 +109,10 @@ impl Log {
 fn find_end(scanner: &mut Scanner<'_>, known_end: u32, disk: &Disk, file: &str) -> Result<u32, StoreError> {
     let (mut synced, mut ends, mut faults, mut last_entry) = (known_end, Vec::new(), Vec::new(), 0);
     scanner.scan(known_end..u32::MAX, |found| match found {
-        Found::Entry(offset, entry) => {
+        SegmentItem::Entry(offset, entry) => {
             last_entry = offset + entry.len;
             match entry.value {
-                Some(value) if entry.kind == Kind::Commit && value.len() == 4 => {
+                Some(value) if entry.kind == LogEntryKind::Commit && value.len() == 4 => {
                     synced = synced.max(word(value, 0).min(offset));
                     ends.push(last_entry);
                 }
@@ -120,7 +120,7 @@ fn find_end(scanner: &mut Scanner<'_>, known_end: u32, disk: &Disk, file: &str) 
                 None => faults.push(offset),
             }
         }
-        Found::Unreadable(range) => faults.push(range.end - 1),
+        SegmentItem::Unreadable(range) => faults.push(range.end - 1),
     })?;
     let fault = faults.into_iter().find(|fault| *fault >= synced).unwrap_or(u32::MAX);
     let whole = ends.iter().copied().filter(|end| *end <= fault).fold(synced, u32::max);

@@ -3,7 +3,7 @@
 use std::io;
 use std::ops::Range;
 
-use super::entry::{Entry, HEAD, Head};
+use super::entry::{HEAD, LogEntry, LogEntryHead};
 use crate::machine::files::File;
 use crate::store::StoreError;
 use crate::store::disk::Disk;
@@ -13,9 +13,9 @@ use crate::store::names::LogName;
 const WINDOW: usize = 256 << 10;
 
 /// A part of a segment.
-pub enum Found<'a> {
+pub enum SegmentItem<'a> {
     /// An entry at this offset.
-    Entry(u32, Entry<'a>),
+    Entry(u32, LogEntry<'a>),
     /// Bytes that are no entry.
     Unreadable(Range<u32>),
 }
@@ -42,7 +42,11 @@ impl<'a> Scanner<'a> {
     }
 
     /// Calls `visit` with each part that begins in `range`. Returns the offset where the next part begins.
-    pub fn scan(&mut self, range: Range<u32>, mut visit: impl FnMut(Found<'_>)) -> Result<u32, StoreError> {
+    pub fn scan(
+        &mut self,
+        range: Range<u32>,
+        mut visit: impl FnMut(SegmentItem<'_>),
+    ) -> Result<u32, StoreError> {
         let (mut at, end) = (range.start, range.end.min(self.size));
         let mut sound_until = at;
         while at < end {
@@ -54,28 +58,28 @@ impl<'a> Scanner<'a> {
             let next = at + bytes.len() as u32;
             if let Some(entry) = head.entry(bytes) {
                 if sound_until < at {
-                    visit(Found::Unreadable(sound_until..at));
+                    visit(SegmentItem::Unreadable(sound_until..at));
                 }
-                visit(Found::Entry(at, entry));
+                visit(SegmentItem::Entry(at, entry));
                 sound_until = next;
             }
             at = next;
         }
         if sound_until < at {
-            visit(Found::Unreadable(sound_until..at));
+            visit(SegmentItem::Unreadable(sound_until..at));
         }
         Ok(at)
     }
 
     /// Returns the entry at an offset, if there is one.
-    pub fn entry(&mut self, at: u32) -> Result<Option<Entry<'_>>, StoreError> {
+    pub fn entry(&mut self, at: u32) -> Result<Option<LogEntry<'_>>, StoreError> {
         let Some(head) = self.head(at)? else { return Ok(None) };
         Ok(head.entry(self.bytes(at, head.len())?))
     }
 
-    fn head(&mut self, at: u32) -> Result<Option<Head>, StoreError> {
+    fn head(&mut self, at: u32) -> Result<Option<LogEntryHead>, StoreError> {
         let salt = self.name.salt;
-        Ok(Head::decode(self.bytes(at, HEAD)?, salt, at))
+        Ok(LogEntryHead::decode(self.bytes(at, HEAD)?, salt, at))
     }
 
     /// Returns `len` bytes from an offset on, or fewer at the end of the file.

@@ -13,10 +13,10 @@ use bytes::Bytes;
 
 use self::fake_disk::FakeDisk;
 use super::tests::Place;
-use super::{Changes, StateFile, StoreError, Sync, Table, check};
+use super::{StateFile, StoreChanges, StoreError, StoreTable, Sync, check};
 
-const ONE: Table = Table("one");
-const TWO: Table = Table("two");
+const ONE: StoreTable = StoreTable("one");
+const TWO: StoreTable = StoreTable("two");
 
 /// Random numbers from a seed (SplitMix64).
 pub struct Random(u64);
@@ -42,8 +42,8 @@ impl Random {
     }
 
     /// Returns changes whose values have up to `size` bytes, and whose blocks up to eight times as many.
-    fn changes(&mut self, size: usize) -> Changes {
-        let mut changes = Changes::default();
+    fn changes(&mut self, size: usize) -> StoreChanges {
+        let mut changes = StoreChanges::default();
         for _ in 0..=self.below(12) {
             let (table, key, len) = ([ONE, TWO][self.below(2)], [self.below(20) as u8], self.below(size));
             match self.below(10) {
@@ -60,7 +60,7 @@ impl Random {
 /// The content of a state file.
 #[derive(Clone, Default, PartialEq, Eq)]
 struct Model {
-    values: BTreeMap<(Table, Vec<u8>), Vec<u8>>,
+    values: BTreeMap<(StoreTable, Vec<u8>), Vec<u8>>,
     blocks: BTreeMap<u64, Bytes>,
 }
 
@@ -85,7 +85,7 @@ impl Model {
         Model::of(&state)
     }
 
-    fn apply(&mut self, changes: &Changes) {
+    fn apply(&mut self, changes: &StoreChanges) {
         for (table, key, value) in changes.iter() {
             self.values.remove(&(table, key.to_vec()));
             self.values.extend(value.map(|value| ((table, key.to_vec()), value.to_vec())));
@@ -96,14 +96,14 @@ impl Model {
         }
     }
 
-    fn write(&mut self, state: &StateFile, changes: &Changes) {
+    fn write(&mut self, state: &StateFile, changes: &StoreChanges) {
         state.write(changes).unwrap();
         self.apply(changes);
     }
 }
 
-fn changes(fill: impl FnOnce(&mut Changes)) -> Changes {
-    let mut changes = Changes::default();
+fn changes(fill: impl FnOnce(&mut StoreChanges)) -> StoreChanges {
+    let mut changes = StoreChanges::default();
     fill(&mut changes);
     changes
 }

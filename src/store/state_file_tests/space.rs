@@ -2,12 +2,17 @@
 
 use super::fake_disk::Step;
 use super::{FakeDisk, Model, ONE, Random, changes, tidy};
-use crate::store::{Changes, StateFile};
+use crate::store::{StateFile, StoreChanges};
 
 const BLOCK: usize = 256 << 10;
 
 /// Writes batches until one fails, and returns that one. Then another program takes the last bytes.
-fn fill(disk: &FakeDisk, state: &StateFile, model: &mut Model, add: impl Fn(&mut Changes, u64)) -> Changes {
+fn fill(
+    disk: &FakeDisk,
+    state: &StateFile,
+    model: &mut Model,
+    add: impl Fn(&mut StoreChanges, u64),
+) -> StoreChanges {
     let mut batches = (0..).map(|number| changes(|it| add(it, number)));
     let refused = batches.find(|batch| state.write(batch).map(|()| model.apply(batch)).is_err()).unwrap();
     assert!(state.write(&refused).unwrap_err().to_string().contains("make room on the disk"));
@@ -81,7 +86,7 @@ fn removed_blocks_make_room_although_their_batch_does_not_fit() {
 #[test]
 fn keys_are_removed_from_a_full_volume_and_their_space_comes_back() {
     let (disk, mut model) = (FakeDisk::with_capacity(8 << 20), Model::default());
-    let put = |it: &mut Changes, key: u64| it.put(ONE, &key.to_be_bytes(), vec![1; 30_000]);
+    let put = |it: &mut StoreChanges, key: u64| it.put(ONE, &key.to_be_bytes(), vec![1; 30_000]);
     let refused = fill(&disk, &disk.start().unwrap(), &mut model, put);
     let state = disk.start().unwrap();
     assert!(state.write(&refused).is_err(), "the reserve is not for new values");

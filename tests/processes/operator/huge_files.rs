@@ -5,7 +5,7 @@ use std::io::{BufWriter, Write};
 use std::process::{Command, Stdio};
 
 use rumormq::access::password::PasswordVerifier;
-use rumormq::text_file::Kind;
+use rumormq::text_file::TextFileKind;
 use support::certificates::Authority;
 use support::directory::Directory;
 
@@ -125,8 +125,8 @@ fn long_files_at_their_limits_are_loaded() {
         assert_eq!(code, Some(0), "{arguments}: {said}");
     };
     let hash = PasswordVerifier::hash(b"secret").expect("hashed");
-    let name_len = Kind::PASSWORDS.max_len() / Kind::MAX_USERS - hash.len() - 2;
-    loads("check --password-file FILE", "", Kind::MAX_USERS, &|number| {
+    let name_len = TextFileKind::PASSWORDS.max_len() / TextFileKind::MAX_USERS - hash.len() - 2;
+    loads("check --password-file FILE", "", TextFileKind::MAX_USERS, &|number| {
         format!("{number:0name_len$}:{hash}\n")
     });
     let device = |number| {
@@ -135,5 +135,5 @@ fn long_files_at_their_limits_are_loaded() {
     loads("check --acl-file FILE", "", 1_000_000, &device);
     let import = format!("import emqx FILE --password-file {}", files.path("users"));
     let user = |number| format!("{number:040},{number:064x},{number:016x}\n");
-    loads(&import, "user_id,password_hash,salt\n", Kind::MAX_USERS - 1, &user);
+    loads(&import, "user_id,password_hash,salt\n", TextFileKind::MAX_USERS - 1, &user);
 }

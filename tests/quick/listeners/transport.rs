@@ -7,7 +7,7 @@ use std::sync::Arc;
 use rumormq::broker::Limits;
 use rumormq::codec::packet::Connect;
 use rumormq::net::tls::{ClientCertificates, Tls, TlsFiles};
-use rumormq::net::{PageOrigins, Protocol};
+use rumormq::net::{ClientProtocol, PageOrigins};
 use rumormq::pki::tls_cryptography;
 use support::certificates::{Authority, Identity};
 use support::client::{Client, Stream, tcp};
@@ -96,9 +96,9 @@ impl Listening {
         };
         let tls = Arc::new(Tls::load(files).expect("files as they should be"));
         let protocols = [
-            Protocol::Mqtts(tls.clone()),
-            Protocol::Ws(origins.clone()),
-            Protocol::Wss(tls.clone(), origins),
+            ClientProtocol::Mqtts(tls.clone()),
+            ClientProtocol::Ws(origins.clone()),
+            ClientProtocol::Wss(tls.clone(), origins),
         ];
         let [mqtts, ws, wss] = protocols.map(|protocol| node.listens(protocol));
         let addresses = [node.address, mqtts, ws, wss];

@@ -12,9 +12,9 @@ use std::time::{Duration, Instant, SystemTime};
 use parking_lot::Mutex;
 use rumormq::emulation::EndId;
 use rumormq::machine::files::Files;
-use rumormq::machine::mdns::Service;
+use rumormq::machine::mdns::MdnsService;
 use rumormq::machine::socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
-use rumormq::machine::{Pending, Simulated, clock};
+use rumormq::machine::{Simulated, SimulatedFuture, clock};
 use tokio::io::ReadBuf;
 use tokio::time::sleep;
 
@@ -82,7 +82,7 @@ impl Simulated for System {
         Ok(Box::new(TcpPort(self.clone(), address.port())))
     }
 
-    fn connect(&self, address: SocketAddr) -> Pending<io::Result<Arc<dyn SimulatedStream>>> {
+    fn connect(&self, address: SocketAddr) -> SimulatedFuture<io::Result<Arc<dyn SimulatedStream>>> {
         let system = self.clone();
         Box::pin(async move {
             for attempt in 0..7 {
@@ -108,7 +108,7 @@ impl Simulated for System {
         Vec::from_iter(self.network.lock().leases.get(&self.host).copied())
     }
 
-    fn exchange_services(&self, own: &[Service]) -> Vec<Service> {
+    fn exchange_services(&self, own: &[MdnsService]) -> Vec<MdnsService> {
         self.network.lock().exchange_services(self.host, own)
     }
 
@@ -116,7 +116,7 @@ impl Simulated for System {
         Box::new(Mounted::new(self.hardware.disk.clone()))
     }
 
-    fn disk_done(&self) -> Pending<()> {
+    fn disk_done(&self) -> SimulatedFuture<()> {
         let disk = self.hardware.disk.clone();
         if !disk.lock().take_needs_medium() {
             return Box::pin(sleep(Duration::from_millis(1)));

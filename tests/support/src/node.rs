@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use rumormq::access::{Access, AccessConfig};
 use rumormq::broker::{Broker, Extras, Limits};
 use rumormq::codec::packet::Connect;
-use rumormq::net::{Admission, Listener, Protocol, TrustedProxies};
+use rumormq::net::{ClientProtocol, ConnectionAdmission, Listener, TrustedProxies};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::runtime::Runtime;
 
@@ -17,7 +17,7 @@ use super::client::{Client, PATIENCE, V311, connect};
 pub struct Node {
     pub broker: Arc<Broker>,
     pub address: SocketAddr,
-    admission: Arc<Admission>,
+    admission: Arc<ConnectionAdmission>,
 }
 
 /// Number of panics in the brokers' threads. Nothing that a client sends may cause one.
@@ -48,14 +48,14 @@ pub fn runtime() -> &'static Runtime {
     })
 }
 
-fn listen(protocol: Protocol, admission: &Arc<Admission>) -> SocketAddr {
+fn listen(protocol: ClientProtocol, admission: &Arc<ConnectionAdmission>) -> SocketAddr {
     let _guard = runtime().enter();
     let any_port = "127.0.0.1:0".parse().expect("an address");
     let name = match protocol {
-        Protocol::Mqtt => "mqtt",
-        Protocol::Mqtts(_) => "mqtts",
-        Protocol::Ws(_) => "ws",
-        Protocol::Wss(..) => "wss",
+        ClientProtocol::Mqtt => "mqtt",
+        ClientProtocol::Mqtts(_) => "mqtts",
+        ClientProtocol::Ws(_) => "ws",
+        ClientProtocol::Wss(..) => "wss",
     };
     let listener = Listener::bind(name.into(), any_port, protocol).expect("a free port");
     let address = listener.address();
@@ -91,12 +91,12 @@ impl Node {
 
     fn with_broker(broker: Broker, proxies: TrustedProxies) -> Node {
         let broker = Arc::new(broker);
-        let admission = Admission::new(broker.clone(), proxies);
-        Node { broker, address: listen(Protocol::Mqtt, &admission), admission }
+        let admission = ConnectionAdmission::new(broker.clone(), proxies);
+        Node { broker, address: listen(ClientProtocol::Mqtt, &admission), admission }
     }
 
     /// Opens another listener, for clients that use `protocol`.
-    pub fn listens(&self, protocol: Protocol) -> SocketAddr {
+    pub fn listens(&self, protocol: ClientProtocol) -> SocketAddr {
         listen(protocol, &self.admission)
     }
 

@@ -6,13 +6,13 @@ use std::time::Instant;
 
 use ::chitchat::{Chitchat, ChitchatId, NodeState};
 
-use super::{Driver, Known};
+use super::{KnownMember, MembershipDriver};
 use crate::IncarnationId;
-use crate::chitchat::observer::{Liveness, Sighting};
+use crate::chitchat::observer::{Liveness, MemberSighting};
 use crate::chitchat::{generation, session};
 use crate::probe::{Health, MemberId, WayKind};
 
-impl Driver {
+impl MembershipDriver {
     /// Takes over the application's present ways.
     pub(super) fn read_ways(&mut self, now: Instant) {
         let ways = self
@@ -50,7 +50,7 @@ impl Driver {
         self.add_members(&states, now);
         self.follow_detector(None, now);
         self.is_stale = false;
-        let sightings = states.into_iter().map(|(id, incarnation_id, state)| Sighting {
+        let sightings = states.into_iter().map(|(id, incarnation_id, state)| MemberSighting {
             replica: incarnation_id,
             generation: state.chitchat_id().generation_id,
             health: self.health(id),
@@ -59,7 +59,7 @@ impl Driver {
             keys: state,
         });
         let sightings = Vec::from_iter(sightings);
-        let hash = |it: &Sighting| {
+        let hash = |it: &MemberSighting| {
             MemberId::of(&it.replica).hash_with(it.version << 1 | u64::from(it.health.is_live()))
         };
         self.hash = sightings.iter().fold(0, |all, sighting| all ^ hash(sighting) as u32);
@@ -84,7 +84,7 @@ impl Driver {
             states.iter().map(|(id, incarnation_id, _)| (&incarnation_id.name, *id)).collect();
         for (id, incarnation_id, state) in states.iter().filter(|(id, ..)| *id != self.me) {
             let ChitchatId { generation_id, gossip_advertise_addr: address, .. } = *state.chitchat_id();
-            self.members.entry(*id).or_insert_with(|| Known {
+            self.members.entry(*id).or_insert_with(|| KnownMember {
                 incarnation_id: incarnation_id.clone(),
                 address,
                 trickles: Default::default(),

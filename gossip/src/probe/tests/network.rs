@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use crate::probe::{Detector, DetectorEvent, Health, Hop, MemberId, Packet, Summary, Way, WayKind};
+use crate::probe::{
+    Detector, DetectorEvent, Health, Hop, MemberConnection, MemberId, ProbePacket, StateHashes, WayKind,
+};
 
 pub struct Network {
     pub nodes: Vec<Detector>,
@@ -15,13 +17,13 @@ pub struct Network {
     /// The pairs of sender and receiver between which nothing passes.
     pub cut: BTreeSet<(usize, usize)>,
     /// All packets, each with its sender and its receiver.
-    pub sent: Vec<(usize, usize, Packet)>,
+    pub sent: Vec<(usize, usize, ProbePacket)>,
     /// All verdicts of death: the time, the judging node and the dead one.
     pub deaths: Vec<(Instant, usize, usize)>,
     /// The time until which each node stands still.
     pub paused: Vec<Instant>,
     due: Vec<Instant>,
-    in_flight: BTreeMap<(Instant, u64), (usize, usize, bool, Packet)>,
+    in_flight: BTreeMap<(Instant, u64), (usize, usize, bool, ProbePacket)>,
     random: u64,
 }
 
@@ -68,7 +70,11 @@ impl Network {
             let is_relay = is_edge(one, other);
             let kind = if is_relay { WayKind::Link } else { WayKind::Path };
             let (node, id) = (&mut network.nodes[one], network.ids[other]);
-            node.handle_way(id, Some(Way { id: 1, kind, is_relay, round_trip: Duration::ZERO }), network.now);
+            node.handle_way(
+                id,
+                Some(MemberConnection { id: 1, kind, is_relay, round_trip: Duration::ZERO }),
+                network.now,
+            );
             node.members.get_mut(&id).unwrap().answers_since.take_if(|_| !is_relay);
         }
         network
@@ -111,12 +117,12 @@ impl Network {
         panic!("a detector is in a busy loop");
     }
 
-    pub fn deliver(&mut self, from: usize, to: usize, is_datagram: bool, packet: Packet) {
+    pub fn deliver(&mut self, from: usize, to: usize, is_datagram: bool, packet: ProbePacket) {
         if self.paused[to] > self.now {
             let key = (self.paused[to], self.draw());
             self.in_flight.insert(key, (from, to, is_datagram, packet));
         } else {
-            self.nodes[to].handle_packet(packet, is_datagram, &Summary::default, self.now);
+            self.nodes[to].handle_packet(packet, is_datagram, &StateHashes::default, self.now);
             self.carry_out(to, Some((from, is_datagram)));
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::{Detector, Health, Hop, MemberId, Summary};
+use rumormq_gossip::probe::{Detector, Health, Hop, MemberId, StateHashes};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use crate::scale::traffic::size;
@@ -36,7 +36,7 @@ pub fn idle_bytes_a_second(nodes: usize) -> f64 {
         while let Some((from, host, packet)) = inputs.pop_front() {
             let (detector, due) = detectors.get_mut(&host).expect("is a member");
             match packet {
-                Some(packet) => detector.handle_packet(packet, true, &Summary::default, now),
+                Some(packet) => detector.handle_packet(packet, true, &StateHashes::default, now),
                 None => detector.handle_timeout(now),
             }
             while detector.poll_event().is_some() {}

@@ -14,9 +14,12 @@ fn naming(id: &str) -> String {
     token(&json!({"alg": "HS256", "kid": id}), &json!({"sub": "alice"}), SECRET)
 }
 
-fn begin(check: &JwtCheck, token: &str) -> Verdict {
-    let credentials =
-        Credentials { client_id: "c", password: Some(token.as_bytes()), ..Credentials::default() };
+fn begin(check: &JwtCheck, token: &str) -> AccessVerdict {
+    let credentials = ClientCredentials {
+        client_id: "c",
+        password: Some(token.as_bytes()),
+        ..ClientCredentials::default()
+    };
     check.check(credentials).expect("a token")
 }
 
@@ -35,10 +38,10 @@ async fn clients_with_a_new_key_wait_until_it_is_fetched_also_beside_a_key_file(
         assert!(remote.wanted().now_or_never().is_some());
         remote.handle_fetched(set(&["new"]));
         for verdict in waiting {
-            let Verdict::Hashing(waiting) = verdict else { panic!("it does not wait") };
+            let AccessVerdict::Hashing(waiting) = verdict else { panic!("it does not wait") };
             assert_eq!(waiting.await, Ok(Identity::user("alice".into())));
         }
-        assert!(matches!(begin(&check, &naming("old")), Verdict::Denied(Denial::Token(_))));
+        assert!(matches!(begin(&check, &naming("old")), AccessVerdict::Denied(Denial::Token(_))));
         assert!(remote.wanted().now_or_never().is_none(), "the issuer was asked a moment ago");
         assert!(remote.ask(clock::now() + Duration::from_secs(30)));
     }
@@ -49,15 +52,15 @@ async fn a_client_is_not_blamed_while_its_key_is_away() {
     let (check, remote) = fetched(keys(b"another secret"));
     let step = check.begin("c").step(Some(naming("new").as_bytes()));
     assert_eq!(step, AuthStep::Refused(Denial::NoKeys));
-    let Verdict::Hashing(waiting) = begin(&check, &naming("new")) else { panic!("it does not wait") };
+    let AccessVerdict::Hashing(waiting) = begin(&check, &naming("new")) else { panic!("it does not wait") };
     assert_eq!(waiting.await, Err(Denial::NoKeys), "the issuer hangs");
     remote.handle_fetched(None);
     for token in [naming("new"), token(&json!({"alg": "HS256"}), &json!({}), b"a new secret")] {
-        assert!(matches!(begin(&check, &token), Verdict::Denied(Denial::NoKeys)));
+        assert!(matches!(begin(&check, &token), AccessVerdict::Denied(Denial::NoKeys)));
     }
-    assert!(matches!(begin(&check, &naming("old")), Verdict::Known(_)), "the former keys stay");
+    assert!(matches!(begin(&check, &naming("old")), AccessVerdict::Known(_)), "the former keys stay");
     let forged = token(&json!({"alg": "HS256", "kid": "old"}), &json!({}), b"a guess");
-    assert!(matches!(begin(&check, &forged), Verdict::Denied(Denial::Token(TokenFault::Signature))));
+    assert!(matches!(begin(&check, &forged), AccessVerdict::Denied(Denial::Token(TokenFault::Signature))));
 }
 
 #[test]
@@ -65,7 +68,7 @@ fn a_set_without_keys_withdraws_all_and_other_text_is_no_set() {
     let (check, remote) = fetched(JwtConfig::default());
     assert!(remote.ask(clock::now()));
     remote.handle_fetched(set(&[]));
-    assert!(matches!(begin(&check, &naming("old")), Verdict::Denied(Denial::NoKeys)));
+    assert!(matches!(begin(&check, &naming("old")), AccessVerdict::Denied(Denial::NoKeys)));
     for text in [SECRET, b"{}", b"{\"error\": \"busy\"}", b"[]", b""] {
         assert!(JwtKeys::parse_set(text).is_err());
     }

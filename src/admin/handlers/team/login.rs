@@ -14,7 +14,7 @@ use zeroize::Zeroizing;
 
 use crate::access::password::hashing::Hashing;
 use crate::access::{Denial, network_of};
-use crate::admin::authorization::{LOGIN_COOKIE, Proof, Requester};
+use crate::admin::authorization::{CredentialProof, LOGIN_COOKIE, Requester};
 use crate::admin::body::{json, whole_of};
 use crate::admin::handlers::confirmation::{confirm_access, confirmed};
 use crate::admin::handlers::users::hash;
@@ -52,7 +52,7 @@ pub(in crate::admin) async fn log_in(
     let (operator, login) = shared.logins.check(&*node, &requester, &name, password).await?;
     requester.begins("");
     let former = match &requester.principal().proof {
-        Proof::Login(former, _) if former.id != operator.id => Some(cookie(&requester, former, "")),
+        CredentialProof::Login(former, _) if former.id != operator.id => Some(cookie(&requester, former, "")),
         _ => None,
     };
     let cookies = AppendHeaders(former.into_iter().chain([cookie(&requester, &operator, &login)]));
@@ -63,7 +63,7 @@ pub(in crate::admin) async fn log_out(
     State(shared): ApiView,
     requester: Requester,
 ) -> Result<Response, ApiError> {
-    let Proof::Login(operator, login) = &requester.principal().proof else {
+    let CredentialProof::Login(operator, login) = &requester.principal().proof else {
         return Err(ApiError::bad_request("the request has no login"));
     };
     requester.begins("");
@@ -80,8 +80,8 @@ pub(in crate::admin) async fn set_password(
     let (PasswordRequest { password, current }, node) =
         (secret_json(body).await?, inspection::of(&shared.view)?);
     let name = match (&requester.principal().proof, current) {
-        (Proof::Token(operator), _) => operator.name.clone(),
-        (Proof::Login(operator, _), Some(current)) => {
+        (CredentialProof::Token(operator), _) => operator.name.clone(),
+        (CredentialProof::Login(operator, _), Some(current)) => {
             shared.logins.check(&*node, &requester, &operator.name, current).await?.0.name
         }
         _ => {

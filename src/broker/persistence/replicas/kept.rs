@@ -20,7 +20,7 @@ use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_of;
 use crate::custody::{ReplicaHead, ReplicaId, ReplicaStage, ReplicaSummary};
-use crate::store::{Changes, Key, PackedMap, StateFile, StoreError, Table};
+use crate::store::{PackedMap, StateFile, StoreChanges, StoreError, StoreKey, StoreTable};
 use crate::thin::ThinSort;
 
 /// How many bytes of other nodes' replicas this node passes on to its own keeper with one batch.
@@ -44,7 +44,7 @@ pub struct HeldReplicas {
     passed: BTreeMap<ReplicaId, Option<Box<[u8]>>>,
     /// Pending disk writes for replicas' metadata and for dropped replicas; each replica tracks its own entries. `None`
     /// without a disk.
-    for_disk: Option<Changes>,
+    for_disk: Option<StoreChanges>,
     /// The keys of dropped replicas that have still to be deleted from the disk.
     dropped: BTreeMap<ReplicaId, PackedMap>,
     /// The replicas that this process has been receiving directly from their nodes, and has not merely restored from
@@ -84,7 +84,7 @@ impl ReplicatedStates {
                 _ => *unreadable += 1,
             }
         })?;
-        kept.for_disk = Some(Changes::default());
+        kept.for_disk = Some(StoreChanges::default());
         Ok(())
     }
 
@@ -102,7 +102,7 @@ impl ReplicatedStates {
     /// Takes the replicas' changes for the disk, and the encoded changes for this node's keeper. With `with_full_sync`,
     /// the latter include the next part of the replicas that are being passed on. Also returns whether such a transfer
     /// was incomplete.
-    pub(in crate::broker) fn take_unsaved(&self, with_full_sync: bool) -> (Changes, Vec<u8>, bool) {
+    pub(in crate::broker) fn take_unsaved(&self, with_full_sync: bool) -> (StoreChanges, Vec<u8>, bool) {
         let mut kept = self.lock();
         let is_filling = kept.passed.values().any(Option::is_some);
         if with_full_sync && is_filling {
@@ -220,7 +220,7 @@ impl HeldReplicas {
         for ReplicatedChange(place, key, value) in changes {
             match place == const { place_of(KEPT) } {
                 true => self.apply_passed(id, key, value),
-                false => self.set(id, Key::joined(&[place], key), value),
+                false => self.set(id, StoreKey::joined(&[place], key), value),
             }
         }
         Ok(true)
@@ -245,10 +245,10 @@ impl HeldReplicas {
     }
 
     /// Gives a key of a replica a value, or removes it.
-    pub fn set(&mut self, id: ReplicaId, key: Key, value: Option<&[u8]>) {
+    pub fn set(&mut self, id: ReplicaId, key: StoreKey, value: Option<&[u8]>) {
         if let Some(replica) = self.replicas.get_mut(&id) {
             if self.passed.contains_key(&id) {
-                append(&mut self.for_keeper, KEPT, &Key::joined(&id.to_be_bytes(), &key), value);
+                append(&mut self.for_keeper, KEPT, &StoreKey::joined(&id.to_be_bytes(), &key), value);
             }
             replica.set(key, value, true);
         }
@@ -260,7 +260,7 @@ impl HeldReplicas {
         while max > 0 && !keys.is_empty() {
             max = max.saturating_sub(keys.remove_first(|entry| {
                 if entry.flags & ON_DISK != 0 {
-                    changes.remove(KEPT, &Key::joined(&id.to_be_bytes(), entry.key));
+                    changes.remove(KEPT, &StoreKey::joined(&id.to_be_bytes(), entry.key));
                 }
             }));
         }
@@ -369,11 +369,12 @@ impl HeldReplicas {
     }
 
     /// Removes all entries of a replica, except those of the tables in `but`.
-    pub fn clear(&mut self, id: ReplicaId, but: &[Table]) {
+    pub fn clear(&mut self, id: ReplicaId, but: &[StoreTable]) {
         self.replicas.get(&id).inspect(|replica| self.blocks.lend(replica.runs.blocks().map(BlockRef::name)));
         let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&key_in(*table, &[])));
         let all = self.replicas.get(&id).into_iter().flat_map(|replica| replica.after(&[]));
-        let keys: Vec<Key> = all.map(|(key, _)| key).filter(|key| !stays(key)).map(Key::from).collect();
+        let keys: Vec<StoreKey> =
+            all.map(|(key, _)| key).filter(|key| !stays(key)).map(StoreKey::from).collect();
         keys.into_iter().for_each(|key| self.set(id, key, None));
     }
 
@@ -416,9 +417,9 @@ impl HeldReplicas {
     }
 }
 
-fn take_unwritten(id: ReplicaId, replica: &mut ReplicatedState, changes: &mut Changes) {
+fn take_unwritten(id: ReplicaId, replica: &mut ReplicatedState, changes: &mut StoreChanges) {
     replica.take_unwritten(|key, value| {
-        changes.set(KEPT, &Key::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
+        changes.set(KEPT, &StoreKey::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
     });
 }
 

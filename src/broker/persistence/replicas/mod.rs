@@ -28,18 +28,18 @@ use super::shares::{SHARED_RUNS, SHARES};
 use super::wills::{SavedWill, WILLS};
 use crate::broker::record::SessionHead;
 use crate::cluster::replicas::ReplicaScope;
-use crate::store::{Changes, Table};
+use crate::store::{StoreChanges, StoreTable};
 pub use kept::HeldReplicas;
 pub(in crate::broker) use kept::ReplicatedStates;
 
 /// The table of the replicas on this node. A key is the replica's number, the index of a table in [`TABLES`], and a key
 /// in that table. The replica's number alone is the key of its metadata.
-const KEPT: Table = Table("kept");
+const KEPT: StoreTable = StoreTable("kept");
 /// A table that only replicas have: the client and the claim of each will that the keeper has published, by session
 /// number.
-const PUBLISHED: Table = Table("published");
+const PUBLISHED: StoreTable = StoreTable("published");
 /// A table that exists only in batches sent to the keeper: new blocks of message bodies, by name.
-const BLOCKS: Table = Table("blocks");
+const BLOCKS: StoreTable = StoreTable("blocks");
 /// The key in [`BATCHES`] that marks a replica that has only wills ([`ReplicaScope::Wills`]).
 const ONLY_WILLS: &[u8] = &[];
 /// The key in [`BATCHES`] that marks a replica whose keeper was receiving its changes until the replicated node fell
@@ -48,7 +48,7 @@ const FOLLOWED: &[u8] = &[0];
 
 /// The tables that are replicated to the keeper. A change names its table by the index here, and link protocol 4 knows
 /// the first seven. Retained messages are left out, because every node has them.
-const TABLES: [Table; 19] = [
+const TABLES: [StoreTable; 19] = [
     SESSIONS,
     PROGRESS,
     QUEUED,
@@ -80,12 +80,12 @@ struct ReplicatedChange<'a>(
 );
 
 /// Returns whether any of these changes is in a table that is replicated to the keeper.
-pub(super) fn are_replicated(changes: &Changes) -> bool {
+pub(super) fn are_replicated(changes: &StoreChanges) -> bool {
     TABLES.iter().any(|table| changes.has(*table))
 }
 
 /// Encodes the changes within `scope` for the keeper. Changes of the replicas that this node holds are left out.
-pub fn write_changes(changes: &Changes, scope: ReplicaScope) -> Vec<u8> {
+pub fn write_changes(changes: &StoreChanges, scope: ReplicaScope) -> Vec<u8> {
     let mut bytes = Vec::new();
     for (table, key, value) in changes.iter().filter(|(table, ..)| *table != KEPT) {
         match scope {
@@ -111,7 +111,7 @@ pub fn write_blocks(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
     blocks.iter().for_each(|(name, block)| append(bytes, BLOCKS, &name.to_be_bytes(), Some(block)));
 }
 
-fn append(bytes: &mut Vec<u8>, table: Table, key: &[u8], value: Option<&[u8]>) {
+fn append(bytes: &mut Vec<u8>, table: StoreTable, key: &[u8], value: Option<&[u8]>) {
     let place = place_of(table);
     if place < u8::MAX {
         *bytes = write_after(std::mem::take(bytes), &ReplicatedChange(place, key, value));
@@ -125,7 +125,7 @@ fn will_of(session: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Returns the index of a table in [`TABLES`], or `u8::MAX`.
-const fn place_of(table: Table) -> u8 {
+const fn place_of(table: StoreTable) -> u8 {
     let mut place = 0;
     while place < TABLES.len() {
         if TABLES[place].0.eq_ignore_ascii_case(table.0) {

@@ -24,9 +24,9 @@ use crate::broker::record::{SessionHead, SessionImage};
 use crate::custody::{Outdated, ReplicaHead, SessionStreamPosition};
 use crate::machine::clock::Clocks;
 use crate::message::Message;
-use crate::session::image::Accept;
-use crate::session::version::Version;
-use crate::store::{Key, PackedMap, Table};
+use crate::session::image::MessageAcceptor;
+use crate::session::version::SessionVersion;
+use crate::store::{PackedMap, StoreKey, StoreTable};
 use crate::topic::SubscriptionFilter;
 
 /// The replica of another node: that node's store entries, with an index of its sessions.
@@ -37,7 +37,7 @@ pub struct ReplicatedState {
     values: PackedMap,
     /// The keys to write and the keys to remove at the next write to the keeper's disk. Most messages come and go
     /// between two such writes, and are never written. `None` without a disk.
-    unwritten: Option<(Vec<Key>, Vec<Key>)>,
+    unwritten: Option<(Vec<StoreKey>, Vec<StoreKey>)>,
     /// References to the blocks that hold the bodies of the replica's paged-out messages.
     pub runs: ReplicatedRuns,
     /// The number of the session and its claim, by client identifier.
@@ -61,8 +61,8 @@ const RUN_TABLES: [u8; 4] =
     [place_of(RUNS), place_of(BUFFERED_RUNS), place_of(INHERITED_RUNS), place_of(SHARED_RUNS)];
 
 /// Returns the key of a table's entry within a replica: the table's index, followed by `key`.
-pub fn key_in(table: Table, key: &[u8]) -> Key {
-    Key::joined(&[place_of(table)], key)
+pub fn key_in(table: StoreTable, key: &[u8]) -> StoreKey {
+    StoreKey::joined(&[place_of(table)], key)
 }
 
 /// Returns whether this key of a replica names a run (a paged-out range of messages) that belongs to a history.
@@ -90,7 +90,7 @@ impl ReplicatedState {
 
     /// Sets or removes an entry of the replica. `is_new` is `false` if the entry was read from this node's disk, and so
     /// need not be written.
-    pub fn set(&mut self, key: Key, value: Option<&[u8]>, is_new: bool) {
+    pub fn set(&mut self, key: StoreKey, value: Option<&[u8]>, is_new: bool) {
         let Some((&place, within)) = key.split_first() else { return };
         if RUN_TABLES.contains(&place) {
             self.runs.replace(&key, self.values.get(&key), value);
@@ -156,7 +156,7 @@ impl ReplicatedState {
 
     /// Returns a table's runs (paged-out ranges of messages) whose keys begin with `prefix`, each with its key. See
     /// [`ReplicatedRuns::link`].
-    pub fn runs(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], Run)> + use<'_> {
+    pub fn runs(&self, table: StoreTable, prefix: &[u8]) -> impl Iterator<Item = (&[u8], Run)> + use<'_> {
         self.values(table, prefix).filter_map(|(key, run)| Some((key, self.runs.link(run)?)))
     }
 
@@ -169,7 +169,7 @@ impl ReplicatedState {
 
     /// Returns the key of each run (paged-out range of messages) whose bodies this node keeps, in order, with the
     /// [bytes](ReplicatedRuns::cost) that they take.
-    pub fn costs_of_runs(&self) -> impl Iterator<Item = (Key, usize)> {
+    pub fn costs_of_runs(&self) -> impl Iterator<Item = (StoreKey, usize)> {
         let of_table = |table: u8| self.values.from(&[table]).take_while(move |run| run.key[0] == table);
         RUN_TABLES
             .into_iter()
@@ -218,16 +218,16 @@ impl ReplicatedState {
         }
     }
 
-    fn value(&self, table: Table, key: &[u8]) -> Option<&[u8]> {
+    fn value(&self, table: StoreTable, key: &[u8]) -> Option<&[u8]> {
         self.values.get(&key_in(table, key))
     }
 
-    fn read<T: DeserializeOwned>(&self, table: Table, key: &[u8]) -> Option<T> {
+    fn read<T: DeserializeOwned>(&self, table: StoreTable, key: &[u8]) -> Option<T> {
         postcard::from_bytes(self.value(table, key)?).ok()
     }
 
     /// Returns the keys and values of a table whose keys begin with `prefix`.
-    pub fn values(&self, table: Table, prefix: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
+    pub fn values(&self, table: StoreTable, prefix: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
         let prefix = key_in(table, prefix);
         let from = self.values.from(&prefix);
         from.take_while(move |entry| entry.key.starts_with(&prefix))
@@ -236,10 +236,10 @@ impl ReplicatedState {
 
     /// Returns all keys and values after this key, each with the index of its table.
     pub fn after(&self, key: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
-        self.values.from(&Key::joined(key, &[0])).map(|entry| (entry.key, entry.value))
+        self.values.from(&StoreKey::joined(key, &[0])).map(|entry| (entry.key, entry.value))
     }
 
-    pub fn has(&self, table: Table) -> bool {
+    pub fn has(&self, table: StoreTable) -> bool {
         self.values(table, &[]).next().is_some()
     }
 
@@ -257,7 +257,7 @@ impl ReplicatedState {
     pub fn claims(&self, client: &str) -> Option<(Stamp, Stamp)> {
         let (number, claim) = self.session_of(client)?;
         let progress = self.value(PROGRESS, &number.to_be_bytes()).and_then(read_progress);
-        let version = progress.map(|(_, version, _)| version).filter(Version::is_known);
+        let version = progress.map(|(_, version, _)| version).filter(SessionVersion::is_known);
         Some((claim, version.map_or(claim, |version| Stamp(version.rank.connected))))
     }
 
@@ -292,7 +292,7 @@ impl ReplicatedState {
     }
 
     /// Returns the keys of a client's session.
-    pub fn keys_of(&self, client: &str) -> Vec<Key> {
+    pub fn keys_of(&self, client: &str) -> Vec<StoreKey> {
         let Some(key) = self.session_of(client).map(|(number, _)| number.to_be_bytes()) else {
             return Vec::new();
         };
@@ -320,7 +320,7 @@ impl ReplicatedState {
     pub fn image(
         &self,
         client: &str,
-        accept: &dyn Accept,
+        accept: &dyn MessageAcceptor,
         live: &[u64],
         clocks: Clocks,
     ) -> Option<SessionImage> {
@@ -352,7 +352,10 @@ impl ReplicatedState {
     }
 
     /// Returns the values of a table whose keys are numbers.
-    pub fn numbered<T: DeserializeOwned>(&self, table: Table) -> impl Iterator<Item = (u64, T)> + use<'_, T> {
+    pub fn numbered<T: DeserializeOwned>(
+        &self,
+        table: StoreTable,
+    ) -> impl Iterator<Item = (u64, T)> + use<'_, T> {
         self.values(table, &[])
             .filter_map(|(key, value)| Some((read_number(key)?, postcard::from_bytes(value).ok()?)))
     }

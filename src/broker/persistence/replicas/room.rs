@@ -11,7 +11,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use super::replica::{ReplicatedState, is_of_history};
 use super::runs::backlog_of;
 use crate::broker::persistence::BrokerStorage;
-use crate::store::Key;
+use crate::store::StoreKey;
 use crate::thin::ThinSort;
 
 /// Replicas may always use the backlog budget divided by this number, however large the keeper's own backlogs are.
@@ -87,7 +87,7 @@ impl BrokerStorage {
         let mut replicas = self.replicas.lock().list();
         replicas.retain(|replica| replica.nodes.last().is_some_and(&answers));
         let mut kept = self.replicas.lock();
-        let mut backlogs: BTreeMap<_, VecDeque<(Key, usize)>> = BTreeMap::new();
+        let mut backlogs: BTreeMap<_, VecDeque<(StoreKey, usize)>> = BTreeMap::new();
         for id in replicas.iter().map(|replica| replica.id) {
             for (key, cost) in kept
                 .get(id)
@@ -95,7 +95,7 @@ impl BrokerStorage {
                 .flat_map(|replica| replica.costs_of_runs())
                 .filter(|it| may_go(&it.0))
             {
-                backlogs.entry((id, Key::from(backlog_of(&key)))).or_default().push_back((key, cost));
+                backlogs.entry((id, StoreKey::from(backlog_of(&key)))).or_default().push_back((key, cost));
             }
         }
         let sized =

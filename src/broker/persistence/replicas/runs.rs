@@ -8,7 +8,7 @@ use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
 use crate::backlog::{BlockRef, Blocks, Run};
-use crate::store::Key;
+use crate::store::StoreKey;
 
 /// The blocks of message bodies that one replica refers to. The replica itself holds the encoded runs (paged-out ranges
 /// of messages). The key of a run is the name of a backlog, followed by the number of the run's first message.
@@ -17,7 +17,7 @@ pub struct ReplicatedRuns {
     blocks: Arc<Blocks>,
     /// The blocks of message bodies that this keeper keeps, by name, each with the number of runs that refer to it.
     accepted: BTreeMap<u64, (BlockRef, usize)>,
-    declined: BTreeMap<Key, Run>,
+    declined: BTreeMap<StoreKey, Run>,
     /// The names of the blocks that had to be fetched. Some may have arrived since.
     missing: Vec<u64>,
 }
@@ -111,7 +111,7 @@ impl ReplicatedRuns {
     }
 
     /// Returns the runs (paged-out ranges of messages) whose bodies this keeper has no room for, sorted by key.
-    pub fn declined(&self) -> impl Iterator<Item = (&Key, &Run)> {
+    pub fn declined(&self) -> impl Iterator<Item = (&StoreKey, &Run)> {
         self.declined.iter()
     }
 }

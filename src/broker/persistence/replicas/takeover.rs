@@ -28,7 +28,7 @@ use crate::cluster::wire::custody::PublishedWill;
 use crate::custody::{ReplicaId, ReplicaStage};
 use crate::machine::clock::Clocks;
 use crate::message::PortableMessage;
-use crate::session::image::Accept;
+use crate::session::image::MessageAcceptor;
 
 impl BrokerStorage {
     /// Takes over the messages that a replica's node had still to forward to other nodes. See

@@ -5,25 +5,25 @@ use std::path::Path;
 use std::rc::Rc;
 
 use super::dynamic_security;
-use super::files::{self, Rewritten};
-use super::lines::{Line, Lines};
-use super::listeners::Unfit;
+use super::files::{self, RewrittenFile};
+use super::lines::{ConfLine, ConfLines};
+use super::listeners::ListenerSkipReason;
 use super::output::Output;
 use super::parts::is_loaded_by;
 use crate::access::acl::Acl;
-use crate::cli::failure::Failure;
-use crate::text_file::Kind;
+use crate::cli::failure::CommandFailure;
+use crate::text_file::TextFileKind;
 
 /// The content of a password file or an ACL file, with the line that has named it.
-pub(super) type Source = (Line, Rc<str>);
+pub(super) type ReferencedFile = (ConfLine, Rc<str>);
 
 /// The means by which a listener decides about its clients.
 #[derive(Clone, Default)]
 pub(super) struct Guards {
-    pub users: Option<Source>,
-    pub acl: Option<Source>,
+    pub users: Option<ReferencedFile>,
+    pub acl: Option<ReferencedFile>,
     /// The line of a plug-in that may decide anything.
-    pub unknown: Option<Line>,
+    pub unknown: Option<ConfLine>,
 }
 
 /// The plug-ins that come with Mosquitto and have a counterpart.
@@ -38,14 +38,14 @@ pub(super) enum PluginKind {
 
 /// All plug-ins, and the files that were read.
 pub(super) struct AccessSources {
-    plugins: Vec<(Line, Lines)>,
+    plugins: Vec<(ConfLine, ConfLines)>,
     /// By the places of their lines. Many listeners may have the same large file.
     read: HashMap<String, Guards>,
 }
 
 impl PluginKind {
     /// Returns the kind of the plug-in that a line loads, by the name of its file.
-    pub fn of(load: &Line) -> Option<PluginKind> {
+    pub fn of(load: &ConfLine) -> Option<PluginKind> {
         let path = load.before_comment().unwrap_or(&load.value);
         let name = path.rsplit(['/', '\\', ' ']).next()?.split('.').next()?;
         match name.strip_prefix("mosquitto_")? {
@@ -60,12 +60,12 @@ impl PluginKind {
 }
 
 impl AccessSources {
-    pub fn new(plugins: Vec<(Line, Lines)>) -> AccessSources {
+    pub fn new(plugins: Vec<(ConfLine, ConfLines)>) -> AccessSources {
         AccessSources { plugins, read: HashMap::new() }
     }
 
     /// Takes the lines of a listener that name files and plug-ins.
-    pub fn guards(&mut self, lines: &mut Lines, to: &mut Output) -> Result<Guards, Unfit> {
+    pub fn guards(&mut self, lines: &mut ConfLines, to: &mut Output) -> Result<Guards, ListenerSkipReason> {
         let files = ["password_file", "acl_file"].map(|key| lines.take(key)).into_iter().flatten();
         let plugins =
             ["global_plugin", "plugin", "plugin_use"].map(|key| lines.take_all(key)).into_iter().flatten();
@@ -78,7 +78,7 @@ impl AccessSources {
             }
             let Guards { users, acl, unknown } = self.guards_of(&line, to)?;
             if all.users.is_some() && users.is_some() || all.acl.is_some() && acl.is_some() {
-                return Err(Unfit::Line(
+                return Err(ListenerSkipReason::Line(
                     Box::new(line),
                     "its users or rules cannot be combined with those of a plug-in: remove one of the two",
                 ));
@@ -101,7 +101,7 @@ impl AccessSources {
         }
     }
 
-    fn guards_of(&mut self, line: &Line, to: &mut Output) -> Result<Guards, Failure> {
+    fn guards_of(&mut self, line: &ConfLine, to: &mut Output) -> Result<Guards, CommandFailure> {
         let plugin = self.plugins.iter_mut().find(|(load, _)| is_loaded_by(line, load));
         let place = plugin.as_ref().map_or(line, |(load, _)| load).to_string();
         if let Some(guards) = self.read.get(&place) {
@@ -117,14 +117,14 @@ impl AccessSources {
     }
 }
 
-fn of_plugin(load: &Line, options: &mut Lines, to: &mut Output) -> Result<Guards, Failure> {
+fn of_plugin(load: &ConfLine, options: &mut ConfLines, to: &mut Output) -> Result<Guards, CommandFailure> {
     let mut option = |key: &str| options.take(key).ok_or_else(|| load.error(&format!("it needs {key}")));
     match PluginKind::of(load) {
         Some(PluginKind::PasswordFile) => of_password_file(option("plugin_opt_password_file")?, to),
         Some(PluginKind::AclFile) => of_acl_file(option("plugin_opt_acl_file")?, to),
         Some(PluginKind::DynamicSecurity) => {
             let line = option("plugin_opt_config_file")?;
-            let (path, text) = to.read(&line, Kind::DYNAMIC_SECURITY)?;
+            let (path, text) = to.read(&line, TextFileKind::DYNAMIC_SECURITY)?;
             let translated = dynamic_security::translate(&text)
                 .map_err(|reason| line.error(&format!("{}: {reason}", path.display())))?;
             translated.notes.iter().for_each(|note| to.note(&line, note));
@@ -143,8 +143,8 @@ fn of_plugin(load: &Line, options: &mut Lines, to: &mut Output) -> Result<Guards
     }
 }
 
-fn of_password_file(line: Line, to: &mut Output) -> Result<Guards, Failure> {
-    let (path, text) = to.read(&line, Kind::PASSWORDS)?;
+fn of_password_file(line: ConfLine, to: &mut Output) -> Result<Guards, CommandFailure> {
+    let (path, text) = to.read(&line, TextFileKind::PASSWORDS)?;
     let text = with_notes(files::passwords(&text), &path, to);
     if text.is_empty() {
         to.note(&line, "it has no user that can connect: `rumormq users add NAME` adds one");
@@ -152,8 +152,8 @@ fn of_password_file(line: Line, to: &mut Output) -> Result<Guards, Failure> {
     Ok(Guards { users: Some((line, text.into())), ..Guards::default() })
 }
 
-fn of_acl_file(line: Line, to: &mut Output) -> Result<Guards, Failure> {
-    let (path, text) = to.read(&line, Kind::ACL)?;
+fn of_acl_file(line: ConfLine, to: &mut Output) -> Result<Guards, CommandFailure> {
+    let (path, text) = to.read(&line, TextFileKind::ACL)?;
     let text = with_notes(files::acl(&text), &path, to);
     Acl::parse(&text).map_err(|error| line.error(&format!("{}: {error}", path.display())))?;
     let ordered = files::in_order_of_mosquitto(&text).inspect(|_| {
@@ -162,7 +162,7 @@ fn of_acl_file(line: Line, to: &mut Output) -> Result<Guards, Failure> {
     Ok(Guards { acl: Some((line, ordered.unwrap_or(text).into())), ..Guards::default() })
 }
 
-fn with_notes(file: Rewritten, path: &Path, to: &mut Output) -> String {
+fn with_notes(file: RewrittenFile, path: &Path, to: &mut Output) -> String {
     file.notes.iter().for_each(|(number, note)| to.say(format_args!("{}:{number}: {note}", path.display())));
     file.text
 }

@@ -3,12 +3,12 @@
 use std::path::Path;
 
 use super::database::Database;
-use super::lines::{Line, Lines};
+use super::lines::{ConfLine, ConfLines};
 use super::output::Output;
-use super::{Keys, quoted};
+use super::{TomlPairs, quoted};
 use crate::bridge::BridgeTable;
 use crate::broker::bridge_state_name;
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::thin::ThinSort;
 use crate::topic::Topic;
 
@@ -16,7 +16,7 @@ use crate::topic::Topic;
 const SYSTEM_AUTHORITIES: [&str; 3] =
     ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
 
-pub(super) struct Bridge {
+pub(super) struct ImportedBridge {
     /// Its name here.
     pub name: String,
     /// The client identifier of its session in `mosquitto.db`.
@@ -25,14 +25,14 @@ pub(super) struct Bridge {
     pub table: String,
 }
 
-impl Bridge {
+impl ImportedBridge {
     /// Returns `None` if the bridge is left out.
     pub fn translate(
         number: usize,
-        mut lines: Lines,
+        mut lines: ConfLines,
         database: &Database<'_>,
         to: &mut Output,
-    ) -> Result<Option<Bridge>, Failure> {
+    ) -> Result<Option<ImportedBridge>, CommandFailure> {
         let Some(first) = lines.take("connection") else { return Ok(None) };
         if let Some((line, reason)) = lines.take_guard() {
             to.note(&line, &format!("its bridge is left out: {reason}"));
@@ -67,12 +67,12 @@ impl Bridge {
         to.leave_out(lines);
         let keys: String = keys.iter().map(|(key, value)| format!("{key} = {value}\n")).collect();
         check(&keys, &first)?;
-        Ok(Some(Bridge { name, local_id, table: format!("\n[[bridge]]\n{keys}") }))
+        Ok(Some(ImportedBridge { name, local_id, table: format!("\n[[bridge]]\n{keys}") }))
     }
 }
 
 /// Checks the keys of a table, and blames this line for a mistake in them.
-fn check(keys: &str, line: &Line) -> Result<(), Failure> {
+fn check(keys: &str, line: &ConfLine) -> Result<(), CommandFailure> {
     toml::from_str::<BridgeTable>(keys).map(drop).map_err(|error| line.error(error.message()))
 }
 
@@ -85,7 +85,7 @@ fn default_id(name: &str, database: &Database<'_>) -> String {
     stored.min_by_key(|id| id.len()).map_or_else(of_this_machine, str::to_owned)
 }
 
-fn first_address(line: &Line, to: &mut Output) -> String {
+fn first_address(line: &ConfLine, to: &mut Output) -> String {
     if line.words().count() > 1 {
         to.note(line, "only the first address is used");
     }
@@ -96,7 +96,7 @@ fn first_address(line: &Line, to: &mut Output) -> String {
     }
 }
 
-fn take_session(lines: &mut Lines, to: &mut Output) -> Result<Keys, Failure> {
+fn take_session(lines: &mut ConfLines, to: &mut Output) -> Result<TomlPairs, CommandFailure> {
     let mut version = "4";
     if let Some(line) = lines.take("bridge_protocol_version") {
         match line.one_of(&["mqttv31", "mqttv311", "mqttv50"])? {
@@ -122,7 +122,7 @@ fn take_session(lines: &mut Lines, to: &mut Output) -> Result<Keys, Failure> {
     Ok(keys)
 }
 
-fn take_state_topics(lines: &mut Lines, id: &str, to: &mut Output) -> Result<Keys, Failure> {
+fn take_state_topics(lines: &mut ConfLines, id: &str, to: &mut Output) -> Result<TomlPairs, CommandFailure> {
     let is_local_only = lines.take_boolean("notifications_local_only")?.unwrap_or(false);
     let (line, is_on) =
         (lines.take("notification_topic"), lines.take_boolean("notifications")?.unwrap_or(true));
@@ -145,7 +145,7 @@ fn take_state_topics(lines: &mut Lines, id: &str, to: &mut Output) -> Result<Key
 }
 
 /// Returns `None` if the bridge is left out.
-fn take_tls(lines: &mut Lines, name: &str, to: &mut Output) -> Result<Option<Keys>, Failure> {
+fn take_tls(lines: &mut ConfLines, name: &str, to: &mut Output) -> Result<Option<TomlPairs>, CommandFailure> {
     let (file, folder, system) = (
         lines.take("bridge_cafile"),
         lines.take("bridge_capath"),
@@ -153,10 +153,10 @@ fn take_tls(lines: &mut Lines, name: &str, to: &mut Output) -> Result<Option<Key
     );
     // Without authorities, Mosquitto ignores all other lines about TLS.
     let Some(first) = file.as_ref().or(folder.as_ref()).or(system.as_ref()) else {
-        return Ok(Some(Keys::new()));
+        return Ok(Some(TomlPairs::new()));
     };
     // The system keeps all certificates of its folder in one file, too.
-    let is_of_system = |line: &&Line| {
+    let is_of_system = |line: &&ConfLine| {
         file.is_none() && ["/etc/ssl/certs", "/etc/pki/tls/certs"].contains(&line.value.trim_end_matches('/'))
     };
     let (system, folder) = (
@@ -187,7 +187,7 @@ fn take_tls(lines: &mut Lines, name: &str, to: &mut Output) -> Result<Option<Key
 }
 
 /// Returns the topics as a value of TOML, if there are any.
-fn take_topics(lines: &mut Lines, to: &mut Output) -> Result<Option<String>, Failure> {
+fn take_topics(lines: &mut ConfLines, to: &mut Output) -> Result<Option<String>, CommandFailure> {
     let mut topics = Vec::new();
     for line in lines.take_all("topic") {
         match topic(&line)? {
@@ -204,7 +204,7 @@ fn take_topics(lines: &mut Lines, to: &mut Output) -> Result<Option<String>, Fai
 }
 
 /// Translates `topic FILTER [DIRECTION [QOS [LOCAL REMOTE]]]`.
-fn topic(line: &Line) -> Result<Option<String>, Failure> {
+fn topic(line: &ConfLine) -> Result<Option<String>, CommandFailure> {
     // A filter with blanks stands in quotation marks.
     let (filter, rest) = match line.value.strip_prefix('"') {
         Some(rest) => rest.split_once('"').ok_or_else(|| line.error("a quotation mark is missing"))?,

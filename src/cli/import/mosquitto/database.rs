@@ -13,7 +13,7 @@ const MAGIC: &[u8] = b"\x00\xb5\x00mosquitto db";
 /// The content, which borrows from the file.
 #[derive(Default)]
 pub(super) struct Database<'a> {
-    pub messages: HashMap<MessageId, StoredMessage<'a>>,
+    pub messages: HashMap<MessageId, MosquittoMessage<'a>>,
     pub retained: Vec<MessageId>,
     pub clients: BTreeMap<&'a str, StoredClient<'a>>,
     /// The last user name, and whether a client without one has followed.
@@ -22,7 +22,7 @@ pub(super) struct Database<'a> {
 
 pub(super) type MessageId = [u8; 8];
 
-pub(super) struct StoredMessage<'a> {
+pub(super) struct MosquittoMessage<'a> {
     pub topic: &'a str,
     pub payload: &'a [u8],
     pub qos: u8,
@@ -43,7 +43,7 @@ pub(super) struct StoredClient<'a> {
     /// Whether that name may only be left over from an earlier client.
     pub may_be_anonymous: bool,
     pub subscriptions: Vec<StoredSubscription<'a>>,
-    pub queue: Vec<Queued<'a>>,
+    pub queue: Vec<MosquittoQueueEntry<'a>>,
 }
 
 pub(super) struct StoredSubscription<'a> {
@@ -54,19 +54,19 @@ pub(super) struct StoredSubscription<'a> {
     pub identifier: u32,
 }
 
-pub(super) struct Queued<'a> {
+pub(super) struct MosquittoQueueEntry<'a> {
     pub message: MessageId,
     pub packet_id: u16,
     pub qos: u8,
     pub retain: bool,
-    pub stage: Stage,
+    pub stage: MosquittoMessageStage,
     /// Its subscription identifiers, as the properties of a packet.
     pub properties: &'a [u8],
 }
 
 /// How far a message is.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum MosquittoMessageStage {
     Waiting,
     /// The client may have it, and has not answered.
     Sent,
@@ -77,9 +77,9 @@ pub(super) enum Stage {
 }
 
 /// The rest of a chunk. Its methods return `None` at its end.
-struct Reader<'a>(&'a [u8]);
+struct MosquittoChunkReader<'a>(&'a [u8]);
 
-impl<'a> Reader<'a> {
+impl<'a> MosquittoChunkReader<'a> {
     fn bytes(&mut self, count: usize) -> Option<&'a [u8]> {
         self.0.split_off(..count)
     }
@@ -108,7 +108,7 @@ impl<'a> Reader<'a> {
 
 impl<'a> Database<'a> {
     pub fn read(bytes: &'a [u8]) -> Result<Database<'a>, String> {
-        let (mut file, mut database) = (Reader(bytes), Database::default());
+        let (mut file, mut database) = (MosquittoChunkReader(bytes), Database::default());
         // A checksum, which is always 0, stands before the version.
         let version =
             (file.bytes(MAGIC.len()) == Some(MAGIC)).then(|| file.long().and(file.long())).flatten();
@@ -125,13 +125,15 @@ impl<'a> Database<'a> {
             let (kind, length) = (file.long(), file.long());
             let chunk = kind.zip(length.and_then(|length| file.bytes(usize::try_from(length).ok()?)));
             let (kind, body) = chunk.ok_or_else(|| format!("it is truncated or damaged at byte {at}"))?;
-            database.add(kind, Reader(body), version).ok_or_else(|| format!("it is damaged at byte {at}"))?;
+            database
+                .add(kind, MosquittoChunkReader(body), version)
+                .ok_or_else(|| format!("it is damaged at byte {at}"))?;
         }
         Ok(database)
     }
 
     /// Adds a chunk. Messages and clients come before the chunks that name them.
-    fn add(&mut self, kind: u32, mut chunk: Reader<'a>, version: u32) -> Option<()> {
+    fn add(&mut self, kind: u32, mut chunk: MosquittoChunkReader<'a>, version: u32) -> Option<()> {
         match kind {
             1 => chunk.bytes(16).map(drop),
             2 => self.add_message(chunk),
@@ -190,7 +192,7 @@ impl<'a> Database<'a> {
         Some((name, follows_nameless && name == last))
     }
 
-    fn add_message(&mut self, mut chunk: Reader<'a>) -> Option<()> {
+    fn add_message(&mut self, mut chunk: MosquittoChunkReader<'a>) -> Option<()> {
         let (id, expires_secs, payload, _) = (chunk.array()?, chunk.time()?, chunk.long()?, chunk.short()?);
         let (client, user, topic, _) = (chunk.short()?, chunk.short()?, chunk.short()?, chunk.short()?);
         let [qos, retain] = chunk.array()?;
@@ -198,23 +200,23 @@ impl<'a> Database<'a> {
         let (topic, payload) = (chunk.text(topic)?, chunk.bytes(usize::try_from(payload).ok()?)?);
         self.messages.insert(
             id,
-            StoredMessage { topic, payload, qos, retain: retain != 0, expires_secs, properties: chunk.0 },
+            MosquittoMessage { topic, payload, qos, retain: retain != 0, expires_secs, properties: chunk.0 },
         );
         (qos <= 2).then_some(())
     }
 
-    fn add_queued(&mut self, mut chunk: Reader<'a>) -> Option<()> {
+    fn add_queued(&mut self, mut chunk: MosquittoChunkReader<'a>) -> Option<()> {
         let (message, packet_id, client) = (chunk.array()?, chunk.short()?, chunk.short()?);
         let [qos, state, flags, direction] = chunk.array()?;
         let stage = match (direction, state) {
-            (0, _) => Stage::Received,
-            (1, 3 | 5) => Stage::Sent,
-            (1, 6 | 9) => Stage::Released,
-            (1, ..=11) => Stage::Waiting,
+            (0, _) => MosquittoMessageStage::Received,
+            (1, 3 | 5) => MosquittoMessageStage::Sent,
+            (1, 6 | 9) => MosquittoMessageStage::Released,
+            (1, ..=11) => MosquittoMessageStage::Waiting,
             _ => return None,
         };
         let client = self.clients.get_mut(chunk.text(client)?)?;
-        client.queue.push(Queued {
+        client.queue.push(MosquittoQueueEntry {
             message,
             packet_id,
             qos,

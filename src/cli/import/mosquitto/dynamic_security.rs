@@ -16,14 +16,14 @@ use crate::topic::TopicFilter;
 const RULES_MAX: usize = 2_000_000;
 
 #[derive(Deserialize)]
-struct File {
+struct DynSecFile {
     #[serde(rename = "defaultACLAccess", default)]
     defaults: BTreeMap<String, bool>,
-    clients: Vec<Member>,
+    clients: Vec<DynSecPrincipal>,
     #[serde(default)]
-    groups: Vec<Member>,
+    groups: Vec<DynSecPrincipal>,
     #[serde(default)]
-    roles: Vec<Role>,
+    roles: Vec<DynSecRole>,
     #[serde(rename = "anonymousGroup")]
     anonymous_group: Option<String>,
 }
@@ -31,7 +31,7 @@ struct File {
 /// A client or a group.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Member {
+struct DynSecPrincipal {
     #[serde(alias = "username", alias = "groupname")]
     name: String,
     encoded_password: Option<String>,
@@ -53,14 +53,14 @@ struct Reference {
 }
 
 #[derive(Deserialize)]
-struct Role {
+struct DynSecRole {
     rolename: String,
     #[serde(default)]
-    acls: Vec<Rule>,
+    acls: Vec<DynSecRule>,
 }
 
 #[derive(Deserialize)]
-struct Rule {
+struct DynSecRule {
     acltype: String,
     topic: String,
     #[serde(default)]
@@ -80,7 +80,7 @@ pub(super) struct Translated {
 
 /// A rule of one user. Without a filter it is for all topics.
 #[derive(Clone)]
-struct Step {
+struct DynSecUserRule {
     filter: Option<String>,
     allows: bool,
     /// Whether it denies only a subscription with this very filter.
@@ -91,15 +91,15 @@ pub(super) fn translate(text: &str) -> Result<Translated, String> {
     let unreadable = |error: serde_json::Error| {
         format!("its file cannot be read at line {}, column {}", error.line(), error.column())
     };
-    let mut file: File = serde_json::from_str(text).map_err(unreadable)?;
+    let mut file: DynSecFile = serde_json::from_str(text).map_err(unreadable)?;
     // Mosquitto's order of equal priorities changes with each start, so denials come first.
     for role in &mut file.roles {
         role.acls.thin_sort_by_key(|it| {
             (!it.acltype.eq_ignore_ascii_case("subscribeLiteral"), Reverse(it.priority), it.allow)
         });
     }
-    let roles: BTreeMap<&str, &Role> = file.roles.iter().map(|it| (&*it.rolename, it)).collect_map();
-    let groups: BTreeMap<&str, &Member> = file.groups.iter().map(|it| (&*it.name, it)).collect_map();
+    let roles: BTreeMap<&str, &DynSecRole> = file.roles.iter().map(|it| (&*it.rolename, it)).collect_map();
+    let groups: BTreeMap<&str, &DynSecPrincipal> = file.groups.iter().map(|it| (&*it.name, it)).collect_map();
     let mut memberships: BTreeMap<&str, Vec<(Option<i64>, &str)>> = BTreeMap::new();
     for group in &file.groups {
         group
@@ -108,13 +108,13 @@ pub(super) fn translate(text: &str) -> Result<Translated, String> {
             .for_each(|it| memberships.entry(&it.name).or_default().push((it.priority, &group.name)));
     }
     let mut to = Translated { acl: "order first-match\n".to_owned(), ..Translated::default() };
-    let anonymous = Member {
+    let anonymous = DynSecPrincipal {
         groups: file
             .anonymous_group
             .iter()
             .map(|name| Reference { name: name.clone(), priority: None })
             .collect(),
-        ..Member::default()
+        ..DynSecPrincipal::default()
     };
     // Mosquitto 2.0, which has no encoded passwords, takes `%u` as text.
     let has_patterns = file.clients.iter().any(|it| it.encoded_password.is_some());
@@ -126,7 +126,7 @@ pub(super) fn translate(text: &str) -> Result<Translated, String> {
         let own_groups = in_order(client.groups.iter().map(Reference::key).chain(of_groups));
         let holders = std::iter::once(client).chain(own_groups.filter_map(|name| groups.get(name).copied()));
         let own_roles = holders.flat_map(|it| in_order(it.roles.iter().map(Reference::key)));
-        let rules: Vec<&Rule> =
+        let rules: Vec<&DynSecRule> =
             own_roles.filter_map(|name| roles.get(name)).flat_map(|it| &it.acls).take(RULES_MAX).collect();
         to.add_rules(&rules, &file.defaults, Some(&*client.name).filter(|_| has_patterns && index > 0))?;
     }
@@ -152,8 +152,8 @@ fn fits_a_line(text: &str) -> bool {
 
 impl Translated {
     /// Adds a user and begins its rules. Returns `false` if it is left out.
-    fn add_user(&mut self, client: &Member) -> bool {
-        let Member { name, password, salt, iterations, .. } = client;
+    fn add_user(&mut self, client: &DynSecPrincipal) -> bool {
+        let DynSecPrincipal { name, password, salt, iterations, .. } = client;
         let older = || Some(format!("$7${}${}${}", iterations.as_ref()?, salt.as_ref()?, password.as_ref()?));
         let reason = match client
             .encoded_password
@@ -181,13 +181,14 @@ None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and
 
     fn add_rules(
         &mut self,
-        rules: &[&Rule],
+        rules: &[&DynSecRule],
         defaults: &BTreeMap<String, bool>,
         user: Option<&str>,
     ) -> Result<(), String> {
         let mut steps = |kind: &str, usual: bool| {
-            let is_meant =
-                |it: &&&Rule| it.acltype.get(..kind.len()).is_some_and(|it| it.eq_ignore_ascii_case(kind));
+            let is_meant = |it: &&&DynSecRule| {
+                it.acltype.get(..kind.len()).is_some_and(|it| it.eq_ignore_ascii_case(kind))
+            };
             let (mut steps, mut denied) = (Vec::new(), BTreeSet::new());
             for rule in rules.iter().filter(is_meant) {
                 let is_literal = rule.acltype.eq_ignore_ascii_case("subscribeLiteral");
@@ -198,14 +199,14 @@ None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and
                 let filter = self.filter(rule, user);
                 let is_literal =
                     is_literal && filter.as_ref() == Some(&rule.topic) && rule.topic.contains(['+', '#']);
-                steps.extend(filter.map(|filter| Step {
+                steps.extend(filter.map(|filter| DynSecUserRule {
                     filter: Some(filter),
                     allows: rule.allow,
                     is_literal,
                 }));
             }
             let allows = defaults.get(kind).copied().unwrap_or(usual);
-            steps.extend(allows.then_some(Step { filter: None, allows, is_literal: false }));
+            steps.extend(allows.then_some(DynSecUserRule { filter: None, allows, is_literal: false }));
             steps
         };
         let (sending, receiving, subscribing) = (
@@ -223,24 +224,27 @@ None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and
                 match (&step.filter, &received.filter) {
                     (Some(one), Some(other)) if step.allows || !step.is_literal => {
                         intersection(one, other).into_iter().for_each(|both| {
-                            self.write(&Step { filter: Some(both), ..step.clone() }, "read")
+                            self.write(&DynSecUserRule { filter: Some(both), ..step.clone() }, "read")
                         });
                     }
                     _ => self.write(
-                        &Step { filter: step.filter.clone().or(received.filter.clone()), ..step.clone() },
+                        &DynSecUserRule {
+                            filter: step.filter.clone().or(received.filter.clone()),
+                            ..step.clone()
+                        },
                         "read",
                     ),
                 }
             }
             if received.filter.is_some() {
-                self.write(&Step { allows: false, ..received.clone() }, "read");
+                self.write(&DynSecUserRule { allows: false, ..received.clone() }, "read");
             }
         }
         Ok(())
     }
 
     /// Returns the filter of a rule. If it cannot be written exactly, a denial gets wider, and a permission is left out.
-    fn filter(&mut self, rule: &Rule, user: Option<&str>) -> Option<String> {
+    fn filter(&mut self, rule: &DynSecRule, user: Option<&str>) -> Option<String> {
         if rule.topic.starts_with("$share/") {
             self.notes.insert(format!(
                 "a rule about {:?} has no effect: rules see the filter behind the group",
@@ -264,7 +268,7 @@ None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and
         (!rule.allow).then(|| if is_valid { filter } else { "#".to_owned() })
     }
 
-    fn write(&mut self, step: &Step, access: &str) {
+    fn write(&mut self, step: &DynSecUserRule, access: &str) {
         let denial = if step.allows {
             ""
         } else if step.is_literal {

@@ -7,14 +7,14 @@ use crate::thin::ThinSort;
 
 /// The content of a file, and notes about its lines with their numbers.
 #[derive(Default)]
-pub(super) struct Rewritten {
+pub(super) struct RewrittenFile {
     pub text: String,
     pub notes: Vec<(usize, String)>,
 }
 
 /// Leaves out the lines that Mosquitto ignores.
-pub(super) fn passwords(text: &str) -> Rewritten {
-    let (mut file, mut entries, mut places) = (Rewritten::default(), Vec::new(), HashMap::new());
+pub(super) fn passwords(text: &str) -> RewrittenFile {
+    let (mut file, mut entries, mut places) = (RewrittenFile::default(), Vec::new(), HashMap::new());
     for (number, line) in
         (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty() && !line.starts_with('#'))
     {
@@ -49,7 +49,7 @@ pub(super) fn passwords(text: &str) -> Rewritten {
 }
 
 /// A rule of an ACL file.
-struct Rule<'a> {
+struct MosquittoAclRule<'a> {
     /// `None` for a pattern, and the line `user` or nothing for a topic.
     user: Option<&'a str>,
     denies: bool,
@@ -57,8 +57,8 @@ struct Rule<'a> {
 }
 
 /// Keeps the lines and their numbers, but for those that a node would read otherwise.
-pub(super) fn acl(text: &str) -> Rewritten {
-    let mut file = Rewritten::default();
+pub(super) fn acl(text: &str) -> RewrittenFile {
+    let mut file = RewrittenFile::default();
     for (number, line) in (1..).zip(text.lines()) {
         let (word, rest) = line
             .trim()
@@ -89,7 +89,7 @@ pub(super) fn in_order_of_mosquitto(acl: &str) -> Option<String> {
         let (word, denies) = (words.next()?, words.next()? == "deny");
         match &*word {
             "user" => user = line,
-            "topic" | "pattern" => rules.push(Rule {
+            "topic" | "pattern" => rules.push(MosquittoAclRule {
                 user: (word == "topic").then_some(user),
                 denies,
                 text: format!("{line}\n"),

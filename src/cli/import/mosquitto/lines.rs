@@ -6,16 +6,16 @@ use std::fmt;
 use std::path::Path;
 use std::rc::Rc;
 
-use super::keys::{self, Fate, Owner};
-use crate::cli::failure::Failure;
-use crate::text_file::{self, Kind};
+use super::keys::{self, KeyTreatment, Owner};
+use crate::cli::failure::CommandFailure;
+use crate::text_file::{self, TextFileKind};
 
 /// The most unknown keys that a refusal lists.
 const LISTED_MAX: usize = 20;
 
 /// A setting.
 #[derive(Clone, Debug)]
-pub(super) struct Line {
+pub(super) struct ConfLine {
     pub file: Rc<Path>,
     number: usize,
     /// The key in its usual spelling.
@@ -25,14 +25,14 @@ pub(super) struct Line {
     /// The rest of the line.
     pub value: String,
     pub owner: Owner,
-    pub fate: Fate,
+    pub fate: KeyTreatment,
 }
 
 /// Returns the settings of one file. Fails for a key that Mosquitto does not have, because it may be meant to keep somebody out.
-pub(super) fn read(path: &Path) -> Result<Vec<Line>, Failure> {
+pub(super) fn read(path: &Path) -> Result<Vec<ConfLine>, CommandFailure> {
     // Comments may have any encoding.
-    let bytes = text_file::read_bytes(path, Kind::CONFIGURATION)
-        .map_err(|error| Failure::File { path: path.to_owned(), error })?;
+    let bytes = text_file::read_bytes(path, TextFileKind::CONFIGURATION)
+        .map_err(|error| CommandFailure::File { path: path.to_owned(), error })?;
     let (text, file) = (String::from_utf8_lossy(&bytes), Rc::<Path>::from(path));
     let settings =
         text.lines().map(str::trim).zip(1..).filter(|(text, _)| !text.is_empty() && !text.starts_with('#'));
@@ -47,7 +47,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<Line>, Failure> {
             }
             Some(_) if value.is_empty() => mistakes.push(format!("{}: it needs a value", place())),
             Some((key, owner, fate)) => {
-                lines.push(Line {
+                lines.push(ConfLine {
                     file: file.clone(),
                     number,
                     key,
@@ -70,12 +70,12 @@ pub(super) fn read(path: &Path) -> Result<Vec<Line>, Failure> {
             break;
         }
     }
-    if mistakes.is_empty() { Ok(lines) } else { Err(Failure::Usage(mistakes.join("\n"))) }
+    if mistakes.is_empty() { Ok(lines) } else { Err(CommandFailure::Usage(mistakes.join("\n"))) }
 }
 
-impl Line {
-    pub fn error(&self, reason: &str) -> Failure {
-        Failure::Usage(format!("{self}: {reason}"))
+impl ConfLine {
+    pub fn error(&self, reason: &str) -> CommandFailure {
+        CommandFailure::Usage(format!("{self}: {reason}"))
     }
 
     /// Returns the words before any comment.
@@ -88,7 +88,7 @@ impl Line {
     }
 
     /// Returns the whole value.
-    pub fn text(&self) -> Result<&str, Failure> {
+    pub fn text(&self) -> Result<&str, CommandFailure> {
         match self.value.contains('\u{fffd}') {
             true => Err(self.error("it is not text in UTF-8: convert the file")),
             false => Ok(&self.value),
@@ -102,17 +102,17 @@ impl Line {
     }
 
     /// Returns which of these words the value is.
-    pub fn one_of(&self, words: &[&'static str]) -> Result<&'static str, Failure> {
+    pub fn one_of(&self, words: &[&'static str]) -> Result<&'static str, CommandFailure> {
         let found = words.iter().copied().find(|word| word.eq_ignore_ascii_case(self.first_word()));
         found.ok_or_else(|| self.error(&format!("it needs one of: {}", words.join(", "))))
     }
 
-    pub fn boolean(&self) -> Result<bool, Failure> {
+    pub fn boolean(&self) -> Result<bool, CommandFailure> {
         Ok(matches!(self.one_of(&["true", "false", "1", "0"])?, "true" | "1"))
     }
 
     /// Returns the number at the beginning of the value, and the rest of its word.
-    pub fn number_with_rest(&self) -> Result<(i64, &str), Failure> {
+    pub fn number_with_rest(&self) -> Result<(i64, &str), CommandFailure> {
         let word = self.first_word().split('#').next().unwrap_or_default();
         let (radix, word) = word.strip_prefix("0x").map_or((10, word), |digits| (16, digits));
         let is_digit = |(at, it): &(usize, char)| it.is_digit(radix) || *at == 0 && "+-".contains(*it);
@@ -122,7 +122,7 @@ impl Line {
 }
 
 /// Shows the place and the key. The value is left out, because it may be a password.
-impl fmt::Display for Line {
+impl fmt::Display for ConfLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}: {}", self.file.display(), self.number, shortened(&self.written))
     }
@@ -135,37 +135,43 @@ fn shortened(key: &str) -> String {
 /// The lines of one listener, bridge or plug-in, or those for the whole broker. A line is taken out when it is translated, so the
 /// rest has no counterpart.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Lines(pub Vec<Line>);
+pub(super) struct ConfLines(pub Vec<ConfLine>);
 
-impl Lines {
+impl ConfLines {
     /// Takes all lines with this key.
-    pub fn take_all(&mut self, key: &str) -> Vec<Line> {
-        debug_assert!(matches!(keys::find(key), Some((usual, _, Fate::Carried)) if usual == key), "{key}");
+    pub fn take_all(&mut self, key: &str) -> Vec<ConfLine> {
+        debug_assert!(
+            matches!(keys::find(key), Some((usual, _, KeyTreatment::Carried)) if usual == key),
+            "{key}"
+        );
         self.0.extract_if(.., |line| line.key == key).collect()
     }
 
     /// Takes them, and returns the last, which counts.
-    pub fn take(&mut self, key: &str) -> Option<Line> {
+    pub fn take(&mut self, key: &str) -> Option<ConfLine> {
         self.take_all(key).pop()
     }
 
     /// Takes a setting that is true or false.
-    pub fn take_boolean(&mut self, key: &str) -> Result<Option<bool>, Failure> {
+    pub fn take_boolean(&mut self, key: &str) -> Result<Option<bool>, CommandFailure> {
         self.take(key).map(|line| line.boolean()).transpose()
     }
 
     /// Takes a setting if it is true. One that is false is dropped.
-    pub fn take_if_true(&mut self, key: &str) -> Result<Option<Line>, Failure> {
+    pub fn take_if_true(&mut self, key: &str) -> Result<Option<ConfLine>, CommandFailure> {
         self.take(key).map_or(Ok(None), |line| Ok(line.boolean()?.then_some(line)))
     }
 
     /// Takes all guards without a counterpart. Returns the first one that is not turned off, with the reason.
-    pub fn take_guard(&mut self) -> Option<(Line, &'static str)> {
-        let guards = self.0.extract_if(.., |line| matches!(line.fate, Fate::Guard(_))).collect::<Vec<_>>();
+    pub fn take_guard(&mut self) -> Option<(ConfLine, &'static str)> {
+        let guards =
+            self.0.extract_if(.., |line| matches!(line.fate, KeyTreatment::Guard(_))).collect::<Vec<_>>();
         guards.into_iter().find_map(|line| {
             let is_switch = line.key.starts_with("use_") || line.key.contains("_require_");
             match line.fate {
-                Fate::Guard(reason) if !is_switch || line.boolean().unwrap_or(true) => Some((line, reason)),
+                KeyTreatment::Guard(reason) if !is_switch || line.boolean().unwrap_or(true) => {
+                    Some((line, reason))
+                }
                 _ => None,
             }
         })

@@ -6,13 +6,13 @@ use std::rc::Rc;
 
 use super::access::{AccessSources, Guards};
 use super::database::StoredClient;
-use super::keys::{Fate, Owner};
-use super::lines::{Line, Lines};
+use super::keys::{KeyTreatment, Owner};
+use super::lines::{ConfLine, ConfLines};
 use super::output::Output;
 use super::parts::Parts;
-use super::{Keys, files, quoted, tls};
+use super::{TomlPairs, files, quoted, tls};
 use crate::access::ListenerScope;
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::config::PageOrigin;
 use crate::thin::ThinSort;
 use crate::topic::SubscriptionFilter;
@@ -39,7 +39,7 @@ pub(super) struct Listeners {
     pub tables: String,
     /// Whether any of them asks who a client is, or what it may do.
     pub is_guarded: bool,
-    all: Vec<Listener>,
+    all: Vec<ImportedListener>,
     /// A node has one of each of these for all listeners.
     users: Option<Rc<str>>,
     revocations: Option<String>,
@@ -48,7 +48,7 @@ pub(super) struct Listeners {
 }
 
 /// The facts about a listener that its sessions need.
-pub(super) struct Listener {
+pub(super) struct ImportedListener {
     port: u16,
     pub scope: ListenerScope,
     /// Whether its clients can have user names, and whether they may do without.
@@ -57,16 +57,16 @@ pub(super) struct Listener {
 }
 
 /// The reason why a listener is left out.
-pub(super) enum Unfit {
-    Failure(Failure),
-    Line(Box<Line>, &'static str),
+pub(super) enum ListenerSkipReason {
+    Failure(CommandFailure),
+    Line(Box<ConfLine>, &'static str),
     /// No client is known to be allowed, for this reason. The listener can be kept for users that are added later.
-    Shut(Box<Line>, &'static str),
+    Shut(Box<ConfLine>, &'static str),
 }
 
-impl From<Failure> for Unfit {
-    fn from(failure: Failure) -> Unfit {
-        Unfit::Failure(failure)
+impl From<CommandFailure> for ListenerSkipReason {
+    fn from(failure: CommandFailure) -> ListenerSkipReason {
+        ListenerSkipReason::Failure(failure)
     }
 }
 
@@ -77,15 +77,21 @@ struct Defaults {
     is_local: bool,
     /// Whether a listener without passwords takes all clients.
     is_open: bool,
-    /// Whether a listener that is [shut](Unfit::Shut) is kept, without users.
+    /// Whether a listener that is [shut](ListenerSkipReason::Shut) is kept, without users.
     keeps_shut: bool,
 }
 
 impl Listeners {
     /// Takes the listeners and plug-ins of a configuration, and the lines that apply to all listeners.
-    pub fn translate(parts: &mut Parts, is_before_2: bool, to: &mut Output) -> Result<Listeners, Failure> {
-        let is_common = |line: &mut Line| {
-            line.owner == Owner::Access || line.key == "global_plugin" || matches!(line.fate, Fate::Guard(_))
+    pub fn translate(
+        parts: &mut Parts,
+        is_before_2: bool,
+        to: &mut Output,
+    ) -> Result<Listeners, CommandFailure> {
+        let is_common = |line: &mut ConfLine| {
+            line.owner == Owner::Access
+                || line.key == "global_plugin"
+                || matches!(line.fate, KeyTreatment::Guard(_))
         };
         let common: Vec<_> = parts.general.0.extract_if(.., is_common).collect();
         let has_address = parts.default_listener.0.iter().any(|line| line.owner == Owner::DefaultListener);
@@ -118,7 +124,7 @@ impl Listeners {
         }
         sources.leave_out(to);
         if listeners.all.is_empty() {
-            return Err(Failure::Usage(
+            return Err(CommandFailure::Usage(
                 "No listener is left: change the lines above in a copy of the file".to_owned(),
             ));
         }
@@ -129,10 +135,10 @@ impl Listeners {
     }
 
     /// Returns the listener of a client. Mosquitto forgets its port at a restart, and then its filters and its name tell.
-    pub fn of(&self, client: &StoredClient<'_>) -> &Listener {
+    pub fn of(&self, client: &StoredClient<'_>) -> &ImportedListener {
         let filters: Vec<_> =
             client.subscriptions.iter().filter_map(|it| SubscriptionFilter::parse(it.filter).ok()).collect();
-        let fitness = |listener: &&Listener| {
+        let fitness = |listener: &&ImportedListener| {
             let mountpoint = &*listener.scope.mountpoint;
             let has_filters = filters.iter().all(|it| it.filter.as_str().starts_with(mountpoint));
             let takes_it = if client.username.is_empty() { listener.is_open } else { listener.has_names };
@@ -144,37 +150,41 @@ impl Listeners {
     /// Adds a listener, or a note about it. Returns the reason instead if it is shut.
     fn try_to_add(
         &mut self,
-        mut lines: Lines,
+        mut lines: ConfLines,
         defaults: Defaults,
         sources: &mut AccessSources,
         to: &mut Output,
-    ) -> Result<Option<(Line, &'static str)>, Failure> {
+    ) -> Result<Option<(ConfLine, &'static str)>, CommandFailure> {
         match self.add(&mut lines, defaults, sources, to) {
             Ok(()) => to.leave_out(lines),
-            Err(Unfit::Line(line, reason)) => to.note(&line, &format!("a listener is left out: {reason}")),
-            Err(Unfit::Shut(line, reason)) => return Ok(Some((*line, reason))),
-            Err(Unfit::Failure(failure)) => return Err(failure),
+            Err(ListenerSkipReason::Line(line, reason)) => {
+                to.note(&line, &format!("a listener is left out: {reason}"))
+            }
+            Err(ListenerSkipReason::Shut(line, reason)) => return Ok(Some((*line, reason))),
+            Err(ListenerSkipReason::Failure(failure)) => return Err(failure),
         }
         Ok(None)
     }
 
     fn add(
         &mut self,
-        lines: &mut Lines,
+        lines: &mut ConfLines,
         defaults: Defaults,
         sources: &mut AccessSources,
         to: &mut Output,
-    ) -> Result<(), Unfit> {
+    ) -> Result<(), ListenerSkipReason> {
         let first = lines.0.first().cloned();
         let is_web_socket = take_protocol(lines)?;
-        lines.take_guard().map_or(Ok(()), |(line, reason)| Err(Unfit::Line(Box::new(line), reason)))?;
+        lines
+            .take_guard()
+            .map_or(Ok(()), |(line, reason)| Err(ListenerSkipReason::Line(Box::new(line), reason)))?;
         let address = address(lines, defaults.is_local, to)?;
         let tls = tls::translate(lines, address.port(), to)?;
         let guards = sources.guards(lines, to)?;
-        let entry = Entry::take(lines, guards, tls.has_client_certificates, (first, defaults), to)?;
+        let entry = ListenerAccess::take(lines, guards, tls.has_client_certificates, (first, defaults), to)?;
         let mountpoint = take_mountpoint(lines, to)?;
         let origins = if is_web_socket { take_origins(lines, to)? } else { None };
-        let differs = |line: &Line, reason| Err(Unfit::Line(Box::new(line.clone()), reason));
+        let differs = |line: &ConfLine, reason| Err(ListenerSkipReason::Line(Box::new(line.clone()), reason));
         match (&entry.users, &tls.revocations, &origins) {
             (Some((Some(line), own)), ..) if self.users.as_ref().is_some_and(|it| it != own) => {
                 return differs(
@@ -202,7 +212,7 @@ impl Listeners {
         } else {
             format!("{protocol}-{}-{}", address.port(), self.all.len() + 1)
         };
-        let Entry { by_certificate, is_open, users, acl } = entry;
+        let ListenerAccess { by_certificate, is_open, users, acl } = entry;
         let has_names = by_certificate || users.is_some();
         let authenticator = if by_certificate {
             "\"certificate\""
@@ -240,34 +250,34 @@ impl Listeners {
         keys.iter().for_each(|(key, value)| _ = writeln!(self.tables, "{key} = {value}"));
         let scope =
             ListenerScope { listener: name.into(), mountpoint: mountpoint.unwrap_or_default().into() };
-        self.all.push(Listener { port: address.port(), scope, has_names, is_open });
+        self.all.push(ImportedListener { port: address.port(), scope, has_names, is_open });
         Ok(())
     }
 }
 
 /// The ways in which clients get into a listener, and their rights.
-struct Entry {
+struct ListenerAccess {
     /// Whether certificates name the users.
     by_certificate: bool,
     /// Whether clients need no name.
     is_open: bool,
     /// The password file, with the line that has named it.
-    users: Option<(Option<Line>, Rc<str>)>,
+    users: Option<(Option<ConfLine>, Rc<str>)>,
     acl: Option<Rc<str>>,
 }
 
-impl Entry {
+impl ListenerAccess {
     /// `first` is the listener's first line.
     fn take(
-        lines: &mut Lines,
+        lines: &mut ConfLines,
         Guards { users, acl, unknown }: Guards,
         has_certificates: bool,
-        (first, defaults): (Option<Line>, Defaults),
+        (first, defaults): (Option<ConfLine>, Defaults),
         to: &mut Output,
-    ) -> Result<Entry, Unfit> {
+    ) -> Result<ListenerAccess, ListenerSkipReason> {
         let (own, general) = (lines.take("listener_allow_anonymous"), lines.take("allow_anonymous"));
         let (said, identity) = (own.or(general), lines.take_if_true("use_identity_as_username")?);
-        let is_open = said.as_ref().map_or(Ok(defaults.is_open && users.is_none()), Line::boolean)?;
+        let is_open = said.as_ref().map_or(Ok(defaults.is_open && users.is_none()), ConfLine::boolean)?;
         if let Some((line, _)) = users.as_ref().filter(|_| defaults.is_local && said.is_none()) {
             to.note(
                 line,
@@ -291,8 +301,12 @@ impl Entry {
         };
         if let Some((line, reason)) = shut {
             let (users, acl) = (Some((None, Rc::from(""))), acl.map(|(_, acl)| acl));
-            let kept = Entry { by_certificate: false, is_open: false, users, acl };
-            return if defaults.keeps_shut { Ok(kept) } else { Err(Unfit::Shut(Box::new(line), reason)) };
+            let kept = ListenerAccess { by_certificate: false, is_open: false, users, acl };
+            return if defaults.keeps_shut {
+                Ok(kept)
+            } else {
+                Err(ListenerSkipReason::Shut(Box::new(line), reason))
+            };
         }
         let by_certificate = identity.is_some();
         if let Some((line, _)) =
@@ -301,15 +315,20 @@ impl Entry {
             to.note(line, "without passwords, all clients get the access rules for anonymous ones, whichever user they name");
         }
         let users = users.filter(|_| !by_certificate).map(|(line, users)| (Some(line), users));
-        Ok(Entry { by_certificate, is_open: is_open && !by_certificate, users, acl: acl.map(|(_, acl)| acl) })
+        Ok(ListenerAccess {
+            by_certificate,
+            is_open: is_open && !by_certificate,
+            users,
+            acl: acl.map(|(_, acl)| acl),
+        })
     }
 }
 
 /// Takes the listeners, and the default one if Mosquitto opens it.
-fn with_default_listener(parts: &mut Parts, has_address: bool, to: &mut Output) -> Vec<Lines> {
+fn with_default_listener(parts: &mut Parts, has_address: bool, to: &mut Output) -> Vec<ConfLines> {
     let (default, mut all) =
         (std::mem::take(&mut parts.default_listener), std::mem::take(&mut parts.listeners));
-    let opens = |line: &&Line| match &*line.key {
+    let opens = |line: &&ConfLine| match &*line.key {
         "max_connections" => line.first_word() != "-1",
         "max_qos" => line.first_word() != "2",
         "protocol" => line.first_word() != "mqtt",
@@ -334,17 +353,17 @@ fn with_default_listener(parts: &mut Parts, has_address: bool, to: &mut Output) 
 }
 
 /// Returns whether the listener is for WebSocket.
-fn take_protocol(lines: &mut Lines) -> Result<bool, Unfit> {
+fn take_protocol(lines: &mut ConfLines) -> Result<bool, ListenerSkipReason> {
     if let Some(line) = lines.take("accept_protocol_versions")
         && !["3", "4", "5"]
             .iter()
             .all(|version| line.words().flat_map(|word| word.split(',')).any(|it| it == *version))
     {
-        return Err(Unfit::Line(Box::new(line), "all versions of MQTT are accepted here"));
+        return Err(ListenerSkipReason::Line(Box::new(line), "all versions of MQTT are accepted here"));
     }
     let Some(line) = lines.take("protocol") else { return Ok(false) };
     match line.one_of(&["mqtt", "websockets", "http_api"])? {
-        "http_api" => Err(Unfit::Line(
+        "http_api" => Err(ListenerSkipReason::Line(
             Box::new(line),
             "a node has its own HTTP API and console, at the address of --http",
         )),
@@ -352,7 +371,7 @@ fn take_protocol(lines: &mut Lines) -> Result<bool, Unfit> {
     }
 }
 
-fn address(lines: &mut Lines, is_local: bool, to: &mut Output) -> Result<SocketAddr, Unfit> {
+fn address(lines: &mut ConfLines, is_local: bool, to: &mut Output) -> Result<SocketAddr, ListenerSkipReason> {
     let (line, bound) = (lines.take("listener").or(lines.take("port")), lines.take("bind_address"));
     let port = line.as_ref().map_or(Ok(1883), |line| to.number::<u16>(line))?;
     let family = lines
@@ -361,7 +380,7 @@ fn address(lines: &mut Lines, is_local: bool, to: &mut Output) -> Result<SocketA
         .transpose()?;
     let host = bound
         .as_ref()
-        .map(Line::first_word)
+        .map(ConfLine::first_word)
         .or_else(|| line.as_ref().filter(|it| it.key == "listener")?.words().nth(1));
     let Some(line) = bound.as_ref().or(line.as_ref()) else {
         let all =
@@ -369,14 +388,16 @@ fn address(lines: &mut Lines, is_local: bool, to: &mut Output) -> Result<SocketA
         return Ok(SocketAddr::new(if is_local { Ipv4Addr::LOCALHOST.into() } else { all }, port));
     };
     let address = match (host, family) {
-        _ if port == 0 => return Err(Unfit::Line(Box::new(line.clone()), "there are no Unix sockets")),
+        _ if port == 0 => {
+            return Err(ListenerSkipReason::Line(Box::new(line.clone()), "there are no Unix sockets"));
+        }
         // Mosquitto's library for WebSocket takes the name of an interface, too.
         (Some("lo"), _) => (Ipv4Addr::LOCALHOST, port).into(),
         (Some(host), _) => {
             let found = (host, port).to_socket_addrs().into_iter().flatten();
             let found = found.filter(|it| family.is_none_or(|is_v6| it.is_ipv6() == is_v6)).min();
             found.ok_or_else(|| {
-                Unfit::Line(
+                ListenerSkipReason::Line(
                     Box::new(line.clone()),
                     "its host has no address on this machine: write an IP address instead",
                 )
@@ -387,7 +408,7 @@ fn address(lines: &mut Lines, is_local: bool, to: &mut Output) -> Result<SocketA
         (None, Some(true)) => (Ipv6Addr::UNSPECIFIED, port).into(),
     };
     match address.is_ipv6() && address.ip().is_unspecified() {
-        true => Err(Unfit::Line(
+        true => Err(ListenerSkipReason::Line(
             Box::new(line.clone()),
             "[::] takes IPv4 here, too: write one listener without an address and a socket_domain",
         )),
@@ -395,11 +416,11 @@ fn address(lines: &mut Lines, is_local: bool, to: &mut Output) -> Result<SocketA
     }
 }
 
-fn take_mountpoint(lines: &mut Lines, to: &mut Output) -> Result<Option<String>, Unfit> {
+fn take_mountpoint(lines: &mut ConfLines, to: &mut Output) -> Result<Option<String>, ListenerSkipReason> {
     let Some(line) = lines.take("mount_point") else { return Ok(None) };
     match to.text(&line)? {
         text if text.ends_with('/') && !text.contains(['%', '$', '+', '#']) => Ok(Some(text)),
-        _ => Err(Unfit::Line(
+        _ => Err(ListenerSkipReason::Line(
             Box::new(line),
             "a mountpoint ends with a slash here, and has no %, $ or wildcard",
         )),
@@ -407,7 +428,10 @@ fn take_mountpoint(lines: &mut Lines, to: &mut Output) -> Result<Option<String>,
 }
 
 /// Returns the first line with an origin, and all origins as a value of TOML.
-fn take_origins(lines: &mut Lines, to: &mut Output) -> Result<Option<(Line, String)>, Failure> {
+fn take_origins(
+    lines: &mut ConfLines,
+    to: &mut Output,
+) -> Result<Option<(ConfLine, String)>, CommandFailure> {
     let (lines, mut origins) = (lines.take_all("websockets_origin"), Vec::new());
     for line in &lines {
         line.first_word().parse::<PageOrigin>().map_err(|error| line.error(&format!("it is {error}")))?;
@@ -418,8 +442,8 @@ fn take_origins(lines: &mut Lines, to: &mut Output) -> Result<Option<(Line, Stri
     Ok(lines.into_iter().next().map(|line| (line, format!("[{}]", origins.join(", ")))))
 }
 
-fn take_limits(lines: &mut Lines, to: &mut Output) -> Result<Keys, Failure> {
-    let mut keys = Keys::new();
+fn take_limits(lines: &mut ConfLines, to: &mut Output) -> Result<TomlPairs, CommandFailure> {
+    let mut keys = TomlPairs::new();
     keys.extend(
         to.take_number::<u32>(lines, "max_connections")?
             .filter(|most| *most > 0)

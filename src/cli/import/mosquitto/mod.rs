@@ -36,16 +36,16 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::write_new;
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::print;
 use crate::config::{Config, ConfigError, Resolution, Sources, basic_string};
 use crate::node::unusable_files;
-use bridges::Bridge;
+use bridges::ImportedBridge;
 use database::Database;
 use listeners::Listeners;
 use output::Output;
 use parts::Parts;
-use paths::{Mapping, Places};
+use paths::{Mapping, SearchPaths};
 
 /// Arguments of `rumormq import mosquitto`.
 #[derive(Debug, Args)]
@@ -68,27 +68,30 @@ pub(super) struct Mosquitto {
 }
 
 /// The keys of a table, with their values in TOML.
-type Keys = Vec<(&'static str, String)>;
+type TomlPairs = Vec<(&'static str, String)>;
 
 impl Mosquitto {
-    pub(super) fn execute(self) -> Result<(), Failure> {
-        let failed = |error| Failure::File { path: self.to.clone(), error };
+    pub(super) fn execute(self) -> Result<(), CommandFailure> {
+        let failed = |error| CommandFailure::File { path: self.to.clone(), error };
         let dir = std::path::absolute(&self.to).map_err(failed)?;
         let is_new = match fs::read_dir(&dir).map(|mut entries| entries.next().is_none()) {
             Ok(true) => false,
             Ok(false) if dir.join(UNFINISHED).exists() => {
-                return Err(Failure::Usage(format!(
+                return Err(CommandFailure::Usage(format!(
                     "{} has an import that was interrupted: remove that folder",
                     dir.display()
                 )));
             }
             Ok(false) => {
-                return Err(Failure::Usage(format!("{} is not empty: name another folder", dir.display())));
+                return Err(CommandFailure::Usage(format!(
+                    "{} is not empty: name another folder",
+                    dir.display()
+                )));
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => true,
             Err(error) => return Err(failed(error)),
         };
-        let mut to = Output::new(&dir, Places::new(&self.file, self.map.clone()));
+        let mut to = Output::new(&dir, SearchPaths::new(&self.file, self.map.clone()));
         match self.import(is_new, &mut to) {
             Ok(()) => print(&format!(
                 "{}Start it with: rumormq run --config {}",
@@ -100,24 +103,24 @@ impl Mosquitto {
                     let _ = fs::remove_dir_all(&path).or_else(|_| fs::remove_file(&path));
                 }
                 let _ = is_new.then(|| fs::remove_dir(&dir));
-                Err(Failure::Usage(format!("{}{failure}\nNothing is written", to.notes())))
+                Err(CommandFailure::Usage(format!("{}{failure}\nNothing is written", to.notes())))
             }
         }
     }
 
-    fn import(&self, is_new: bool, to: &mut Output) -> Result<(), Failure> {
+    fn import(&self, is_new: bool, to: &mut Output) -> Result<(), CommandFailure> {
         let mut parts = Parts::read(&self.file, to)?;
         let bytes = settings::read_database(&mut parts, !self.without_data, to)?;
         let database = bytes.as_ref().map(|(path, bytes)| {
             let advice = "--without-data imports only the configuration";
             Database::read(bytes)
-                .map_err(|error| Failure::Usage(format!("{}: {error}; {advice}", path.display())))
+                .map_err(|error| CommandFailure::Usage(format!("{}: {error}; {advice}", path.display())))
         });
         let database = database.transpose()?.unwrap_or_default();
         let listeners = Listeners::translate(&mut parts, self.before_2, to)?;
         let mut bridges = Vec::new();
         for (number, lines) in (1..).zip(parts.bridges) {
-            bridges.extend(Bridge::translate(number, lines, &database, to)?);
+            bridges.extend(ImportedBridge::translate(number, lines, &database, to)?);
         }
         settings::translate_limits(&mut parts.general, &database, to)?;
         parts.general.take_all("plugin_load");
@@ -138,13 +141,13 @@ impl Mosquitto {
             DirBuilder::new()
                 .mode(0o700)
                 .create(&to.dir)
-                .map_err(|error| Failure::File { path: self.to.clone(), error })?;
+                .map_err(|error| CommandFailure::File { path: self.to.clone(), error })?;
         }
         // The configuration gets its name last, so no node starts with a part of the data.
         let unfinished = to.dir.join(UNFINISHED);
         state::restore(write(&unfinished, &config, to)?, &database, (&listeners, &bridges), to)?;
         fs::rename(&unfinished, to.dir.join(CONFIG))
-            .map_err(|error| Failure::File { path: unfinished, error })
+            .map_err(|error| CommandFailure::File { path: unfinished, error })
     }
 }
 
@@ -152,14 +155,14 @@ const CONFIG: &str = "rumormq.toml";
 const UNFINISHED: &str = "unfinished.toml";
 
 /// Writes the configuration and its files, and reads them as a node does.
-fn write(path: &PathBuf, config: &str, to: &Output) -> Result<Config, Failure> {
+fn write(path: &PathBuf, config: &str, to: &Output) -> Result<Config, CommandFailure> {
     let files = to.files.iter().map(|(path, text)| (path, &**text));
     for (path, text) in [(path, config)].into_iter().chain(files) {
-        write_new(path, text).map_err(|error| Failure::File { path: path.clone(), error })?;
+        write_new(path, text).map_err(|error| CommandFailure::File { path: path.clone(), error })?;
     }
     // The operator has never seen the new file, which is removed again.
     let refused = |error: &dyn ToString| {
-        Failure::Usage(format!("a node would not start with this: {}", error.to_string()))
+        CommandFailure::Usage(format!("a node would not start with this: {}", error.to_string()))
     };
     let Resolution { config, errors, .. } =
         Sources { flags: &BTreeMap::new(), environment: &|_| None, file: Some(path) }.explain();

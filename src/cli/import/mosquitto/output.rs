@@ -5,12 +5,12 @@ use std::fmt::{Display, Write};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::keys::Fate;
-use super::lines::{Line, Lines};
-use super::paths::{Found, Places};
+use super::keys::KeyTreatment;
+use super::lines::{ConfLine, ConfLines};
+use super::paths::{PathLookup, SearchPaths};
 use super::quoted;
-use crate::cli::failure::Failure;
-use crate::text_file::{self, Kind};
+use crate::cli::failure::CommandFailure;
+use crate::text_file::{self, TextFileKind};
 
 /// Bytes of notes after which further ones are only counted.
 const NOTES_MAX: usize = 16 << 20;
@@ -18,7 +18,7 @@ const NOTES_MAX: usize = 16 << 20;
 pub(super) struct Output {
     /// The folder of the new node.
     pub dir: PathBuf,
-    places: Places,
+    places: SearchPaths,
     /// The settings, by their sections.
     sections: BTreeMap<&'static str, BTreeMap<&'static str, String>>,
     /// The files that the settings name, with their content.
@@ -30,7 +30,7 @@ pub(super) struct Output {
 }
 
 impl Output {
-    pub fn new(dir: &Path, places: Places) -> Output {
+    pub fn new(dir: &Path, places: SearchPaths) -> Output {
         let (sections, files, notes, noted) = Default::default();
         Output { dir: dir.to_owned(), places, sections, files, notes, noted, unlisted: 0 }
     }
@@ -68,7 +68,7 @@ impl Output {
         }
     }
 
-    pub fn note(&mut self, line: &Line, text: &str) {
+    pub fn note(&mut self, line: &ConfLine, text: &str) {
         self.say(format_args!("{line}: {text}"));
     }
 
@@ -81,19 +81,19 @@ impl Output {
     }
 
     /// Names the lines that no translation has taken.
-    pub fn leave_out(&mut self, lines: Lines) {
+    pub fn leave_out(&mut self, lines: ConfLines) {
         for line in lines.0 {
             match line.fate {
-                Fate::NoEffect(reason) | Fate::Guard(reason) => {
+                KeyTreatment::NoEffect(reason) | KeyTreatment::Guard(reason) => {
                     self.note(&line, &format!("no counterpart: {reason}"))
                 }
-                Fate::Carried => self.note(&line, "it has no effect in this place"),
+                KeyTreatment::Carried => self.note(&line, "it has no effect in this place"),
             }
         }
     }
 
     /// Returns the number of a line. A negative one means *no limit* to Mosquitto, and is 0 here.
-    pub fn number<T: TryFrom<i64>>(&mut self, line: &Line) -> Result<T, Failure> {
+    pub fn number<T: TryFrom<i64>>(&mut self, line: &ConfLine) -> Result<T, CommandFailure> {
         let (number, rest) = line.number_with_rest()?;
         if !rest.is_empty() {
             self.note(line, &format!("it is read as {number}, as in Mosquitto, which has no unit here"));
@@ -104,14 +104,14 @@ impl Output {
     /// Takes a setting with a number.
     pub fn take_number<T: TryFrom<i64>>(
         &mut self,
-        lines: &mut Lines,
+        lines: &mut ConfLines,
         key: &str,
-    ) -> Result<Option<T>, Failure> {
+    ) -> Result<Option<T>, CommandFailure> {
         lines.take(key).map(|line| self.number(&line)).transpose()
     }
 
     /// Returns the string of a line.
-    pub fn text(&mut self, line: &Line) -> Result<String, Failure> {
+    pub fn text(&mut self, line: &ConfLine) -> Result<String, CommandFailure> {
         if line.before_comment().is_some() {
             self.note(line, "as in Mosquitto, the # and all behind it are a part of the value");
         }
@@ -119,10 +119,10 @@ impl Output {
     }
 
     /// Looks for a path that belongs to a line. The error has the place where it should be.
-    pub fn find(&mut self, line: &Line, path: &str) -> Result<PathBuf, PathBuf> {
+    pub fn find(&mut self, line: &ConfLine, path: &str) -> Result<PathBuf, PathBuf> {
         match self.places.find(path, &line.file) {
-            Found::Named(path, None) => Ok(path),
-            Found::Named(path, Some(other)) => {
+            PathLookup::Named(path, None) => Ok(path),
+            PathLookup::Named(path, Some(other)) => {
                 self.note(
                     line,
                     &format!(
@@ -133,16 +133,16 @@ impl Output {
                 );
                 Ok(path)
             }
-            Found::Nearby(found) => {
+            PathLookup::Nearby(found) => {
                 self.note(line, &format!("{} is taken for {path}: --map chooses another", found.display()));
                 Ok(found)
             }
-            Found::Missing(path) => Err(path),
+            PathLookup::Missing(path) => Err(path),
         }
     }
 
     /// Returns the path that a line names, which has to exist.
-    pub fn path(&mut self, line: &Line) -> Result<PathBuf, Failure> {
+    pub fn path(&mut self, line: &ConfLine) -> Result<PathBuf, CommandFailure> {
         let found = self.find(line, &line.value);
         let found =
             found.or_else(|missing| line.before_comment().map_or(Err(missing), |path| self.find(line, path)));
@@ -152,7 +152,7 @@ impl Output {
     }
 
     /// Returns the path and the content of the file that a line names.
-    pub fn read(&mut self, line: &Line, kind: Kind) -> Result<(PathBuf, String), Failure> {
+    pub fn read(&mut self, line: &ConfLine, kind: TextFileKind) -> Result<(PathBuf, String), CommandFailure> {
         let path = self.path(line)?;
         let text = text_file::read(&path, kind)
             .map_err(|error| line.error(&format!("cannot read {}: {error}", path.display())))?;
@@ -160,7 +160,11 @@ impl Output {
     }
 
     /// Returns the files with fitting names in the folder that a line names, in Mosquitto's order.
-    pub fn files_in(&mut self, line: &Line, fits: impl Fn(&str) -> bool) -> Result<Vec<PathBuf>, Failure> {
+    pub fn files_in(
+        &mut self,
+        line: &ConfLine,
+        fits: impl Fn(&str) -> bool,
+    ) -> Result<Vec<PathBuf>, CommandFailure> {
         let folder = self.path(line)?;
         let entries = fs::read_dir(&folder).and_then(|all| all.map(|it| Ok(it?.path())).collect());
         let mut files: Vec<PathBuf> = entries.map_err(|error: std::io::Error| {
@@ -176,9 +180,9 @@ impl Output {
     /// Returns the files that a `cafile` and a `capath` name. OpenSSL sees only those files of a folder that are named by a hash.
     pub fn authority_files(
         &mut self,
-        file: Option<&Line>,
-        folder: Option<&Line>,
-    ) -> Result<Vec<PathBuf>, Failure> {
+        file: Option<&ConfLine>,
+        folder: Option<&ConfLine>,
+    ) -> Result<Vec<PathBuf>, CommandFailure> {
         let mut files = Vec::from_iter(file.map(|line| self.path(line)).transpose()?);
         let is_hashed = |name: &str| {
             name.split_once('.').is_some_and(|(hash, number)| {
@@ -199,15 +203,15 @@ impl Output {
     pub fn joined(
         &mut self,
         files: &[PathBuf],
-        folder: Option<&Line>,
+        folder: Option<&ConfLine>,
         name: &str,
-    ) -> Result<Option<String>, Failure> {
+    ) -> Result<Option<String>, CommandFailure> {
         let Some(folder) = folder.filter(|_| !files.is_empty()) else { return Ok(files.first().map(quoted)) };
-        let read = |path: &PathBuf| match text_file::read_bytes(path, Kind::CERTIFICATES) {
+        let read = |path: &PathBuf| match text_file::read_bytes(path, TextFileKind::CERTIFICATES) {
             Ok(bytes) => Ok(format!("{}\n", String::from_utf8_lossy(&bytes))),
             Err(error) => Err(folder.error(&format!("cannot read {}: {error}", path.display()))),
         };
-        let copy = self.add_file(name, files.iter().map(read).collect::<Result<String, Failure>>()?);
+        let copy = self.add_file(name, files.iter().map(read).collect::<Result<String, CommandFailure>>()?);
         self.note(
             folder,
             &format!("its certificates are copied: from now on, add and remove authorities in {copy}"),

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use super::keys::Owner;
-use super::lines::{self, Line, Lines};
+use super::lines::{self, ConfLine, ConfLines};
 use super::output::Output;
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 
 /// The most lines of all files together, without comments.
 const LINES_MAX: usize = 100_000;
@@ -16,25 +16,25 @@ const PARTS_MAX: usize = 1000;
 #[derive(Default)]
 pub(super) struct Parts {
     /// The lines for the whole broker, and those about access to all listeners.
-    pub general: Lines,
-    pub default_listener: Lines,
-    pub listeners: Vec<Lines>,
-    pub bridges: Vec<Lines>,
+    pub general: ConfLines,
+    pub default_listener: ConfLines,
+    pub listeners: Vec<ConfLines>,
+    pub bridges: Vec<ConfLines>,
     /// The line that loads each plug-in, and its options. The former is among the lines of its owner, too.
-    pub plugins: Vec<(Line, Lines)>,
+    pub plugins: Vec<(ConfLine, ConfLines)>,
     is_per_listener: bool,
     count: usize,
 }
 
 impl Parts {
-    pub fn read(path: &Path, to: &mut Output) -> Result<Parts, Failure> {
+    pub fn read(path: &Path, to: &mut Output) -> Result<Parts, CommandFailure> {
         let mut parts = Parts::default();
         parts.add_file(path, false, to)?;
         Ok(parts)
     }
 
     /// Adds the lines of a file. As in Mosquitto, each file begins with the default listener.
-    fn add_file(&mut self, path: &Path, is_included: bool, to: &mut Output) -> Result<(), Failure> {
+    fn add_file(&mut self, path: &Path, is_included: bool, to: &mut Output) -> Result<(), CommandFailure> {
         let (mut listener, mut bridge, mut plugin) = (None, None, None);
         for line in lines::read(path)? {
             self.count += 1;
@@ -61,10 +61,10 @@ impl Parts {
                     self.is_per_listener = line.boolean()?;
                     continue;
                 }
-                "listener" => listener = Some(push(&mut self.listeners, Lines::default())),
-                "connection" => bridge = Some(push(&mut self.bridges, Lines::default())),
+                "listener" => listener = Some(push(&mut self.listeners, ConfLines::default())),
+                "connection" => bridge = Some(push(&mut self.bridges, ConfLines::default())),
                 "plugin" | "global_plugin" | "plugin_load" => {
-                    plugin = Some(push(&mut self.plugins, (line.clone(), Lines::default())))
+                    plugin = Some(push(&mut self.plugins, (line.clone(), ConfLines::default())))
                 }
                 "plugin_use" => plugin = self.plugins.iter().position(|(load, _)| is_loaded_by(&line, load)),
                 _ => {}
@@ -90,7 +90,7 @@ impl Parts {
 }
 
 /// Returns whether `load` is the line that loads the plug-in which `line` uses.
-pub(super) fn is_loaded_by(line: &Line, load: &Line) -> bool {
+pub(super) fn is_loaded_by(line: &ConfLine, load: &ConfLine) -> bool {
     match &*line.key {
         "plugin_use" => load.key == "plugin_load" && load.first_word() == line.first_word(),
         _ => load.to_string() == line.to_string(),

@@ -9,14 +9,14 @@ pub(super) struct Mapping(PathBuf, PathBuf);
 
 /// The places where files are looked for.
 #[derive(Debug)]
-pub(super) struct Places {
+pub(super) struct SearchPaths {
     mappings: Vec<Mapping>,
     /// The folder of `mosquitto.conf`.
     home: PathBuf,
 }
 
 /// The result of a search.
-pub(super) enum Found {
+pub(super) enum PathLookup {
     /// The file is where the line or `--map` says. A namesake lies near `mosquitto.conf`, if there is a second path.
     Named(PathBuf, Option<PathBuf>),
     /// The file lies near `mosquitto.conf`.
@@ -38,22 +38,22 @@ impl FromStr for Mapping {
     }
 }
 
-impl Places {
-    pub fn new(configuration: &Path, mappings: Vec<Mapping>) -> Places {
+impl SearchPaths {
+    pub fn new(configuration: &Path, mappings: Vec<Mapping>) -> SearchPaths {
         let file = absolute(configuration);
         let folder = file.parent().unwrap_or(&file);
-        Places { mappings, home: folder.canonicalize().unwrap_or_else(|_| folder.to_owned()) }
+        SearchPaths { mappings, home: folder.canonicalize().unwrap_or_else(|_| folder.to_owned()) }
     }
 
     /// Looks for a path that stands in the file `named_in`. A relative one begins beside that file if it exists there, and otherwise,
     /// as in Mosquitto, in the current folder.
-    pub fn find(&self, text: &str, named_in: &Path) -> Found {
+    pub fn find(&self, text: &str, named_in: &Path) -> PathLookup {
         let path = with_slashes(text);
         let mapped =
             self.mappings.iter().filter_map(|Mapping(from, to)| Some((path.strip_prefix(from).ok()?, to)));
         if let Some((rest, to)) = mapped.min_by_key(|(rest, _)| rest.components().count()) {
             let path: PathBuf = to.components().chain(rest.components()).collect();
-            return if is_there(&path) { Found::Named(path, None) } else { Found::Missing(path) };
+            return if is_there(&path) { PathLookup::Named(path, None) } else { PathLookup::Missing(path) };
         }
         let named = [named_in.with_file_name(text), text.into()]
             .into_iter()
@@ -70,12 +70,12 @@ impl Places {
                     .any(|it| named.starts_with(it) && !self.home.starts_with(it));
                 match nearby.filter(is_other) {
                     // The configuration was copied with its folder, to a machine that has a Mosquitto of its own.
-                    Some(nearby) if is_in_usual_folder => Found::Nearby(nearby),
-                    namesake => Found::Named(named, namesake),
+                    Some(nearby) if is_in_usual_folder => PathLookup::Nearby(nearby),
+                    namesake => PathLookup::Named(named, namesake),
                 }
             }
-            (None, Some(nearby)) => Found::Nearby(nearby),
-            (None, None) => Found::Missing(path),
+            (None, Some(nearby)) => PathLookup::Nearby(nearby),
+            (None, None) => PathLookup::Missing(path),
         }
     }
 

@@ -6,11 +6,11 @@ use std::path::PathBuf;
 
 use super::access::PluginKind;
 use super::database::Database;
-use super::lines::{Line, Lines};
+use super::lines::{ConfLine, ConfLines};
 use super::output::{Output, map_advice};
 use super::parts::Parts;
 use crate::cli::cookie;
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::config::{LARGEST_PACKET, Limits};
 
 /// The most bytes of `mosquitto.db`.
@@ -22,10 +22,10 @@ const YEAR_SECS: i64 = 365 * 86_400;
 
 /// Takes the limits.
 pub(super) fn translate_limits(
-    lines: &mut Lines,
+    lines: &mut ConfLines,
     database: &Database<'_>,
     to: &mut Output,
-) -> Result<(), Failure> {
+) -> Result<(), CommandFailure> {
     make_room(database, to);
     to.set("broker", "overlapping_subscriptions", "\"each\"");
     for (old, key, most) in [
@@ -100,7 +100,7 @@ fn make_room(database: &Database<'_>, to: &mut Output) {
 }
 
 /// Reads a time, whose `m` is a month.
-fn seconds(line: &Line) -> Result<i64, Failure> {
+fn seconds(line: &ConfLine) -> Result<i64, CommandFailure> {
     let units =
         [("s", 1), ("h", 3600), ("d", 86_400), ("w", 7 * 86_400), ("m", 30 * 86_400), ("y", YEAR_SECS)];
     let (count, unit) = line.number_with_rest()?;
@@ -110,13 +110,14 @@ fn seconds(line: &Line) -> Result<i64, Failure> {
 }
 
 /// Gives the API tokens and the cluster a cookie. Otherwise any user of the machine could read, publish, or join with a node.
-pub(super) fn add_secrets(to: &mut Output) -> Result<(), Failure> {
+pub(super) fn add_secrets(to: &mut Output) -> Result<(), CommandFailure> {
     for (section, key, name) in [
         ("listen", "http_token_file", "token"),
         ("listen", "http_read_token_file", "read-token"),
         ("cluster", "cookie_file", "cookie"),
     ] {
-        let secret = cookie::new_line().map_err(|error| Failure::System("cannot make a secret", error))?;
+        let secret =
+            cookie::new_line().map_err(|error| CommandFailure::System("cannot make a secret", error))?;
         let file = to.add_file(name, secret.to_string());
         to.set(section, key, file);
     }
@@ -132,7 +133,7 @@ pub(super) fn read_database(
     parts: &mut Parts,
     is_wanted: bool,
     to: &mut Output,
-) -> Result<Option<(PathBuf, Vec<u8>)>, Failure> {
+) -> Result<Option<(PathBuf, Vec<u8>)>, CommandFailure> {
     let lines = &mut parts.general;
     let (folder, name) = (lines.take("persistence_location"), lines.take("persistence_file"));
     let sqlite =
@@ -155,7 +156,7 @@ pub(super) fn read_database(
         });
         return Ok(None);
     };
-    let uncommented = |line: &Line| line.before_comment().unwrap_or(&line.value).to_owned();
+    let uncommented = |line: &ConfLine| line.before_comment().unwrap_or(&line.value).to_owned();
     let name = name.as_ref().map_or("mosquitto.db".to_owned(), uncommented);
     let place = folder.as_ref().map(uncommented);
     let named = place.as_ref().map_or(name.clone(), |it| {

@@ -6,14 +6,16 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::bridges::Bridge;
-use super::database::{Database, MessageId, Queued, Stage, StoredClient, StoredMessage};
+use super::bridges::ImportedBridge;
+use super::database::{
+    Database, MessageId, MosquittoMessage, MosquittoMessageStage, MosquittoQueueEntry, StoredClient,
+};
 use super::listeners::Listeners;
 use super::output::Output;
 use crate::admin::view::{BackupPage, Encoded, RetainedBackup, SessionBackup};
 use crate::broker::{BRIDGE_CLIENTS, ForeignSession, SessionsBackup, retained_backup};
 use crate::cli::client::runtime;
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::codec;
 use crate::codec::packet::{Packet, PacketId, ProtocolVersion, Publish, QoS};
 use crate::config::Config;
@@ -46,9 +48,9 @@ struct Converter<'a> {
 pub(super) fn restore(
     config: Config,
     database: &Database<'_>,
-    owners: (&Listeners, &[Bridge]),
+    owners: (&Listeners, &[ImportedBridge]),
     to: &mut Output,
-) -> Result<(), Failure> {
+) -> Result<(), CommandFailure> {
     let (any, max_expiry) = (SocketAddr::from((Ipv4Addr::LOCALHOST, 0)), config.limits.max_session_expiry);
     let config =
         Config { listener: Vec::new(), bridge: Vec::new(), mqtt: any, cluster: any, http: any, ..config };
@@ -63,7 +65,7 @@ pub(super) fn restore(
     let take = |page: BackupPage| {
         let view = node.view();
         let taken = runtime.block_on(async { spawn_blocking(move || view.restore(&page)).await });
-        taken.map_err(|error| error.to_string()).flatten().map(drop).map_err(Failure::Usage)
+        taken.map_err(|error| error.to_string()).flatten().map(drop).map_err(CommandFailure::Usage)
     };
     let mut converter = Converter::new(database);
     let mut fill = || {
@@ -72,10 +74,10 @@ pub(super) fn restore(
         for message in converter.received.drain(..) {
             let published = runtime.block_on(node.publish_message(Message::clone(&message)));
             published.map_err(|error| {
-                Failure::Usage(format!("a message to {:?} is refused: {error}", message.topic()))
+                CommandFailure::Usage(format!("a message to {:?} is refused: {error}", message.topic()))
             })?;
         }
-        Ok::<_, Failure>((retained, sessions))
+        Ok::<_, CommandFailure>((retained, sessions))
     };
     let filled = fill();
     runtime.block_on(node.stop());
@@ -110,7 +112,10 @@ impl<'a> Converter<'a> {
     }
 
     /// Gives the retained messages to `take`, and returns their number.
-    fn retained_pages(&mut self, take: impl Fn(BackupPage) -> Result<(), Failure>) -> Result<usize, Failure> {
+    fn retained_pages(
+        &mut self,
+        take: impl Fn(BackupPage) -> Result<(), CommandFailure>,
+    ) -> Result<usize, CommandFailure> {
         let (mut page, mut bytes, mut count) = (BackupPage::default(), 0, 0);
         for id in &self.database.retained {
             let message =
@@ -133,11 +138,11 @@ impl<'a> Converter<'a> {
     /// Gives the sessions to `take`, and returns their number.
     fn session_pages(
         &mut self,
-        (listeners, bridges): (&Listeners, &[Bridge]),
+        (listeners, bridges): (&Listeners, &[ImportedBridge]),
         to: &mut Output,
         (node, max_expiry): (&str, Duration),
-        take: impl Fn(BackupPage) -> Result<(), Failure>,
-    ) -> Result<usize, Failure> {
+        take: impl Fn(BackupPage) -> Result<(), CommandFailure>,
+    ) -> Result<usize, CommandFailure> {
         let (mut backup, mut count) = (SessionsBackup::default(), 0);
         let page = |SessionsBackup { sessions, messages, .. }| BackupPage {
             sessions: sessions
@@ -210,24 +215,26 @@ impl<'a> Converter<'a> {
         for queued in &client.queue {
             let id = PacketId::new(queued.packet_id).filter(|_| is_client);
             match queued.stage {
-                Stage::Released => {
+                MosquittoMessageStage::Released => {
                     id.into_iter().for_each(|id| session.add_in_flight(id, InFlight::Released))
                 }
-                Stage::Received => {
+                MosquittoMessageStage::Received => {
                     let message = self.convert(&queued.message);
                     self.received.extend(message.map(Arc::new));
                     session.unreleased.extend(id);
                 }
-                stage => match (self.queued_message(queued), id.filter(|_| stage == Stage::Sent)) {
-                    (Some(message), Some(id)) => session.add_in_flight(id, InFlight::Published(message)),
-                    (message, _) => session.queue.extend(message),
-                },
+                stage => {
+                    match (self.queued_message(queued), id.filter(|_| stage == MosquittoMessageStage::Sent)) {
+                        (Some(message), Some(id)) => session.add_in_flight(id, InFlight::Published(message)),
+                        (message, _) => session.queue.extend(message),
+                    }
+                }
             }
         }
         session
     }
 
-    fn queued_message(&mut self, queued: &Queued<'_>) -> Option<QueuedMessage> {
+    fn queued_message(&mut self, queued: &MosquittoQueueEntry<'_>) -> Option<QueuedMessage> {
         let qos = QoS::from_bits(queued.qos).filter(|qos| *qos > QoS::AtMostOnce);
         self.at_most_once += usize::from(qos.is_none());
         if !self.made.contains_key(&queued.message) {
@@ -246,7 +253,7 @@ impl<'a> Converter<'a> {
 
     /// Returns a message, unless it has expired or is not valid.
     fn convert(&mut self, id: &MessageId) -> Option<Message> {
-        let &StoredMessage { topic, payload, qos, retain, expires_secs, properties } =
+        let &MosquittoMessage { topic, payload, qos, retain, expires_secs, properties } =
             self.database.messages.get(id)?;
         let left_ms =
             (expires_secs > 0).then(|| expires_secs.saturating_mul(1000).saturating_sub(self.clocks.wall_ms));

@@ -2,39 +2,45 @@
 
 use std::path::Path;
 
-use super::lines::{Line, Lines};
-use super::listeners::Unfit;
+use super::lines::{ConfLine, ConfLines};
+use super::listeners::ListenerSkipReason;
 use super::output::Output;
-use super::{Keys, quoted};
-use crate::cli::failure::Failure;
+use super::{TomlPairs, quoted};
+use crate::cli::failure::CommandFailure;
 use crate::pki::{self, FileError, files};
 
 /// The TLS of a listener.
 #[derive(Default)]
-pub(super) struct ListenerTls {
+pub(super) struct ImportedTls {
     /// Empty for a listener without TLS.
-    pub keys: Keys,
+    pub keys: TomlPairs,
     /// Whether clients need certificates.
     pub has_client_certificates: bool,
     /// The line that names revocation lists, and their file as a value of TOML.
-    pub revocations: Option<(Line, String)>,
+    pub revocations: Option<(ConfLine, String)>,
 }
 
 /// Takes the lines about TLS.
-pub(super) fn translate(lines: &mut Lines, port: u16, to: &mut Output) -> Result<ListenerTls, Unfit> {
+pub(super) fn translate(
+    lines: &mut ConfLines,
+    port: u16,
+    to: &mut Output,
+) -> Result<ImportedTls, ListenerSkipReason> {
     let required = lines.take_if_true("require_certificate")?;
     let (certificate, key) = match (lines.take("certfile"), lines.take("keyfile"), &required) {
         (Some(certificate), Some(key), _) => (certificate, key),
-        (None, None, None) => return Ok(ListenerTls::default()),
-        (None, None, Some(line)) => return Err(Unfit::Line(Box::new(line.clone()), "it has no certfile")),
+        (None, None, None) => return Ok(ImportedTls::default()),
+        (None, None, Some(line)) => {
+            return Err(ListenerSkipReason::Line(Box::new(line.clone()), "it has no certfile"));
+        }
         (Some(line), None, _) | (None, Some(line), _) => {
             return Err(line.error("certfile and keyfile go together").into());
         }
     };
     if let Some(line) = lines.take("tls_keyform").filter(|line| line.first_word() == "engine") {
-        return Err(Unfit::Line(Box::new(line), "its key has to be in a file"));
+        return Err(ListenerSkipReason::Line(Box::new(line), "its key has to be in a file"));
     }
-    let mut tls = ListenerTls::default();
+    let mut tls = ImportedTls::default();
     let (path, chain) = read(&certificate, to, |path| files::chain(path, "certfile"))?;
     tls.keys.push(("tls_certificate_file", path));
     tls.keys.push(("tls_key_file", read(&key, to, |path| files::private_key(path, "keyfile"))?.0));
@@ -63,7 +69,7 @@ pub(super) fn translate(lines: &mut Lines, port: u16, to: &mut Output) -> Result
     tls.keys.extend(authorities.clone().filter(|_| needs_chain).map(|file| ("tls_chain_file", file)));
     let Some(required) = required else { return Ok(tls) };
     let Some(authorities) = authorities.filter(|_| has_root) else {
-        return Err(Unfit::Line(
+        return Err(ListenerSkipReason::Line(
             Box::new(required),
             "Mosquitto accepts no client there: add the root authority to cafile",
         ));
@@ -82,10 +88,10 @@ pub(super) fn translate(lines: &mut Lines, port: u16, to: &mut Output) -> Result
 
 /// Reads the file that a line names. Returns its path as a value of TOML, and its content.
 fn read<T>(
-    line: &Line,
+    line: &ConfLine,
     to: &mut Output,
     read: impl Fn(&Path) -> Result<T, FileError>,
-) -> Result<(String, T), Failure> {
+) -> Result<(String, T), CommandFailure> {
     let path = to.path(line)?;
     let content = read(&path).map_err(|error| line.error(&error.to_string()))?;
     Ok((quoted(path), content))

@@ -35,7 +35,7 @@ pub(super) struct EmqxRule<'a> {
 /// A kind of clients.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct EmqxClients<'a> {
-    pub who: Who<'a>,
+    pub who: ClientSelector<'a>,
     /// Their network, if they have to be in one.
     pub from: Option<IpNet>,
     /// Whether the rule applies to all of them. Otherwise it has a further condition that no line can have.
@@ -43,7 +43,7 @@ pub(super) struct EmqxClients<'a> {
 }
 
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Who<'a> {
+pub(super) enum ClientSelector<'a> {
     Everybody,
     User(&'a str),
     Client(&'a str),
@@ -72,7 +72,7 @@ pub(super) fn read<'a>(
         Some(("deny", parts)) => (false, parts),
         _ => return Err(TermError::new(line, "a rule begins with {allow, or {deny,")),
     };
-    let mut reader = Reader { line, allows, profile, notes };
+    let mut reader = EmqxRuleReader { line, allows, profile, notes };
     let mut rule = EmqxRule {
         line,
         allows,
@@ -109,14 +109,14 @@ impl EmqxRule<'_> {
     }
 }
 
-struct Reader<'n> {
+struct EmqxRuleReader<'n> {
     line: usize,
     allows: bool,
     profile: Option<SecurityProfile>,
     notes: &'n mut Notes,
 }
 
-impl Reader<'_> {
+impl EmqxRuleReader<'_> {
     /// Notes a part that is not understood. Returns whether the part is taken to match everything, or else nothing.
     fn note_unknown(&mut self) -> bool {
         self.notes.add(self.line, ImportLoss::Unknown { allows: self.allows });
@@ -141,7 +141,7 @@ impl Reader<'_> {
 
     /// Returns the kinds of clients that a condition applies to.
     fn clients<'a>(&mut self, who: &'a Term) -> Vec<EmqxClients<'a>> {
-        let named = |who: Option<Who<'a>>| {
+        let named = |who: Option<ClientSelector<'a>>| {
             who.map_or(EmqxClients::SOME, |who| EmqxClients { who, ..EmqxClients::ALL })
         };
         match tagged(who) {
@@ -155,8 +155,8 @@ impl Reader<'_> {
             }),
             Some(("ipaddr", [network])) => vec![in_network(network)],
             Some(("ipaddrs", [Term::List(networks)])) => networks.iter().map(in_network).collect(),
-            Some(("user" | "username", [name])) => vec![named(only_name(name).map(Who::User))],
-            Some(("client" | "clientid", [id])) => vec![named(only_name(id).map(Who::Client))],
+            Some(("user" | "username", [name])) => vec![named(only_name(name).map(ClientSelector::User))],
+            Some(("client" | "clientid", [id])) => vec![named(only_name(id).map(ClientSelector::Client))],
             Some(("security_profile", [profile])) => {
                 self.has_profile(profile).then_some(EmqxClients::ALL).into_iter().collect()
             }
@@ -179,7 +179,8 @@ impl Reader<'_> {
 }
 
 impl<'a> EmqxClients<'a> {
-    const ALL: EmqxClients<'static> = EmqxClients { who: Who::Everybody, from: None, is_exact: true };
+    const ALL: EmqxClients<'static> =
+        EmqxClients { who: ClientSelector::Everybody, from: None, is_exact: true };
     /// Clients that no line can name.
     const SOME: EmqxClients<'static> = EmqxClients { is_exact: false, ..EmqxClients::ALL };
 
@@ -194,26 +195,27 @@ impl<'a> EmqxClients<'a> {
             (one, other) => one.or(other),
         };
         let (who, is_exact) = match (self.who, other.who) {
-            (Who::Everybody, who) | (who, Who::Everybody) => (who, true),
+            (ClientSelector::Everybody, who) | (who, ClientSelector::Everybody) => (who, true),
             (who, other) => (who, who == other),
         };
         Some(EmqxClients { who, from, is_exact: is_exact && self.is_exact && other.is_exact })
     }
 }
 
-impl<'a> Who<'a> {
+impl<'a> ClientSelector<'a> {
     /// Returns the user name or the client identifier.
     pub fn name(self) -> Option<&'a str> {
         match self {
-            Who::Everybody => None,
-            Who::User(name) | Who::Client(name) => Some(name),
+            ClientSelector::Everybody => None,
+            ClientSelector::User(name) | ClientSelector::Client(name) => Some(name),
         }
     }
 
     /// Returns whether no client is both.
-    pub fn excludes(self, other: Who<'_>) -> bool {
+    pub fn excludes(self, other: ClientSelector<'_>) -> bool {
         match (self, other) {
-            (Who::User(one), Who::User(other)) | (Who::Client(one), Who::Client(other)) => one != other,
+            (ClientSelector::User(one), ClientSelector::User(other))
+            | (ClientSelector::Client(one), ClientSelector::Client(other)) => one != other,
             _ => false,
         }
     }

@@ -82,13 +82,13 @@ impl fmt::Display for ImportLoss {
                 f,
                 "{} is no longer allowed, because {}: write `topic ACCESS FILTER` below a line `user NAME` or \
                  `client ID` for each client that needs it",
-                Shown(topic),
+                DisplayedFilter(topic),
                 why(for_clients)
             ),
             ImportLoss::Widened { topic, for_clients } => write!(
                 f,
                 "the denial of {} applies to more {} than in EMQX, because {}: allow what is needed before it",
-                Shown(topic),
+                DisplayedFilter(topic),
                 if *for_clients { "clients" } else { "topics" },
                 why(for_clients)
             ),
@@ -116,9 +116,9 @@ impl fmt::Display for ImportLoss {
 }
 
 /// A filter in a note. It has quotation marks if it has blanks or control characters.
-struct Shown<'a>(&'a str);
+struct DisplayedFilter<'a>(&'a str);
 
-impl fmt::Display for Shown<'_> {
+impl fmt::Display for DisplayedFilter<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0.contains(|c: char| c.is_whitespace() || c.is_control()) {
             true => write!(f, "{:?}", self.0),

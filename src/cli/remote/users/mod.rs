@@ -13,11 +13,11 @@ use crate::admin::view::{
     ChangedUsersView, Confirmed, RemovedUserView, UserChange, UserChanges, UserDetailsPage, UserDetailsView,
 };
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
-use crate::cli::failure::Failure;
+use crate::cli::failure::CommandFailure;
 use crate::cli::passwd::verifiers;
 use crate::cli::passwd::verifiers_of;
 use crate::cli::table::TextTable;
-use crate::text_file::{self, Kind};
+use crate::text_file::{self, TextFileKind};
 
 /// The most users of one request.
 const BATCH: usize = 10_000;
@@ -27,27 +27,27 @@ const USERS: &str = "/api/v1/users";
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Users {
     #[command(subcommand)]
-    action: Action,
+    action: UsersSubcommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Action {
+enum UsersSubcommand {
     /// Add a user, or give it another password, which is asked for or read from standard input
-    Add(Add),
+    Add(AddUserArgs),
     /// Set the roles or the connection limit of users, whichever way they authenticate
-    Set(Set),
+    Set(SetUserArgs),
     /// Disconnect the clients of users, and refuse new connections. Their sessions are kept
-    Disable(Named),
+    Disable(UserNamesArgs),
     /// Allow the clients of disabled users to connect again
-    Enable(Named),
+    Enable(UserNamesArgs),
     /// Remove a user that was added, with its roles and its limit
-    Remove(Remove),
+    Remove(RemoveUserArgs),
     /// List the users that were added, or were given rights
-    List(List),
+    List(ListUsersArgs),
 }
 
 #[derive(Debug, Args)]
-struct Add {
+struct AddUserArgs {
     /// The name of the user
     #[arg(required_unless_present = "file")]
     name: Option<String>,
@@ -75,15 +75,15 @@ struct Rights {
 
 #[derive(Debug, Args)]
 #[command(mut_group("Rights", |group| group.required(true)))]
-struct Set {
+struct SetUserArgs {
     #[command(flatten)]
-    users: Named,
+    users: UserNamesArgs,
     #[command(flatten)]
     rights: Rights,
 }
 
 #[derive(Debug, Args)]
-struct Named {
+struct UserNamesArgs {
     /// The names of the users
     #[arg(required = true, value_name = "NAME")]
     names: Vec<String>,
@@ -92,7 +92,7 @@ struct Named {
 }
 
 #[derive(Debug, Args)]
-struct Remove {
+struct RemoveUserArgs {
     /// The name of the user
     name: String,
     #[command(flatten)]
@@ -100,36 +100,36 @@ struct Remove {
 }
 
 #[derive(Debug, Args)]
-struct List {
+struct ListUsersArgs {
     #[command(flatten)]
     client: ApiClient,
 }
 
 impl Users {
-    pub(in crate::cli) fn execute(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         match self.action {
-            Action::Add(add) => add.execute(),
-            Action::Set(Set { users, rights }) => users.change(&rights.change(), "changed"),
-            Action::Disable(users) => {
+            UsersSubcommand::Add(add) => add.execute(),
+            UsersSubcommand::Set(SetUserArgs { users, rights }) => users.change(&rights.change(), "changed"),
+            UsersSubcommand::Disable(users) => {
                 users.change(&UserChange { disabled: Some(true), ..UserChange::default() }, "disabled")
             }
-            Action::Enable(users) => {
+            UsersSubcommand::Enable(users) => {
                 users.change(&UserChange { disabled: Some(false), ..UserChange::default() }, "enabled")
             }
-            Action::Remove(remove) => remove.execute(),
-            Action::List(list) => list.execute(),
+            UsersSubcommand::Remove(remove) => remove.execute(),
+            UsersSubcommand::List(list) => list.execute(),
         }
     }
 }
 
-impl Add {
+impl AddUserArgs {
     /// Only hashes leave this machine.
-    fn execute(self) -> Result<(), Failure> {
+    fn execute(self) -> Result<(), CommandFailure> {
         let change = self.rights.change();
         let Some(name) = self.name else {
             return change_all(&self.client, read_users(&self.file.unwrap_or_default(), &change)?, "added");
         };
-        check_name(&name).map_err(|error| Failure::Usage(error.to_string()))?;
+        check_name(&name).map_err(|error| CommandFailure::Usage(error.to_string()))?;
         let body = self
             .client
             .target
@@ -149,8 +149,8 @@ impl Rights {
     }
 }
 
-impl Named {
-    fn change(self, change: &UserChange, state: &str) -> Result<(), Failure> {
+impl UserNamesArgs {
+    fn change(self, change: &UserChange, state: &str) -> Result<(), CommandFailure> {
         change_all(
             &self.client,
             self.names.into_iter().map(|name| UserChange { name, ..change.clone() }).collect(),
@@ -160,10 +160,10 @@ impl Named {
 }
 
 /// Returns the users in a file, with the hashes of their passwords. `given` has the rights of those for which the file has none.
-fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Failure> {
-    let text = text_file::read(path, Kind::PASSWORDS)
-        .map_err(|error| Failure::File { path: path.to_owned(), error })?;
-    let wrong = |error: String| Failure::Usage(format!("{}: {error}", path.display()));
+fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, CommandFailure> {
+    let text = text_file::read(path, TextFileKind::PASSWORDS)
+        .map_err(|error| CommandFailure::File { path: path.to_owned(), error })?;
+    let wrong = |error: String| CommandFailure::Usage(format!("{}: {error}", path.display()));
     if spreadsheet::is_meant(&text) {
         let (mut users, unused) = spreadsheet::parse(&text, given).map_err(wrong)?;
         unused.iter().for_each(|column| tell(&format!("rumormq: the column {column:?} is not used")));
@@ -182,11 +182,11 @@ fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Failur
     });
     Some(users.collect())
         .filter(|_| !file.is_empty())
-        .ok_or_else(|| Failure::Usage(format!("{} has no user", path.display())))
+        .ok_or_else(|| CommandFailure::Usage(format!("{} has no user", path.display())))
 }
 
 /// Sends changes in batches, and reports them together.
-fn change_all(client: &ApiClient, users: Vec<UserChange>, state: &str) -> Result<(), Failure> {
+fn change_all(client: &ApiClient, users: Vec<UserChange>, state: &str) -> Result<(), CommandFailure> {
     let (mut done, mut unknown_roles, mut missing) = (0, BTreeSet::new(), Vec::new());
     let mut unknown_users = Vec::new();
     for batch in users.chunks(BATCH) {
@@ -226,15 +226,15 @@ fn name_unknown(roles: Vec<String>) {
     }
 }
 
-impl Remove {
-    fn execute(self) -> Result<(), Failure> {
+impl RemoveUserArgs {
+    fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.target.delete(&format!("{USERS}/{}", percent_encoded(&self.name)), &[])?;
         self.client.report(&body, |user: RemovedUserView| format!("{} is removed", user.name.escape_debug()))
     }
 }
 
-impl List {
-    fn execute(self) -> Result<(), Failure> {
+impl ListUsersArgs {
+    fn execute(self) -> Result<(), CommandFailure> {
         self.client.print_list::<UserDetailsPage>(USERS, &[], table)
     }
 }

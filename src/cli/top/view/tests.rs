@@ -3,7 +3,7 @@ use std::time::Duration;
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 
-use super::super::model::Key;
+use super::super::model::KeyPress;
 use super::*;
 use crate::admin::view::{Missing, NodeStats, PeerStats, StatsView};
 
@@ -128,16 +128,16 @@ fn long_names_and_legends_fit_the_usual_terminal() {
 #[test]
 fn the_matrices_show_what_each_node_reports_of_each() {
     let mut model = model();
-    model.handle_key(Key::Pane(1));
+    model.handle_key(KeyPress::Pane(1));
     let lines = screen(&mut model, Instant::now(), USUAL);
     shows(&lines, &["1", "2", "3", "4"]);
     shows(&lines, &["1 n1@host", "·", "0.3", ">2", "--"]);
     shows(&lines, &["2 n2@host", "0.3", "·", "0.3", "0.3"]);
     shows(&lines, &["3 n3@host", "?", "?", "·", "?"]);
-    model.handle_key(Key::Next);
+    model.handle_key(KeyPress::Next);
     let lines = screen(&mut model, Instant::now(), USUAL);
     shows(&lines, &["1 n1@host", "·", "ok", "5 1.2s", "dead"]);
-    model.handle_key(Key::Next);
+    model.handle_key(KeyPress::Next);
     let lines = screen(&mut model, Instant::now(), USUAL);
     shows(&lines, &["n1@host", "n4@host", "7", "70kB", "12s", "0"]);
 }
@@ -163,10 +163,10 @@ fn hundreds_of_nodes_are_scrolled_through() {
     let nodes = names.iter().map(|name| node(name, 1, peers(name))).collect();
     model.handle_stats(StatsView { nodes, missing: Vec::new() });
     for pane in 0..4 {
-        model.handle_key(Key::Pane(pane));
+        model.handle_key(KeyPress::Pane(pane));
         shows(&screen(&mut model, Instant::now(), USUAL), &["n000@host"]);
-        model.handle_key(Key::Down(usize::MAX));
-        (0..1000).for_each(|_| model.handle_key(Key::Right));
+        model.handle_key(KeyPress::Down(usize::MAX));
+        (0..1000).for_each(|_| model.handle_key(KeyPress::Right));
         let lines = screen(&mut model, Instant::now(), USUAL);
         shows(&lines, &["n299@host"]);
         assert!(model.row < 300 * 299);
@@ -178,7 +178,7 @@ fn hundreds_of_nodes_are_scrolled_through() {
 fn any_terminal_size_works() {
     let mut model = model();
     for pane in 0..4 {
-        model.handle_key(Key::Pane(pane));
+        model.handle_key(KeyPress::Pane(pane));
         for size in [(1, 1), (5, 3), (20, 5), (40, 10), (300, 100)] {
             screen(&mut model, Instant::now(), size);
         }

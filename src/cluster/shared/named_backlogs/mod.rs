@@ -21,9 +21,9 @@ use crate::backlog::{
     interleave,
 };
 use crate::cluster::host::{DiskPlace, GroupEntry, SharedMessage};
-use crate::history::{Part, Tracks};
+use crate::history::{HistoryPart, Tracks};
 use crate::machine::clock::Clocks;
-use crate::message::{OnDisk, StoredJob, Unneeded};
+use crate::message::{DeletableMessages, OnDisk, StoredJob};
 use crate::topic::SubscriptionFilter;
 pub use jobs::AppendedJob;
 pub use key::BacklogKey;
@@ -37,7 +37,7 @@ const PLACES: u64 = 1 << 16;
 pub struct NamedBacklogs {
     blocks: Arc<Blocks>,
     groups: BTreeMap<Arc<SubscriptionFilter>, NamedBacklog>,
-    parts: BTreeMap<Arc<Part>, NamedBacklog>,
+    parts: BTreeMap<Arc<HistoryPart>, NamedBacklog>,
     /// The highest position that any backlog has reserved.
     last_place: u64,
     /// The number and the bytes of the messages in all backlogs.
@@ -66,7 +66,7 @@ struct UnsavedBacklogs {
     /// Messages to write, by their numbers on disk. They may be on their way to another node by now.
     added: BTreeMap<u64, (BacklogKey, GroupEntry)>,
     /// The numbers of messages that need not be on disk any more.
-    unneeded: Unneeded,
+    unneeded: DeletableMessages,
     /// The last number assigned to an entry on disk. `last_written` is the last one that may have been written.
     last: u64,
     last_written: u64,
@@ -391,9 +391,10 @@ impl NamedBacklogs {
         let key = &match key {
             BacklogKey::Owed(_) => key.clone(),
             // Adopted pages of a history get a new backlog, so that the pages within each backlog stay in order.
-            BacklogKey::Records(part) => {
-                BacklogKey::Records(Arc::new(Part { copy: self.last_place + 1, ..Part::clone(part) }))
-            }
+            BacklogKey::Records(part) => BacklogKey::Records(Arc::new(HistoryPart {
+                copy: self.last_place + 1,
+                ..HistoryPart::clone(part)
+            })),
         };
         let mut items =
             interleave(stored.loose.into_values().map(|(_, entry)| entry), stored.runs).peekable();
@@ -493,7 +494,7 @@ impl NamedBacklogs {
 type BacklogsByKey<K> = BTreeMap<Arc<K>, NamedBacklog>;
 
 fn group_in<'a>(
-    (groups, parts): (&'a mut BacklogsByKey<SubscriptionFilter>, &'a mut BacklogsByKey<Part>),
+    (groups, parts): (&'a mut BacklogsByKey<SubscriptionFilter>, &'a mut BacklogsByKey<HistoryPart>),
     key: &BacklogKey,
 ) -> &'a mut NamedBacklog {
     match key {

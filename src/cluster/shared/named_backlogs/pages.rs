@@ -1,4 +1,4 @@
-//! The backlogs that have the [pages](crate::history::Page) of histories. No receiver waits for pages, so they are left
+//! The backlogs that have the [pages](crate::history::HistoryPage) of histories. No receiver waits for pages, so they are left
 //! out wherever backlogs are counted or listed.
 //!
 //! A page's key is the timestamp of its last record. Each batch stores the new records as a small page. Small pages are
@@ -10,7 +10,7 @@ use super::NamedBacklogs;
 use crate::backlog::{Backlog, Run};
 use crate::cluster::host::GroupEntry;
 use crate::history::ClosedPage;
-use crate::history::{HistoryConfig, Page, Part};
+use crate::history::{HistoryConfig, HistoryPage, HistoryPart};
 use crate::machine::clock;
 use crate::message::PublishId;
 use crate::message::{ApplicationMessage, Message};
@@ -24,7 +24,7 @@ pub struct StoredPage {
     /// The timestamp of the page's last record.
     pub last: u64,
     /// The page if it is in memory, or else a run from which only this page can be loaded.
-    pub content: Result<Page, Run>,
+    pub content: Result<HistoryPage, Run>,
     place: u64,
 }
 
@@ -57,7 +57,7 @@ impl NamedBacklogs {
 
     /// Takes a history's track whose records lie in the future since the clock was set back, with the microseconds by
     /// which it is ahead. See [`Tracks::take_misdated`](crate::history::Tracks::take_misdated).
-    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<Part>, u64)> {
+    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryPart>, u64)> {
         self.tracks.follow_time(clock::moved_us());
         self.tracks.take_misdated(earliest, now).inspect(|_| self.close_pages())
     }
@@ -74,7 +74,7 @@ impl NamedBacklogs {
 
     /// Joins consecutive small pages of a history's backlog, and moves them into a block. A joined page gets the
     /// position of its last small page: a keeper that has taken over that position has had all of them.
-    fn join_pages(&mut self, key: &Arc<Part>) {
+    fn join_pages(&mut self, key: &Arc<HistoryPart>) {
         let (small, has_tombstone) = self.change_at(&key.into(), |backlog| {
             let sealed_through = backlog.runs().next_back().map_or(0, Run::last);
             let small =
@@ -82,7 +82,11 @@ impl NamedBacklogs {
             let joined = small.chunk_by(|one, next| one.key == page_of(next).after()).map(|pages| {
                 let (others, last) =
                     (pages[1..].iter().map(|it| &it.message.payload()[..]), &pages[pages.len() - 1]);
-                GroupEntry::new(message_of(Page::joined(&page_of(&pages[0]), others)), last.key, last.place)
+                GroupEntry::new(
+                    message_of(HistoryPage::joined(&page_of(&pages[0]), others)),
+                    last.key,
+                    last.place,
+                )
             });
             backlog.insert_loose(joined.collect());
             (small, tombstone_of(backlog).is_some())
@@ -94,29 +98,29 @@ impl NamedBacklogs {
     }
 
     /// Appends a page of a history from a backup, unless this node has the page or has already deleted it.
-    pub fn import_page(&mut self, part: &Part, page: Page, last: u64) {
+    pub fn import_page(&mut self, part: &HistoryPart, page: HistoryPage, last: u64) {
         let later = self.parts().filter(|(key, _)| key.track == part.track);
         let is_here = later
             .filter_map(|(key, _)| self.page_after(key, last.saturating_sub(1)))
             .any(|it| it.last == last || it.content.is_ok_and(|page| page.ended().is_some()));
         // Each history backlog in the backup is imported into a separate backlog, so that its pages stay in order.
-        let key = Arc::new(Part { copy: !part.copy, ..part.clone() });
+        let key = Arc::new(HistoryPart { copy: !part.copy, ..part.clone() });
         if !is_here && self.page_after(&key, last).is_none() {
             self.insert_page(&key, page, last, 0);
         }
     }
 
-    fn insert_page(&mut self, key: &Arc<Part>, page: Page, last: u64, place: u64) {
+    fn insert_page(&mut self, key: &Arc<HistoryPart>, page: HistoryPage, last: u64, place: u64) {
         self.insert_at(&key.into(), GroupEntry::new(message_of(page), last, place));
     }
 
-    fn pages(&self, part: &Part) -> Option<&Backlog<GroupEntry>> {
+    fn pages(&self, part: &HistoryPart) -> Option<&Backlog<GroupEntry>> {
         self.parts.get(part).map(|it| &it.backlog).filter(|it| !it.is_empty())
     }
 
     /// Returns how many records of a history's backlog are in the blocks that `counts` accepts. `counts(None)` decides
     /// about the records in memory.
-    pub fn count_records(&self, part: &Part, counts: impl Fn(Option<u64>) -> bool) -> u64 {
+    pub fn count_records(&self, part: &HistoryPart, counts: impl Fn(Option<u64>) -> bool) -> u64 {
         let Some(pages) = self.pages(part) else { return 0 };
         let runs = pages.runs().filter(|run| run.blocks().iter().any(|it| counts(Some(it.name()))));
         // Pages from release 0.1.2 have no count of their records, and count as one record each.
@@ -131,7 +135,7 @@ impl NamedBacklogs {
 
     /// Estimates the number of records in a history's backlog. A long backlog is extrapolated from its newest thousand
     /// runs.
-    pub fn estimate_records(&self, part: &Part) -> u64 {
+    pub fn estimate_records(&self, part: &HistoryPart) -> u64 {
         let Some(pages) = self.pages(part) else { return 0 };
         let sealed = pages
             .runs()
@@ -144,12 +148,12 @@ impl NamedBacklogs {
     }
 
     /// Returns the backlogs of all histories that are not empty.
-    pub fn parts(&self) -> impl Iterator<Item = (&Arc<Part>, &Backlog<GroupEntry>)> {
+    pub fn parts(&self) -> impl Iterator<Item = (&Arc<HistoryPart>, &Backlog<GroupEntry>)> {
         self.parts.iter().map(|(key, group)| (key, &group.backlog)).filter(|(_, backlog)| !backlog.is_empty())
     }
 
     /// Returns the first page of a history's backlog whose last record is later than `stamp`.
-    pub fn page_after(&self, key: &Part, stamp: u64) -> Option<StoredPage> {
+    pub fn page_after(&self, key: &HistoryPart, stamp: u64) -> Option<StoredPage> {
         let backlog = self.pages(key)?;
         let loose = backlog.loose().get(backlog.loose().partition_point(|entry| entry.key <= stamp));
         let loose = loose.map(|it| StoredPage { last: it.key, content: Ok(page_of(it)), place: it.place });
@@ -164,7 +168,7 @@ impl NamedBacklogs {
 
     /// Returns the timestamps between which a history's backlog has records: from the last deleted record, or the start
     /// of the recording, to the newest record.
-    pub fn stamps_of(&self, key: &Part) -> Option<(u64, u64)> {
+    pub fn stamps_of(&self, key: &HistoryPart) -> Option<(u64, u64)> {
         let backlog = self.pages(key)?;
         let sealed = backlog.runs().next_back().map(|run| last_of(run.last_how()));
         let last = sealed.max(backlog.loose().back().map(|entry| entry.key))?;
@@ -172,18 +176,18 @@ impl NamedBacklogs {
     }
 
     /// Returns the oldest page of a history's backlog, other than the tombstone that stands for deleted records.
-    pub fn oldest_page(&self, key: &Part) -> Option<StoredPage> {
+    pub fn oldest_page(&self, key: &HistoryPart) -> Option<StoredPage> {
         self.page_after(key, tombstone_of(self.pages(key)?).unwrap_or_default())
     }
 
     /// Replaces the oldest page of a history's backlog by a tombstone dated `now`. Returns the freed bytes, which are
     /// at least 1 if there was a page.
-    pub fn end_oldest_page(&mut self, key: &Arc<Part>, now: u64) -> usize {
+    pub fn end_oldest_page(&mut self, key: &Arc<HistoryPart>, now: u64) -> usize {
         let Some(StoredPage { last, place, .. }) = self.oldest_page(key) else { return 0 };
         let bytes = |shares: &NamedBacklogs| shares.pages(key).map_or(0, Backlog::bytes);
         let (before, mut ended) = (bytes(self), Vec::new());
         self.change_at(&key.into(), |backlog| backlog.remove_through(place, |entry| ended.push(entry)));
-        self.insert_page(key, Page::tombstone(now), last, place);
+        self.insert_page(key, HistoryPage::tombstone(now), last, place);
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.extend(ended);
         }
@@ -191,7 +195,7 @@ impl NamedBacklogs {
     }
 
     /// Empties a history's backlog that has only the tombstone of its deleted records left.
-    pub fn end_tombstone(&mut self, key: &Arc<Part>) {
+    pub fn end_tombstone(&mut self, key: &Arc<HistoryPart>) {
         if self.oldest_page(key).is_none() {
             self.change_at(&key.into(), |backlog| backlog.remove_through(u64::MAX - 1, drop));
         }
@@ -200,15 +204,15 @@ impl NamedBacklogs {
 
 /// Wraps a page in a message whose publish number is the count of its records. That number is stored outside the block,
 /// so the count is known even if the block is lost.
-fn message_of(page: Page) -> Arc<Message> {
+fn message_of(page: HistoryPage) -> Arc<Message> {
     let name = PublishId { origin: 0, number: page.records() as u64 };
     let mut message = Message::of_row(page.0, clock::now());
     message.publish = Some(name);
     Arc::new(message)
 }
 
-fn page_of(entry: &GroupEntry) -> Page {
-    Page(entry.message.payload().clone())
+fn page_of(entry: &GroupEntry) -> HistoryPage {
+    HistoryPage(entry.message.payload().clone())
 }
 
 /// Returns whether a page is still to be joined with others: it is newer than all pages in blocks, and is no tombstone.

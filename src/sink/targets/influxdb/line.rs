@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::rules::{Fields, Row, RowTemplate, RuleFailure, Value};
+use crate::rules::{ObjectFields, Row, RowTemplate, RuleFailure, Value};
 use crate::sink::keys::InfluxKeys;
 use crate::sink::targets::times::{A_TIME, nanoseconds};
 
@@ -171,7 +171,7 @@ fn append_tag(line: &mut String, name: &str, value: &Value) -> Result<(), RuleFa
     Ok(())
 }
 
-fn filled<'a>(template: &'a RowTemplate, fields: &Fields) -> Result<Cow<'a, str>, RuleFailure> {
+fn filled<'a>(template: &'a RowTemplate, fields: &ObjectFields) -> Result<Cow<'a, str>, RuleFailure> {
     if template.is_constant() {
         return Ok(template.beginning().into());
     }

@@ -9,13 +9,13 @@ use hyper::header::{CONTENT_TYPE, HeaderValue};
 use percent_encoding::utf8_percent_encode;
 
 use self::line::LineFormat;
-use super::service::{Declined, Service, check_url};
+use super::service::{HttpErrorResponse, SinkHttpService, check_url};
 use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::credentials::{RESERVED, Secrets};
+use crate::sink::credentials::{RESERVED, SinkSecrets};
 use crate::sink::keys::{InfluxKeys, ServerKeys};
-use crate::sink::writing::{Away, Failure, Purpose, Sent, Target};
+use crate::sink::writing::{SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose};
 use crate::thin::ThinCollect;
 
 #[derive(Clone)]
@@ -27,7 +27,7 @@ pub struct InfluxConfig {
 
 pub struct InfluxDb {
     config: InfluxConfig,
-    service: Service,
+    service: SinkHttpService,
 }
 
 impl InfluxConfig {
@@ -63,20 +63,21 @@ impl InfluxDb {
     pub(in crate::sink) fn new(
         config: &InfluxConfig,
         sink: &SinkConfig,
-        secrets: Secrets,
-    ) -> Result<InfluxDb, Away> {
-        let mut service = Service::new(sink, secrets, if config.version == 3 { "Bearer" } else { "Token" })?;
+        secrets: SinkSecrets,
+    ) -> Result<InfluxDb, TargetUnavailable> {
+        let mut service =
+            SinkHttpService::new(sink, secrets, if config.version == 3 { "Bearer" } else { "Token" })?;
         service.headers.insert(CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));
         Ok(InfluxDb { config: config.clone(), service })
     }
 
     /// Writes no points, which tries the credentials and the database.
-    pub(in crate::sink) async fn probe(&self) -> Result<(), Away> {
+    pub(in crate::sink) async fn probe(&self) -> Result<(), TargetUnavailable> {
         self.service.probe(Method::POST, &self.config.url, |status| status != 400).await
     }
 }
 
-impl Target for InfluxDb {
+impl SinkTarget for InfluxDb {
     type Item = String;
 
     fn encode(&mut self, row: &Row) -> Result<String, RuleFailure> {
@@ -85,8 +86,9 @@ impl Target for InfluxDb {
 
     /// Sends the lines again without those that an answer names. Only a success confirms the others, because the list
     /// may be cut short.
-    async fn send(&mut self, lines: &[String], _: Purpose) -> Result<Sent, Failure> {
-        let (mut left, mut sent): (Vec<usize>, _) = ((0..lines.len()).collect(), Sent::all(lines.len()));
+    async fn send(&mut self, lines: &[String], _: WritePurpose) -> Result<TargetConfirmation, WriteFailure> {
+        let (mut left, mut sent): (Vec<usize>, _) =
+            ((0..lines.len()).collect(), TargetConfirmation::all(lines.len()));
         loop {
             let body = left.iter().map(|at| lines[*at].as_bytes()).collect::<Vec<_>>().concat();
             let Some(declined) =
@@ -109,7 +111,7 @@ impl Target for InfluxDb {
 
 /// Returns the lines that an answer calls bad, by their numbers from 1 on, with the reasons. Version 3 has a list of them.
 /// Version 2 and the cloud have a text with one on each line, which no row can forge, because rows have no line ends.
-fn named_lines(declined: &Declined) -> BTreeMap<usize, String> {
+fn named_lines(declined: &HttpErrorResponse) -> BTreeMap<usize, String> {
     let answer = Some(&declined.text).filter(|_| matches!(declined.status, 400 | 422));
     let answer: serde_json::Value =
         answer.and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default();

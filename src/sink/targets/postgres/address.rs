@@ -15,9 +15,9 @@ use tokio_postgres_rustls::MakeRustlsConnect;
 
 use super::errors::cause;
 use crate::machine::{socket, spawn_in};
-use crate::sink::credentials::Secrets;
+use crate::sink::credentials::SinkSecrets;
 use crate::sink::keys::{PostgresKeys, ServerKeys};
-use crate::sink::writing::Away;
+use crate::sink::writing::TargetUnavailable;
 
 /// The next server is asked after this time, while the sink still waits for the former ones.
 const HEAD_START: Duration = Duration::from_secs(2);
@@ -94,7 +94,11 @@ impl Servers {
     }
 
     /// Connects to the first server that takes the login. The task serves the connection.
-    pub async fn connect(&self, secrets: Secrets, timeout: Duration) -> Result<(Client, JoinSet<()>), Away> {
+    pub async fn connect(
+        &self,
+        secrets: SinkSecrets,
+        timeout: Duration,
+    ) -> Result<(Client, JoinSet<()>), TargetUnavailable> {
         let count = self.0.get_hosts().len();
         let is_random = self.0.get_load_balance_hosts() == LoadBalanceHosts::Random;
         let first = if is_random { getrandom::u32().unwrap_or_default() as usize } else { 0 };
@@ -112,14 +116,14 @@ impl Servers {
                 Ok(Some(Ok(Ok(connected)))) => return Ok(connected),
                 Ok(Some(Ok(Err(error)))) => failures.push(error.to_string()),
                 Ok(Some(Err(error))) => failures.push(error.to_string()),
-                Ok(None) => return Err(Away::because(failures.join("; "))),
+                Ok(None) => return Err(TargetUnavailable::because(failures.join("; "))),
                 Err(_) => {}
             }
         }
     }
 
     /// Returns the settings for one of the servers. The library would wait for a silent one, and never ask the next.
-    fn one(&self, index: usize, secrets: &Secrets, timeout: Duration) -> Config {
+    fn one(&self, index: usize, secrets: &SinkSecrets, timeout: Duration) -> Config {
         let (all, mut one) = (&self.0, Config::new());
         match &all.get_hosts()[index] {
             Host::Tcp(name) => one.host(name),

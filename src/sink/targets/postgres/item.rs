@@ -2,12 +2,12 @@
 
 use serde::de::IgnoredAny;
 
-use super::table::{ColumnKind, Table};
+use super::table::{ColumnKind, TableSchema};
 use crate::rules::{Row, RuleFailure, Value, rfc3339};
 use crate::sink::targets::times::nanoseconds;
 
 pub struct PostgresItem {
-    pub(super) shape: Shape,
+    pub(super) shape: RowShape,
     /// An object with the names of the columns.
     pub(super) json: Vec<u8>,
     /// When the row was made, in nanoseconds since 1970.
@@ -16,7 +16,7 @@ pub struct PostgresItem {
 
 /// The part of a row that its statement depends on.
 #[derive(Default, PartialEq, Eq)]
-pub(super) struct Shape {
+pub(super) struct RowShape {
     /// The indexes of the columns that the row fills.
     pub columns: Vec<usize>,
     /// That of the column with the row's own identifier.
@@ -27,11 +27,11 @@ impl PostgresItem {
     /// Encodes a row. Appends to `left_out` the fields that a rule has named, and that have no column.
     pub(super) fn of<'a>(
         row: &'a Row,
-        table: &Table,
+        table: &TableSchema,
         left_out: &mut Vec<&'a str>,
     ) -> Result<PostgresItem, RuleFailure> {
         let (own_id, mut shape, mut json) =
-            (Value::from(row.id.to_string()), Shape::default(), Vec::with_capacity(256));
+            (Value::from(row.id.to_string()), RowShape::default(), Vec::with_capacity(256));
         let mut keys = 0;
         let added_id = (!row.fields.contains_key("id")).then_some(("id", None));
         for (field, value) in

@@ -27,14 +27,14 @@ use tokio_postgres::types::Type;
 use self::address::Servers;
 pub(in crate::sink) use self::address::move_files_to_keys;
 use self::errors::{blame, cause};
-use self::item::{PostgresItem, Shape};
-use self::table::{Table, TableConfig};
+use self::item::{PostgresItem, RowShape};
+use self::table::{TableConfig, TableSchema};
 use crate::machine::clock;
 use crate::rules::{Row, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::credentials::Secrets;
+use crate::sink::credentials::SinkSecrets;
 use crate::sink::keys::{PostgresKeys, ServerKeys};
-use crate::sink::writing::{Away, Failure, Purpose, Sent, Target};
+use crate::sink::writing::{SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose};
 
 /// A connection reads the columns again after this time, even for rows that are older than its last reading.
 const COLUMNS_HOLD: Duration = Duration::from_secs(5);
@@ -54,7 +54,7 @@ pub struct PostgresTable {
     config: TableConfig,
     /// The statements that begin a transaction.
     begin: String,
-    table: Table,
+    table: TableSchema,
     /// When the table was read, in nanoseconds since 1970.
     table_read_ns: u64,
     reported: BTreeSet<SmolStr>,
@@ -70,10 +70,10 @@ impl PostgresTable {
     pub(in crate::sink) async fn open(
         config: &PostgresConfig,
         SinkConfig { name: sink, timeout, .. }: &SinkConfig,
-        secrets: Secrets,
-    ) -> Result<PostgresTable, Away> {
+        secrets: SinkSecrets,
+    ) -> Result<PostgresTable, TargetUnavailable> {
         let (client, connection) = config.servers.connect(secrets, *timeout).await?;
-        let (table_read_ns, table) = (clock::cluster_ns(), Table::read(&client, &config.table).await?);
+        let (table_read_ns, table) = (clock::cluster_ns(), TableSchema::read(&client, &config.table).await?);
         Ok(PostgresTable {
             client,
             _connection: connection,
@@ -88,34 +88,34 @@ impl PostgresTable {
     }
 
     /// Reads the columns, unless that was done lately and after these rows were made. Call this before they are encoded.
-    pub(in crate::sink) async fn refresh(&mut self, rows: &[Row]) -> Result<(), Away> {
+    pub(in crate::sink) async fn refresh(&mut self, rows: &[Row]) -> Result<(), TargetUnavailable> {
         let (now_ns, read_ns) = (clock::cluster_ns(), self.table_read_ns);
         let is_recent = Duration::from_nanos(now_ns.abs_diff(read_ns)) < COLUMNS_HOLD;
         // A row with a reason is a dead letter that is tried again, probably after a change of the table.
         if !is_recent || rows.iter().any(|row| row.id.at_ns >= read_ns || row.reason.is_some()) {
-            (self.table, self.table_read_ns) = (Table::read(&self.client, &self.config).await?, now_ns);
+            (self.table, self.table_read_ns) = (TableSchema::read(&self.client, &self.config).await?, now_ns);
         }
         Ok(())
     }
 
     /// Asks whether the table takes rows, by inserting none. That needs the right for the columns that every row fills,
     /// or else for any one.
-    pub(in crate::sink) async fn probe(&self) -> Result<(), Away> {
+    pub(in crate::sink) async fn probe(&self) -> Result<(), TargetUnavailable> {
         let mut result = Ok(0);
         for shape in self.table.probes() {
-            result = self.insert(&[(&shape, "[]".to_owned())], Purpose::Evidence).await;
+            result = self.insert(&[(&shape, "[]".to_owned())], WritePurpose::Evidence).await;
             if result.is_ok() {
                 break;
             }
         }
-        result.map(drop).map_err(|error| Away::because(cause(&error)))
+        result.map(drop).map_err(|error| TargetUnavailable::because(cause(&error)))
     }
 
     /// Inserts all of these JSON arrays or none. Returns the number of rows that the server reports.
     async fn insert(
         &self,
-        groups: &[(&Shape, String)],
-        purpose: Purpose,
+        groups: &[(&RowShape, String)],
+        purpose: WritePurpose,
     ) -> Result<u64, tokio_postgres::Error> {
         let inserts = groups.iter().map(|(shape, rows)| async move {
             self.client.execute_typed(&self.table.statement(shape), &[(rows, Type::TEXT)]).await
@@ -124,8 +124,8 @@ impl PostgresTable {
         let (begun, counts) = join(self.client.batch_execute(&self.begin), join_all(inserts)).await;
         let count = begun.and(counts.into_iter().sum());
         let end = match (&count, purpose) {
-            (Ok(_), Purpose::Write) => "COMMIT",
-            (Ok(_), Purpose::Evidence) => {
+            (Ok(_), WritePurpose::Write) => "COMMIT",
+            (Ok(_), WritePurpose::Evidence) => {
                 let checked = self.client.batch_execute("SET CONSTRAINTS ALL IMMEDIATE").await;
                 return checked.and(self.client.batch_execute("ROLLBACK").await).and(count);
             }
@@ -141,7 +141,7 @@ impl PostgresTable {
     }
 }
 
-impl Target for PostgresTable {
+impl SinkTarget for PostgresTable {
     type Item = PostgresItem;
 
     const REHEARSES: bool = true;
@@ -167,18 +167,23 @@ impl Target for PostgresTable {
         item
     }
 
-    async fn send(&mut self, items: &[PostgresItem], purpose: Purpose) -> Result<Sent, Failure> {
+    async fn send(
+        &mut self,
+        items: &[PostgresItem],
+        purpose: WritePurpose,
+    ) -> Result<TargetConfirmation, WriteFailure> {
         // Neighbours with the same columns share a statement.
         let groups = items.chunk_by(|one, next| one.shape == next.shape).map(|group| {
             let rows = group.iter().map(|item| &item.json[..]).collect::<Vec<_>>().join(&b',');
             (&group[0].shape, format!("[{}]", String::from_utf8_lossy(&rows)))
         });
         match self.insert(&groups.collect::<Vec<_>>(), purpose).await {
-            Ok(count) if self.table.counts_rows() => {
-                Ok(Sent { skipped: items.len().saturating_sub(count as usize), ..Sent::all(items.len()) })
-            }
-            Ok(_) => Ok(Sent::all(items.len())),
-            Err(error) => Err(Failure::of(blame(&error, items[0].made_ns), items.len(), cause(&error))),
+            Ok(count) if self.table.counts_rows() => Ok(TargetConfirmation {
+                skipped: items.len().saturating_sub(count as usize),
+                ..TargetConfirmation::all(items.len())
+            }),
+            Ok(_) => Ok(TargetConfirmation::all(items.len())),
+            Err(error) => Err(WriteFailure::of(blame(&error, items[0].made_ns), items.len(), cause(&error))),
         }
     }
 }

@@ -4,10 +4,10 @@ use tokio_postgres::Client;
 use tokio_postgres::types::Type;
 
 use super::errors::cause;
-use super::item::Shape;
+use super::item::RowShape;
 use crate::machine::clock;
 use crate::sink::keys::PostgresKeys;
-use crate::sink::writing::Away;
+use crate::sink::writing::TargetUnavailable;
 
 /// A row for each column that can be written: its name and its type, for which a domain counts as its base. Each also has
 /// the table's whole name, whether the table allows `ON CONFLICT`, and whether the server counts its new rows. It does
@@ -37,10 +37,10 @@ pub(super) struct TableConfig {
     newer_by: Option<String>,
 }
 
-pub(super) struct Table {
+pub(super) struct TableSchema {
     /// Its quoted name with the schema. Without that, a type of the server with the same name would hide the table's.
     name: String,
-    columns: Vec<Column>,
+    columns: Vec<TableColumn>,
     allows_conflicts: bool,
     counts_rows: bool,
     /// The indexes of the columns of `update_on`, and of the column that says which row is newer.
@@ -48,7 +48,7 @@ pub(super) struct Table {
     newer_by: Option<usize>,
 }
 
-pub(super) struct Column {
+pub(super) struct TableColumn {
     pub name: String,
     pub kind: ColumnKind,
 }
@@ -82,14 +82,15 @@ impl TableConfig {
     }
 }
 
-impl Table {
-    pub async fn read(client: &Client, config: &TableConfig) -> Result<Table, Away> {
-        let away = |error| Away::because(cause(&error));
+impl TableSchema {
+    pub async fn read(client: &Client, config: &TableConfig) -> Result<TableSchema, TargetUnavailable> {
+        let away = |error| TargetUnavailable::because(cause(&error));
         let found = client.query_typed(COLUMNS, &[(&config.name, Type::TEXT)]).await.map_err(away)?;
-        let first = found.first().ok_or_else(|| Away::because("the table has no column"))?;
-        let column =
-            |row: &tokio_postgres::Row| Ok(Column { name: row.try_get(0)?, kind: kind_of(row.try_get(1)?) });
-        let mut table = Table {
+        let first = found.first().ok_or_else(|| TargetUnavailable::because("the table has no column"))?;
+        let column = |row: &tokio_postgres::Row| {
+            Ok(TableColumn { name: row.try_get(0)?, kind: kind_of(row.try_get(1)?) })
+        };
+        let mut table = TableSchema {
             name: first.try_get(2).map_err(away)?,
             columns: found.iter().map(column).collect::<Result<_, _>>().map_err(away)?,
             allows_conflicts: first.try_get(3).map_err(away)?,
@@ -98,13 +99,16 @@ impl Table {
             newer_by: None,
         };
         if !config.update_on.is_empty() && !table.allows_conflicts {
-            return Err(Away::because(
+            return Err(TargetUnavailable::because(
                 "update_on needs a table without rules and without a DEFERRABLE unique index",
             ));
         }
         let named = |key: &str, name: &String| {
-            let missing =
-                || Away::because(format!("{key} names {name:?}, and the table has no such column to write"));
+            let missing = || {
+                TargetUnavailable::because(format!(
+                    "{key} names {name:?}, and the table has no such column to write"
+                ))
+            };
             table.column_of(name).map(|(at, _)| at).ok_or_else(missing)
         };
         let mut keys: Vec<_> =
@@ -117,7 +121,7 @@ impl Table {
     }
 
     /// Returns the column of a field, with its index.
-    pub fn column_of(&self, field: &str) -> Option<(usize, &Column)> {
+    pub fn column_of(&self, field: &str) -> Option<(usize, &TableColumn)> {
         let field = &field[..field.floor_char_boundary(NAME_MAX)];
         let columns = || self.columns.iter().enumerate();
         let exact = columns().find(|(_, column)| column.name == field);
@@ -135,15 +139,15 @@ impl Table {
     }
 
     /// Returns whether such a row replaces another one without a way to tell which is newer.
-    pub fn updates_blindly(&self, shape: &Shape) -> bool {
+    pub fn updates_blindly(&self, shape: &RowShape) -> bool {
         !self.keys.is_empty() && self.time_of(shape).is_none() && shape.own_id.is_none()
     }
 
     /// Returns the smallest shapes of rows. A sink can write if the server takes one of them.
-    pub fn probes(&self) -> Vec<Shape> {
+    pub fn probes(&self) -> Vec<RowShape> {
         let id = self.column_of("id").filter(|(_, column)| column.kind == ColumnKind::Text).map(|(at, _)| at);
         let others = id.map_or(0..self.columns.len(), |at| at..at + 1).filter(|at| !self.keys.contains(at));
-        let with = |at: Option<usize>| Shape {
+        let with = |at: Option<usize>| RowShape {
             columns: self.keys.iter().copied().chain(at).collect(),
             own_id: None,
         };
@@ -152,7 +156,7 @@ impl Table {
     }
 
     /// Returns the statement for a JSON array of such rows.
-    pub fn statement(&self, shape: &Shape) -> String {
+    pub fn statement(&self, shape: &RowShape) -> String {
         let (table, names) = (&self.name, self.list(shape.columns.iter().copied(), |name| name));
         // With a row of nulls as the base, the server does not check the domains of the columns that rows leave out.
         let rows = format!("json_populate_recordset(ROW((NULL::{table}).*)::{table}, $1::json) AS fresh");
@@ -175,7 +179,7 @@ impl Table {
     }
 
     /// Returns the condition under which the row `excluded` replaces the row `kept`. A missing age is the oldest.
-    fn is_newer(&self, shape: &Shape) -> String {
+    fn is_newer(&self, shape: &RowShape) -> String {
         let ages = self.ages(shape, "excluded").into_iter().zip(self.ages(shape, "kept"));
         // Two rows may have the same time. With the same identifier they are one row.
         ages.rfold(shape.own_id.is_none().to_string(), |of_equals, (new, old)| {
@@ -184,7 +188,7 @@ impl Table {
     }
 
     /// Returns the expressions by which a row of this name is newer than another one, the weightiest first.
-    fn ages(&self, shape: &Shape, row: &str) -> Vec<String> {
+    fn ages(&self, shape: &RowShape, row: &str) -> Vec<String> {
         let column = |at: usize| format!("{row}.{}", self.quoted(at));
         let id = shape.own_id.map(|at| {
             // Identifiers begin with their time. A uuid has its first hyphen behind these digits.
@@ -199,7 +203,7 @@ impl Table {
     }
 
     /// Returns the column that says which of two such rows is newer: that of `newer_by`, or else their only time.
-    fn time_of(&self, shape: &Shape) -> Option<usize> {
+    fn time_of(&self, shape: &RowShape) -> Option<usize> {
         let is_time = |at: &usize| self.columns[*at].kind == ColumnKind::Time && !self.keys.contains(at);
         let mut times = shape.columns.iter().copied().filter(is_time);
         match self.newer_by {

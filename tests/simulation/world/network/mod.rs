@@ -14,7 +14,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::task::{Poll, Waker};
 
 use rumormq::emulation::{self, Emulator, EndId, StreamEvent};
-use rumormq::machine::mdns::Service;
+use rumormq::machine::mdns::MdnsService;
 use support::random::Random;
 
 use super::{HostId, Millis};
@@ -119,7 +119,7 @@ pub struct Network {
     /// The addresses of machines on a second network, which may change. A connection falls silent when an end loses its address.
     pub leases: BTreeMap<HostId, IpAddr>,
     /// The services that each machine announces by mDNS.
-    services: BTreeMap<HostId, Vec<Service>>,
+    services: BTreeMap<HostId, Vec<MdnsService>>,
     /// A hash of all that was sent, with its time.
     traffic: DefaultHasher,
 }
@@ -298,7 +298,7 @@ impl Network {
     // UDP.
 
     /// Replaces the services of a machine, and returns those that it hears.
-    pub fn exchange_services(&mut self, host: HostId, own: &[Service]) -> Vec<Service> {
+    pub fn exchange_services(&mut self, host: HostId, own: &[MdnsService]) -> Vec<MdnsService> {
         self.services.insert(host, own.to_vec());
         let heard = self.services.iter().filter(|(of, _)| !self.cuts.contains_key(&(**of, host)));
         heard.flat_map(|(_, services)| services.clone()).collect()

@@ -8,7 +8,7 @@ use std::io;
 use std::task::{Poll, Waker};
 use std::time::Duration;
 
-use rumormq::emulation::{Delivery, Emulator, EndId, NetworkProfile, SentBytes, StreamEvent};
+use rumormq::emulation::{Emulator, EmulatorOutput, EndId, EthernetBytes, NetworkProfile, StreamEvent};
 
 use super::{Arrival, HostId, Network, wake};
 
@@ -24,7 +24,7 @@ impl Network {
     }
 
     /// Returns the bytes that each node has sent to other nodes on the named network since the last call.
-    pub fn take_sent(&mut self) -> BTreeMap<HostId, SentBytes> {
+    pub fn take_sent(&mut self) -> BTreeMap<HostId, EthernetBytes> {
         self.with_emulator(|emulator, _| emulator.take_sent())
     }
 
@@ -47,8 +47,8 @@ impl Network {
         let now = Duration::from_millis(self.now);
         while let Some(delivery) = emulator.poll(now, |way, end| self.admits(way, end)) {
             let arrival = match delivery {
-                Delivery::Datagram(arrival) => arrival,
-                Delivery::Stream(id, event) => (self.ends[id].host, Arrival::Emulated(id, event)),
+                EmulatorOutput::Datagram(arrival) => arrival,
+                EmulatorOutput::Stream(id, event) => (self.ends[id].host, Arrival::Emulated(id, event)),
             };
             self.count += 1;
             self.arrivals.insert((self.now, self.count), arrival);

@@ -9,7 +9,7 @@ use crate::access::Identity;
 use crate::access::acl::{Acl, Refusal};
 use crate::access::actions::Actions;
 use crate::access::origin::ClientOrigin;
-use crate::access::rules::Rules;
+use crate::access::rules::ClientAccessRules;
 use crate::cli::import::rules::notes::ImportLoss;
 use crate::cli::import::rules::{Translation, translate};
 use crate::topic::{Topic, TopicFilter};
@@ -206,7 +206,7 @@ impl Case {
         let mut identity = client.user.map_or(Identity::ANONYMOUS, |name| Identity::user(name.into()));
         let origin = ClientOrigin { address: client.address.parse().ok(), certificate: None };
         identity.meet_conditions(Some(&self.acl), client.id, |_| Default::default(), || Some(origin));
-        let rules = Rules::of(Some(&self.acl), &identity).expect("rules");
+        let rules = ClientAccessRules::of(Some(&self.acl), &identity).expect("rules");
         let mut judge = |request: Request, wanted: &str, topic: &str, checked: Result<(), Refusal>| {
             let case = || {
                 format!(
