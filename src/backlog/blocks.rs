@@ -113,7 +113,7 @@ impl BlockSlot {
     }
 
     /// Returns whether the block has to be fetched from another node.
-    fn is_sought(&self) -> bool {
+    fn needs_fetch(&self) -> bool {
         matches!(self.place, BlockLocation::Missing | BlockLocation::Unreadable)
     }
 
@@ -155,7 +155,7 @@ impl BlockTable {
     fn fill(&mut self, name: u64, bytes: Bytes, has_disk: bool) {
         let place = if has_disk { BlockLocation::Unwritten } else { BlockLocation::Memory };
         let fits =
-            |slot: &BlockSlot| (slot.is_sought() || !slot.is_here()) && slot.block.size() == bytes.len();
+            |slot: &BlockSlot| (slot.needs_fetch() || !slot.is_here()) && slot.block.size() == bytes.len();
         if self.slots.get(&name).is_some_and(fits) {
             self.change(name, |slot| (slot.place, slot.bytes) = (place, Some(bytes)));
             self.unsaved.extend(has_disk.then_some(name));
@@ -163,7 +163,7 @@ impl BlockTable {
     }
 
     fn is_missing(&self, name: u64) -> bool {
-        self.slots.get(&name).is_some_and(|slot| slot.is_sought() && slot.is_used())
+        self.slots.get(&name).is_some_and(|slot| slot.needs_fetch() && slot.is_used())
     }
 }
 
@@ -420,8 +420,9 @@ impl Blocks {
 
     /// Returns whether a backlog here refers to this block, and the block still has to be fetched or written to disk.
     pub fn is_unsafe(&self, name: u64) -> bool {
-        let is_unsafe =
-            |slot: &BlockSlot| slot.is_used() && (slot.is_sought() || slot.place == BlockLocation::Unwritten);
+        let is_unsafe = |slot: &BlockSlot| {
+            slot.is_used() && (slot.needs_fetch() || slot.place == BlockLocation::Unwritten)
+        };
         self.table.lock().slots.get(&name).is_some_and(is_unsafe)
     }
 

@@ -171,7 +171,7 @@ impl Run {
 
     /// Returns the last of the distinct encoded delivery options in the run. If all messages have different options,
     /// these are the last message's.
-    pub fn last_how(&self) -> &[u8] {
+    pub fn last_encoded_delivery(&self) -> &[u8] {
         self.head.hows.last().map_or(&[], Vec::as_slice)
     }
 

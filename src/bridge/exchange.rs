@@ -116,7 +116,7 @@ impl BridgeExchange {
             Packet::PingResp => self.catch_up.handle_stored(&mut bridge_state.ledger, near),
             Packet::Publish(Publish { packet_id: Some(_), retain, topic, .. }) => {
                 if let Some(topic) = topic.filter(|_| *retain && self.backlog > 0) {
-                    self.catch_up.handle_waited(topic, near);
+                    self.catch_up.handle_queued_retained(topic, near);
                 }
                 self.backlog = self.backlog.saturating_sub(1);
             }
@@ -188,7 +188,7 @@ impl BridgeExchange {
         now: Instant,
     ) -> bool {
         self.catch_up.handle_break(&mut bridge_state.ledger, near);
-        bridge_state.suspects.handle_break(self.gate.at_break(now), cause, now)
+        bridge_state.suspects.handle_break(self.gate.state_at_disconnect(now), cause, now)
     }
 
     /// Does the work that is due. Returns when to call it again if no input comes.

@@ -12,7 +12,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
 use super::retained::{PayloadDigest, digest};
-use super::suspects::{FAILING_ALIKE_MAX, RetryPlan, StateAtDisconnect, SuspectedPackets};
+use super::suspects::{FAILING_MESSAGES_MAX, RetryPlan, StateAtDisconnect, SuspectedPackets};
 use crate::codec;
 use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
 
@@ -106,7 +106,7 @@ enum SuspectTestStep {
     Quiet,
     /// Checks that the connection is stable without the suspected packet: sends `pings` more PINGREQs, and waits for
     /// `until`.
-    LineTest { pings: u64, until: Instant },
+    ConnectionTest { pings: u64, until: Instant },
     /// Waits for the answer to the suspected packet `key`, which was sent at `at`.
     Sent { key: u64, at: Instant },
 }
@@ -214,10 +214,10 @@ impl OutboundGate {
     }
 
     /// Returns which packets were unanswered or under test. Call this when the connection has ended.
-    pub fn at_break(&self, now: Instant) -> StateAtDisconnect<'_> {
+    pub fn state_at_disconnect(&self, now: Instant) -> StateAtDisconnect<'_> {
         match (self.trial, self.waiting.front(), self.unanswered.front()) {
-            (Some(SuspectTestStep::LineTest { .. }), Some(item), _) => {
-                StateAtDisconnect::InLineTest(&item.subject)
+            (Some(SuspectTestStep::ConnectionTest { .. }), Some(item), _) => {
+                StateAtDisconnect::InConnectionTest(&item.subject)
             }
             (Some(SuspectTestStep::Sent { key, at }), _, Some((subject, _))) if subject.key == key => {
                 StateAtDisconnect::InTrial(subject, now.saturating_duration_since(at))
@@ -249,24 +249,28 @@ impl OutboundGate {
                 self.ping();
                 return false;
             }
-            (RetryPlan::Alone { .. }, Some(SuspectTestStep::LineTest { pings, until })) if pings > 0 => {
+            (RetryPlan::Alone { .. }, Some(SuspectTestStep::ConnectionTest { pings, until }))
+                if pings > 0 =>
+            {
                 let count = pings.min(PINGS_MAX.saturating_sub(self.pings_sent - self.pings_answered));
                 (0..count).for_each(|_| self.ping());
-                self.trial = Some(SuspectTestStep::LineTest { pings: pings - count, until });
+                self.trial = Some(SuspectTestStep::ConnectionTest { pings: pings - count, until });
                 return false;
             }
             (RetryPlan::Alone { .. }, _) if !is_quiet => return false,
-            (RetryPlan::Alone { line_test: Some(time) }, Some(SuspectTestStep::Quiet)) => {
+            (RetryPlan::Alone { connection_test: Some(time) }, Some(SuspectTestStep::Quiet)) => {
                 // A PINGREQ has two bytes, so the test sends twice as many bytes as the suspected packet has.
-                self.trial =
-                    Some(SuspectTestStep::LineTest { pings: next.frame.len() as u64, until: now + time });
+                self.trial = Some(SuspectTestStep::ConnectionTest {
+                    pings: next.frame.len() as u64,
+                    until: now + time,
+                });
                 return true;
             }
-            (RetryPlan::Alone { .. }, Some(SuspectTestStep::LineTest { until, .. })) if now < until => {
+            (RetryPlan::Alone { .. }, Some(SuspectTestStep::ConnectionTest { until, .. })) if now < until => {
                 return false;
             }
             // The test ends with a ping, because a broken connection may only fail when it is written to.
-            (RetryPlan::Alone { .. }, Some(SuspectTestStep::LineTest { until, .. }))
+            (RetryPlan::Alone { .. }, Some(SuspectTestStep::ConnectionTest { until, .. }))
                 if self.answered_at < until =>
             {
                 self.ping();
@@ -319,7 +323,7 @@ impl OutboundGate {
         let oldest = if self.held.iter().filter(|item| is_qos_0(item)).count() > HELD_MAX {
             self.held.iter().position(is_qos_0)
         } else {
-            self.held.iter().position(is_in_window).filter(|_| is_full && count <= FAILING_ALIKE_MAX)
+            self.held.iter().position(is_in_window).filter(|_| is_full && count <= FAILING_MESSAGES_MAX)
         };
         if let Some(oldest) = oldest {
             let oldest = self.held.remove(oldest);

@@ -19,10 +19,10 @@ const TRIALS: u32 = 4;
 /// How long messages are held back to test for a loop, as a multiple of the mean time between two duplicates.
 const PERIODS: u32 = 16;
 /// Most duplicates that may arrive while messages are held back. More must come from a publisher, not from a loop.
-const COPIES_MAX: u32 = 4;
+const HELD_DUPLICATES_MAX: u32 = 4;
 /// A loop test holds messages for at least the pause between tests divided by this number. The pause grows, so each
 /// inconclusive test gives the next one more time, for example for a loop through a busy broker.
-const PAUSE_PARTS: u32 = 50;
+const PAUSE_TO_HOLD_RATIO: u32 = 50;
 /// The cap on the minimum hold time of a loop test, which grows with each inconclusive test.
 const SHORT_HOLD_MAX: Duration = Duration::from_millis(500);
 /// Longest time for which messages are held. Slower loops are not detected; they cause at most four messages a second.
@@ -114,7 +114,7 @@ impl LoopDetector {
         if counted.times < SUSPICIOUS {
             return;
         }
-        let hold_min = (self.rest / PAUSE_PARTS).min(SHORT_HOLD_MAX);
+        let hold_min = (self.rest / PAUSE_TO_HOLD_RATIO).min(SHORT_HOLD_MAX);
         let hold = (now.saturating_duration_since(counted.first) / SUSPICIOUS * PERIODS).max(hold_min);
         self.counted.remove(&message);
         if hold <= HOLD_MAX && self.next_trial.is_none_or(|at| at <= now) {
@@ -126,7 +126,7 @@ impl LoopDetector {
     fn handle_suspect(&mut self, now: Instant) -> bool {
         let Some(trial) = &mut self.trial else { return true };
         match trial.phase {
-            LoopTestPhase::Holding(copies) if copies > COPIES_MAX => {
+            LoopTestPhase::Holding(copies) if copies > HELD_DUPLICATES_MAX => {
                 self.release(now);
                 true
             }

@@ -256,7 +256,7 @@ impl RetainedCatchUp {
         near: &impl LocalRetained,
     ) -> bool {
         let IncomingRetained { topic, value, qos, source } = message;
-        let Some(here) = self.near_value(ledger, topic, near).filter(|_| source != RetainedOrigin::Earlier)
+        let Some(here) = self.local_digest(ledger, topic, near).filter(|_| source != RetainedOrigin::Earlier)
         else {
             return false;
         };
@@ -268,13 +268,13 @@ impl RetainedCatchUp {
         if value == here {
             // Whether this is the echo of a value that the bridge has sent on this connection. The echo could overwrite
             // a newer value that this node has not stored yet.
-            let is_own = value == entry.far && value != *awaited && self.goes_back(topic);
+            let is_own = value == entry.far && value != *awaited && self.is_bidirectional(topic);
             return was_known && (is_own || qos == QoS::AtMostOnce || source == RetainedOrigin::Current);
         }
         // The message may be the echo of one of several unconfirmed values that the bridge has sent.
         let may_be_own = qos == QoS::AtMostOnce
             && matches!(entry.state, RetainedSyncState::Sending | RetainedSyncState::Owed);
-        (was_known || may_be_own) && self.goes_back(topic)
+        (was_known || may_be_own) && self.is_bidirectional(topic)
     }
 
     /// Handles a message with the retain flag from the other broker.
@@ -287,7 +287,7 @@ impl RetainedCatchUp {
         now: Instant,
     ) {
         let IncomingRetained { topic, value, source, .. } = message;
-        let Some(here) = self.near_value(ledger, topic, near) else { return };
+        let Some(here) = self.local_digest(ledger, topic, near) else { return };
         let name = topic.as_str();
         let awaited = self.awaited.remove(name);
         if awaited.is_some() {
@@ -337,7 +337,7 @@ impl RetainedCatchUp {
     /// message that it has refused, renamed or had no room for must not look like a local change later.
     pub fn handle_stored(&mut self, ledger: &mut RetainedLedger, near: &impl LocalRetained) {
         for name in std::mem::take(&mut self.storing) {
-            let here = Topic::new(&name).ok().and_then(|topic| self.near_value(ledger, topic, near));
+            let here = Topic::new(&name).ok().and_then(|topic| self.local_digest(ledger, topic, near));
             if let Some((entry, here)) = ledger.entries.get(&name).copied().zip(here) {
                 ledger.set(&name, RetainedEntry { near: here, ..entry });
             }
@@ -346,7 +346,7 @@ impl RetainedCatchUp {
 
     /// Handles a retained message from the local session's backlog, and compares its topic again if it is deleted by
     /// now. The deletion may have overtaken it with QoS 0 or been dropped, and then no other record names the topic.
-    pub fn handle_waited(&mut self, topic: Topic<'_>, near: &impl LocalRetained) {
+    pub fn handle_queued_retained(&mut self, topic: Topic<'_>, near: &impl LocalRetained) {
         let name = topic.as_str();
         if near.value(topic) == NONE
             && self.outdated.len() < ENTRIES_MAX
@@ -517,7 +517,9 @@ impl RetainedCatchUp {
         for (name, far) in std::mem::take(&mut self.awaited) {
             let Some(entry) = ledger.entries.get(&name).copied() else { continue };
             match entry.state {
-                RetainedSyncState::Unknown if Topic::new(&name).is_ok_and(|topic| self.goes_back(topic)) => {
+                RetainedSyncState::Unknown
+                    if Topic::new(&name).is_ok_and(|topic| self.is_bidirectional(topic)) =>
+                {
                     ledger.set(&name, RetainedEntry { state: RetainedSyncState::Owed, ..entry });
                 }
                 RetainedSyncState::Unknown => ledger.set(&name, RetainedEntry::default()),
@@ -533,7 +535,7 @@ impl RetainedCatchUp {
     /// Returns whether the other broker has not sent again the retained message of `name`, which this node still has
     /// unchanged from the last connection.
     fn is_missing(&self, ledger: &RetainedLedger, name: &str, near: &impl LocalRetained) -> bool {
-        let here = Topic::new(name).ok().and_then(|topic| self.near_value(ledger, topic, near));
+        let here = Topic::new(name).ok().and_then(|topic| self.local_digest(ledger, topic, near));
         self.awaited.get(name).zip(ledger.entries.get(name)).is_some_and(|(awaited, entry)| {
             entry.state == RetainedSyncState::Settled && entry.far == *awaited && here == Some(entry.far)
         })
@@ -553,7 +555,7 @@ impl RetainedCatchUp {
 
     /// Returns the digest of the local retained message for a topic of the other broker, or `None` if the topic is not
     /// bridged inward.
-    fn near_value(
+    fn local_digest(
         &self,
         ledger: &RetainedLedger,
         topic: Topic<'_>,
@@ -567,7 +569,7 @@ impl RetainedCatchUp {
     }
 
     /// Returns whether a topic of the other broker is bridged in both directions.
-    fn goes_back(&self, topic: Topic<'_>) -> bool {
+    fn is_bidirectional(&self, topic: Topic<'_>) -> bool {
         self.inward.rename(topic).is_some_and(|name| self.outward.source(topic) == Some(name))
     }
 }
@@ -633,7 +635,7 @@ mod tests {
         let (mut ledger, near) = (RetainedLedger::default(), Cleared::default());
         let mut catch_up = RetainedCatchUp::new(&mut ledger, ways, Vec::new(), true, Instant::now());
         for value in [b"old", b"mid"] {
-            catch_up.handle_waited(Topic::new("t/b").unwrap(), &near);
+            catch_up.handle_queued_retained(Topic::new("t/b").unwrap(), &near);
             catch_up.handle_sending(&mut ledger, "r/t/b", digest(value));
         }
         catch_up.poll_outward(&ledger, &near, QoS::ExactlyOnce);

@@ -19,7 +19,7 @@
 use std::collections::{HashSet, VecDeque};
 use std::time::{Duration, Instant};
 
-use super::suspects::FAILING_ALIKE_MAX;
+use super::suspects::FAILING_MESSAGES_MAX;
 use crate::backoff::Backoff;
 use crate::codec;
 use crate::codec::packet::{Ack, PacketId, QoS, ReasonCode};
@@ -135,7 +135,7 @@ impl BridgeSendWindow {
                 _ => AckVerdict::Accepted,
             };
         };
-        let is_small = self.capacity <= FAILING_ALIKE_MAX;
+        let is_small = self.capacity <= FAILING_MESSAGES_MAX;
         let is_at_fault = message.is_overtaken || is_small && message.refusals >= REFUSALS_MAX;
         match ack.reason {
             reason if !reason.is_error() => self.handle_accepted(message),

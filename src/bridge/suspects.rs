@@ -26,16 +26,16 @@ use crate::suspicion::Suspicion;
 /// If more messages than this fail and none is accepted, the bridge blames the other broker and keeps them all. If at
 /// most this many failing messages fill the in-flight window, no further message can be tried, so the bridge drops the
 /// oldest.
-pub const FAILING_ALIKE_MAX: usize = 8;
+pub const FAILING_MESSAGES_MAX: usize = 8;
 /// One in this many retries of a suspected packet begins with a test of the connection by pings.
 const ROUND: u32 = 3;
 /// How many disconnects prove that a packet causes them: at first, and at most. The number rises whenever the
 /// connection also breaks in a test without the packet.
-const HANG_UPS: (u32, u32) = (3 * ROUND, 10 * ROUND);
+const DISCONNECTS_TO_BLAME: (u32, u32) = (3 * ROUND, 10 * ROUND);
 /// A connection test lasts this many times as long as the last connection survived the suspected packet.
-const LINE_TEST_FACTOR: u32 = 8;
+const CONNECTION_TEST_FACTOR: u32 = 8;
 /// The shortest and the longest test of whether a connection is stable without the suspected packet.
-const LINE_TEST: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(600));
+const CONNECTION_TEST: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(600));
 /// The pauses before a packet that causes disconnects is retried. They double with each disconnect.
 const PAUSE: Backoff = Backoff::from_millis(10_000, 600_000);
 /// How long the retain flag is left out for a topic, after the other broker has disconnected because of the flag.
@@ -88,7 +88,7 @@ pub enum RetryPlan {
     /// The packet is sent with no other packet in flight, to see whether it causes a disconnect.
     Alone {
         /// How long to test the connection with pings before the packet is sent, if at all.
-        line_test: Option<Duration>,
+        connection_test: Option<Duration>,
     },
     /// The packet is postponed, and later packets overtake it.
     Hold,
@@ -101,7 +101,7 @@ pub enum StateAtDisconnect<'a> {
     /// The packets with these keys had no answer, oldest first.
     Unanswered(Vec<u64>),
     /// The connection broke while pings were testing it, before this suspected packet was sent.
-    InLineTest(&'a PacketSummary),
+    InConnectionTest(&'a PacketSummary),
     /// This suspected packet was the only one in flight, and had been sent this long before.
     InTrial(&'a PacketSummary, Duration),
 }
@@ -122,12 +122,14 @@ impl SuspectedPackets {
             None => RetryPlan::Pass,
             Some(SuspectStage::Tried { hang_ups, took, .. }) if hang_ups.failures() % ROUND == ROUND - 1 => {
                 RetryPlan::Alone {
-                    line_test: Some((*took * LINE_TEST_FACTOR).clamp(LINE_TEST.0, LINE_TEST.1)),
+                    connection_test: Some(
+                        (*took * CONNECTION_TEST_FACTOR).clamp(CONNECTION_TEST.0, CONNECTION_TEST.1),
+                    ),
                 }
             }
             Some(SuspectStage::Held { until, .. }) if now < *until => RetryPlan::Hold,
             Some(SuspectStage::SetAside) => RetryPlan::SetAside,
-            Some(_) => RetryPlan::Alone { line_test: None },
+            Some(_) => RetryPlan::Alone { connection_test: None },
         }
     }
 
@@ -174,10 +176,11 @@ impl SuspectedPackets {
         now: Instant,
     ) -> bool {
         match (state, cause) {
-            (StateAtDisconnect::InLineTest(subject), _) => {
+            (StateAtDisconnect::InConnectionTest(subject), _) => {
                 if let Some(SuspectStage::Tried { hang_ups, needed, .. }) = self.stages.get_mut(&subject.key)
                 {
-                    (*hang_ups, *needed) = (Suspicion::default(), HANG_UPS.1.min(*needed + ROUND));
+                    (*hang_ups, *needed) =
+                        (Suspicion::default(), DISCONNECTS_TO_BLAME.1.min(*needed + ROUND));
                 }
                 false
             }
@@ -208,7 +211,7 @@ impl SuspectedPackets {
         for key in keys.iter().take(ENTRIES_MAX) {
             let untried = SuspectStage::Tried {
                 hang_ups: Suspicion::default(),
-                needed: HANG_UPS.0,
+                needed: DISCONNECTS_TO_BLAME.0,
                 took: Duration::ZERO,
             };
             self.stages.entry(*key).or_insert(untried);

@@ -378,7 +378,7 @@ impl ClientConnection {
         if state.touch() {
             batch.touched.push(self.client.clone());
         }
-        if state.stored_copy.is_some() {
+        if state.save_state.is_some() {
             let turns = state.note_acknowledged();
             drop(state);
             turns.iter().for_each(|turn| turn.confirm(batch.now));
@@ -539,7 +539,7 @@ impl ClientConnection {
             Err(rejection) => {
                 self.first_refused = self
                     .first_refused
-                    .or(publish.packet_id.filter(|_| self.keeps_order && rejection.is_for_now()));
+                    .or(publish.packet_id.filter(|_| self.keeps_order && rejection.is_lack_of_room()));
                 self.reject(rejection, publisher, qos, batch)
             }
         }
@@ -555,7 +555,7 @@ impl ClientConnection {
         batch: &mut TurnBatch,
     ) -> Result<(), PacketCloseReason> {
         let (reason, disconnects) = match rejection {
-            PublishRejection::Refused(reason) if !rejection.is_for_now() => {
+            PublishRejection::Refused(reason) if !rejection.is_lack_of_room() => {
                 (reason, reason == ReasonCode::PayloadFormatInvalid && publisher.is_none())
             }
             PublishRejection::Forbidden => (ReasonCode::NotAuthorized, true),

@@ -23,10 +23,10 @@ use crate::session::Session;
 pub(crate) const DEPARTING: Duration = Duration::from_secs(1);
 
 /// How often to check whether a will that is due may be published.
-const WILL_IN_DOUBT: Duration = Duration::from_millis(100);
+const WILL_RECHECK_EVERY: Duration = Duration::from_millis(100);
 
 /// The shortest and the longest time between two checks whether a session that was taken over may expire.
-const EXPIRY_IN_DOUBT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(60));
+const EXPIRY_RECHECK_RANGE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(60));
 
 /// The treatment of the session when an operator disconnects its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -71,7 +71,7 @@ impl SessionEndings {
             let mut state = client.lock();
             match due {
                 SessionTimerKind::Will if state.record.timers.will == Some(key) && waits => {
-                    let timer = self.sessions.set_timer(batch.now + WILL_IN_DOUBT, due, &client);
+                    let timer = self.sessions.set_timer(batch.now + WILL_RECHECK_EVERY, due, &client);
                     state.record.timers.allocate().will = Some(timer);
                 }
                 SessionTimerKind::Will if state.record.timers.will == Some(key) => {
@@ -92,7 +92,8 @@ impl SessionEndings {
                     state.record.timers.allocate().expiry = Some(timer);
                 }
                 SessionTimerKind::SessionExpiry if state.record.timers.expiry == Some(key) && waits => {
-                    let again = batch.now + state.record.expiry.clamp(EXPIRY_IN_DOUBT.0, EXPIRY_IN_DOUBT.1);
+                    let again =
+                        batch.now + state.record.expiry.clamp(EXPIRY_RECHECK_RANGE.0, EXPIRY_RECHECK_RANGE.1);
                     self.sessions.set_expiry_timer_at(&client, &mut state, again);
                 }
                 SessionTimerKind::SessionExpiry if state.record.timers.expiry == Some(key) => {

@@ -36,7 +36,7 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use crate::cluster::link::{ProtocolRange, SPOKEN};
+use crate::cluster::link::{ProtocolRange, SUPPORTED_PROTOCOLS};
 use crate::store::{IDENTITY_FORMAT, STATE_FORMAT};
 
 /// Runs the command with the arguments and the environment of the process.
@@ -205,7 +205,7 @@ enum Command {
 
 /// Returns the version with what an upgrade depends on. It is one line, so scripts still find the version as its second word.
 fn long_version() -> String {
-    let (version, ProtocolRange { min, max }) = (env!("CARGO_PKG_VERSION"), SPOKEN);
+    let (version, ProtocolRange { min, max }) = (env!("CARGO_PKG_VERSION"), SUPPORTED_PROTOCOLS);
     let formats = format!(
         "identity {IDENTITY_FORMAT}, state {STATE_FORMAT}, backup {} to {}",
         backup::FORMAT,

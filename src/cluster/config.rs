@@ -8,7 +8,7 @@ use rumormq_gossip::IncarnationId;
 use rumormq_gossip::seal::ClusterKeys;
 
 use super::addresses::Addressing;
-use super::link::{Addresses, LinkTls, SPOKEN};
+use super::link::{Addresses, LinkTls, SUPPORTED_PROTOCOLS};
 use super::link_state::TransportChoice;
 use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
@@ -86,8 +86,10 @@ impl ClusterConfig {
     /// Returns the values that membership gossip publishes about this node.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
         let zone = self.zone.clone().map(|zone| (ZONE.to_owned(), zone));
-        let others =
-            [(STATUS.to_owned(), "running".to_owned()), (PROTOCOL.to_owned(), SPOKEN.max.to_string())];
+        let others = [
+            (STATUS.to_owned(), "running".to_owned()),
+            (PROTOCOL.to_owned(), SUPPORTED_PROTOCOLS.max.to_string()),
+        ];
         let diskless = self.is_diskless.then(|| (DISKLESS.to_owned(), "1".to_owned()));
         zone.into_iter().chain(diskless).chain(others).collect()
     }

@@ -69,7 +69,7 @@ impl Fences {
         patience: Duration,
         afar: bool,
     ) -> FenceResult {
-        let missing = self.sets.present_replicas().into_keys().collect();
+        let missing = self.sets.possible_origins().into_keys().collect();
         let mut result = FenceResult { received: Vec::new(), missing };
         let mut nodes = JoinSet::new();
         for peer in self.context.peers.all() {
@@ -138,7 +138,7 @@ impl Fences {
             // The owner has announced its routes, but they may not arrive in time.
             if let Some((owner, routes)) = &to
                 && *owner != fences.context.me()
-                && !fences.sets.learns_routes(owner, *routes).await
+                && !fences.sets.wait_for_routes_of(owner, *routes).await
             {
                 return;
             }

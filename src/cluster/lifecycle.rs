@@ -16,7 +16,7 @@ use super::{Cluster, tick};
 use crate::machine::clock;
 
 /// The longest time for which a stopping node waits until its peers have its changes to the replicated sets.
-const FOLLOW_MAX: Duration = Duration::from_secs(2);
+const PEER_SYNC_MAX: Duration = Duration::from_secs(2);
 
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
@@ -61,7 +61,7 @@ impl Cluster {
             || [RETAINED, ACCESS, LOCAL_RETAINED].iter().any(|set| self.sets.node().orphan_count(*set) > 0);
         self.sets.with_replication(clock::now(), |replication| replication.node.adopt_at_once());
         wait_while(deadline, || has_orphans() && self.context.has_links()).await;
-        wait_while(clock::now() + FOLLOW_MAX, || !self.sets.is_followed()).await;
+        wait_while(clock::now() + PEER_SYNC_MAX, || !self.sets.peers_have_own_changes()).await;
     }
 
     /// Waits briefly, so that this node's WAN links can carry its last changes to the replicated sets.
@@ -69,8 +69,8 @@ impl Cluster {
         self.review_sites(clock::now());
         if !self.context.sites.wan_links().is_empty() {
             let has_work = || self.sets.node().lines_with_work(clock::now()).next().is_some();
-            wait_while(clock::now() + FOLLOW_MAX, has_work).await;
-            tokio::time::sleep(self.context.sites.round_trip().min(FOLLOW_MAX)).await;
+            wait_while(clock::now() + PEER_SYNC_MAX, has_work).await;
+            tokio::time::sleep(self.context.sites.round_trip().min(PEER_SYNC_MAX)).await;
         }
     }
 
@@ -79,8 +79,10 @@ impl Cluster {
     pub async fn leave(self: &Arc<Self>, deadline: Instant) {
         let is_waiting =
             |peer: &Arc<Peer>| (peer.link().is_some() || peer.is_reachable()) && !peer.is_drained();
-        wait_while(deadline, || self.context.peers.all().iter().any(is_waiting) || !self.sets.is_followed())
-            .await;
+        wait_while(deadline, || {
+            self.context.peers.all().iter().any(is_waiting) || !self.sets.peers_have_own_changes()
+        })
+        .await;
         // Peers close their links when they learn that this node has left. It must not dial them again.
         self.transport.refuse_links();
         self.sets.with_replication(clock::now(), |replication| replication.node.announce_left());

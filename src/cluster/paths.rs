@@ -92,7 +92,7 @@ impl PeerPaths {
             );
         }
         let members = self.sets.with_replication(now, |it| state.members(&mut it.node, now));
-        self.take_ways(&me, &members, &links, network, now);
+        self.assign_paths(&me, &members, &links, network, now);
         if is_changed {
             self.context.changes.note();
         }
@@ -105,7 +105,7 @@ impl PeerPaths {
     }
 
     /// Tells the membership protocol by which link or path each member is reached. `paths` has the chosen paths.
-    fn share_ways(
+    fn share_paths(
         &self,
         paths: &[(&IncarnationId, &Path)],
         links: &BTreeMap<u64, Arc<Link>>,
@@ -191,7 +191,7 @@ impl PeerPaths {
     }
 
     /// Gives each peer the path to its newest incarnation that has one.
-    fn take_ways(
+    fn assign_paths(
         &self,
         me: &IncarnationId,
         members: &[MemberPath],
@@ -255,7 +255,7 @@ impl PeerPaths {
         let is_sparse =
             has_routed && (self.sets.node().is_full_mesh() || has_direct.len() < members.len().isqrt());
         self.transport.gossip_with(if is_sparse { &has_direct } else { &[] });
-        self.share_ways(&chosen, links, is_sparse, now);
+        self.share_paths(&chosen, links, is_sparse, now);
     }
 }
 

@@ -72,7 +72,7 @@ impl Pins {
             return;
         }
         self.table.lock().asked = Some(now);
-        let mut pins = self.streams.floors().poll_doubts(ASK_EVERY.1);
+        let mut pins = self.streams.floors().next_pins_to_check(ASK_EVERY.1);
         // Skip sessions that are still moving: the next owner may not have the snapshot yet.
         pins.retain(|pin| !departs(&pin.client));
         let (presence, me) = (self.sets.presence(now), self.context.me());
@@ -126,7 +126,7 @@ impl Pins {
         portion: SessionPortion,
         owner: &IncarnationId,
     ) -> Option<(Vec<u8>, Vec<PinId>)> {
-        let (present, me, behind) = (self.sets.present_replicas(), self.streams.number(), session.behind());
+        let (present, me, behind) = (self.sets.possible_origins(), self.streams.number(), session.behind());
         let open = fence.missing.iter().chain(&behind);
         let open: BTreeMap<&IncarnationId, u64> =
             open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect_map();
@@ -156,7 +156,7 @@ impl Pins {
     /// Keeps a moved session's filters as routes to this node while the session has pins (marked stream positions). An
     /// origin that does not know the new owner yet then goes on keeping messages for the session.
     pub(super) fn keep_routes(&self, client: &str, pins: &[PinId], filters: Vec<TopicFilter>) {
-        let present = if pins.is_empty() { return } else { self.sets.present_replicas() };
+        let present = if pins.is_empty() { return } else { self.sets.possible_origins() };
         if pins.iter().filter_map(|pin| present.get(&pin.origin)).any(|origin| self.sets.is_member(origin)) {
             self.sets.add_interest(&unshared(&filters), &[], true, clock::now());
             self.streams.floors().keep_routes(client, filters);

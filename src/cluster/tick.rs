@@ -201,7 +201,7 @@ impl Cluster {
     fn review_streams(&self, now: Instant) {
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
-            self.context.counters.late_lost.inc_by(peer.stream().take_unkept());
+            self.context.counters.late_lost.inc_by(peer.stream().take_dropped_accepted());
         }
         if self.streams.unsaved_forwards() > 0 {
             self.context.host.want_batch();

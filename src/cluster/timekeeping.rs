@@ -55,7 +55,8 @@ impl Cluster {
             let is_contested = time.is_contested() && self.context.phase() == NodePhase::Serving;
             repeats = if is_contested { repeats } else { 0 };
             let pause = if is_contested { CONTESTED.pause(repeats + 1) } else { VOTE_EVERY };
-            let Some(has_moved) = time.take_doubt().or((clock::since(voted) >= pause).then_some(false))
+            let Some(has_moved) =
+                time.take_recheck_request().or((clock::since(voted) >= pause).then_some(false))
             else {
                 continue;
             };

@@ -136,7 +136,7 @@ impl<A: AsRef<TakeoverAnswer>> RoundAnswers<A> {
 impl RoundAnswers<NeedsAnswer> {
     /// Returns the origins whose messages sessions still need. Returns `None` if that is uncertain: a member has not
     /// answered, is busy with a takeover, or reaches more nodes than were asked.
-    pub fn sure_needs(&self) -> Option<BTreeSet<u64>> {
+    pub fn confirmed_needs(&self) -> Option<BTreeSet<u64>> {
         let knows_all = self.all().all(|answer| answer.reaches <= self.asked.len());
         (self.are_complete() && !self.is_busy() && knows_all).then(|| self.needs())
     }
@@ -146,7 +146,7 @@ impl RoundAnswers<RecoveryAnswer> {
     /// Returns the origins whose message streams to this node sessions still need. Returns `None` if that is uncertain:
     /// a node is busy or has not answered, a member that was `needing` streams earlier is unreachable, or a member with
     /// needs reaches fewer nodes than this node and so may not know all origins.
-    pub fn sure_needs(&self, needing: &BTreeSet<NodeName>) -> Option<BTreeSet<u64>> {
+    pub fn confirmed_needs(&self, needing: &BTreeSet<NodeName>) -> Option<BTreeSet<u64>> {
         let lags =
             self.others.values().any(|it| !it.holdings.needs.is_empty() && it.reaches < self.asked.len());
         (self.are_complete() && self.are_from(needing) && !self.is_busy() && !lags).then(|| self.needs())

@@ -49,7 +49,7 @@ pub struct Floors {
     counts: BTreeMap<(u64, u64), usize>,
     /// The clients whose pins have changed since they were last written. `None` if there is no disk.
     unsaved: Option<BTreeSet<Box<str>>>,
-    /// The last client that [`Floors::poll_doubts`] has returned. The next call continues after this client.
+    /// The last client that [`Floors::next_pins_to_check`] has returned. The next call continues after this client.
     doubted: Option<Box<str>>,
     /// Whether this node's disk is failing. The node then takes no responsibility for forwarded messages, so origins
     /// write them to their own disks before they acknowledge them to publishers.
@@ -126,7 +126,7 @@ impl Floors {
 
     /// Returns about `count` pins (marks of unread messages), so that the caller can check whether their sessions still
     /// need them. Successive calls cycle through all clients.
-    pub fn poll_doubts(&mut self, count: usize) -> Vec<PinId> {
+    pub fn next_pins_to_check(&mut self, count: usize) -> Vec<PinId> {
         let (after, mut doubts) = (self.doubted.take(), Vec::new());
         let from = after.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
         for (client, pins) in self.pins.range::<str, _>((from, Bound::Unbounded)) {
@@ -195,7 +195,7 @@ mod tests {
             assert_eq!((floors.of(7), floors.of(8)), (Some(floor), None));
         }
         let doubted: BTreeSet<_> =
-            (0..50).flat_map(|_| floors.poll_doubts(1000)).map(|pin| pin.client).collect();
+            (0..50).flat_map(|_| floors.next_pins_to_check(1000)).map(|pin| pin.client).collect();
         assert_eq!(doubted.len(), 49_998);
     }
 

@@ -9,7 +9,7 @@ use super::{ProgressDeadline, QUIET_ROUNDS, RoundAnswers, StopAnswer, TakeoverAn
 
 /// A stopping node waits until the other nodes' replicas are complete again, but gives up after this long without
 /// progress.
-const WHOLE_MAX: Duration = Duration::from_secs(5);
+const REPLICATION_STALL_MAX: Duration = Duration::from_secs(5);
 /// A stopping node waits until a restarted node has recovered its sessions, but gives up after this long without
 /// progress.
 const RETURN_MAX: Duration = Duration::from_secs(15);
@@ -28,7 +28,7 @@ pub struct Takeover {
 
 impl<K: Ord + Clone> Stopping<K> {
     pub fn new(now: Instant) -> Stopping<K> {
-        Stopping([RETURN_MAX, WHOLE_MAX].map(|time| ProgressDeadline::new(now + time, time)))
+        Stopping([RETURN_MAX, REPLICATION_STALL_MAX].map(|time| ProgressDeadline::new(now + time, time)))
     }
 
     /// Handles a round of answers from the other nodes, and the replication work that is `left`. Returns whether the

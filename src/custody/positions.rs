@@ -274,7 +274,7 @@ impl SessionPositions {
 
     /// Returns whether all of the origin's messages that the session has skipped, and not read since, are still
     /// buffered.
-    pub fn remembers_rest(&self, origin: u64) -> bool {
+    pub fn buffers_all_skipped(&self, origin: u64) -> bool {
         self.recent.get(&origin).is_none_or(|recent| recent.complete_from <= self.had(origin))
     }
 

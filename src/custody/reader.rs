@@ -104,7 +104,7 @@ enum OriginReaderState {
 impl ReaderAction {
     /// The most clients in one [`ReaderAction::Rejoin`] or [`ReaderAction::GiveUp`], because all their sessions are saved in one
     /// batch.
-    pub const ENDS_MAX: usize = 1000;
+    pub const FINISHED_CLIENTS_MAX: usize = 1000;
 }
 
 impl StreamSources {
@@ -229,13 +229,14 @@ impl OriginReader {
             StreamSources::Gone => {
                 return self
                     .sessions
-                    .take(CatchUpStage::ALL, ReaderAction::ENDS_MAX)
+                    .take(CatchUpStage::ALL, ReaderAction::FINISHED_CLIENTS_MAX)
                     .map(ReaderAction::GiveUp);
             }
             _ => {}
         }
-        if let Some(clients) =
-            self.sessions.take(CatchUpStage::Ahead(0)..=CatchUpStage::Ahead(received), ReaderAction::ENDS_MAX)
+        if let Some(clients) = self
+            .sessions
+            .take(CatchUpStage::Ahead(0)..=CatchUpStage::Ahead(received), ReaderAction::FINISHED_CLIENTS_MAX)
         {
             return Some(ReaderAction::Rejoin(clients));
         }

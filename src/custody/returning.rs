@@ -21,7 +21,7 @@ use crate::thin::ThinCollect;
 
 /// How long a restarted node waits until it reaches as many nodes as its peers do. This does not limit the wait for a
 /// known keeper.
-const MET_WITHIN: Duration = Duration::from_secs(10);
+const REACH_PEERS_WITHIN: Duration = Duration::from_secs(10);
 /// How long origins keep forwarded messages for a session that is on this node but belongs to an unresponsive node.
 /// After that time, the session's owner may get messages twice.
 const STRANDED_MAX: Duration = Duration::from_secs(100);
@@ -183,8 +183,8 @@ impl RecoveryRounds {
         }
         let mut steps = vec![RecoveryStep::Resume];
         // The keeper may be among the nodes that only a peer has met so far. A round that reaches nobody tells nothing.
-        let has_met_all =
-            round.reached > 0 && (round.reached >= round.peers_reach || now >= self.began + MET_WITHIN);
+        let has_met_all = round.reached > 0
+            && (round.reached >= round.peers_reach || now >= self.began + REACH_PEERS_WITHIN);
 
         if self.settlement == RecoveryStage::Asking && has_met_all && !round.awaits_keeper {
             self.settlement = RecoveryStage::Done;

@@ -102,7 +102,7 @@ impl DrainDriver {
         let mut alone_since = None;
         loop {
             let now = clock::now();
-            alone_since = self.cluster.sets.all_others_go().then(|| alone_since.unwrap_or(now));
+            alone_since = self.cluster.sets.all_others_are_leaving().then(|| alone_since.unwrap_or(now));
             if alone_since.is_some_and(|since| now - since >= SHUT_DOWN) {
                 return;
             }
@@ -120,7 +120,7 @@ impl DrainDriver {
             let drain_targets = self.cluster.handovers.drain_targets();
             let references =
                 if self.names_nodes { drain_targets.clone() } else { without_addresses(&drain_targets) };
-            self.broker.intake.send_elsewhere(references);
+            self.broker.intake.start_redirecting(references);
             if remaining.is_empty() {
                 remaining = self.find(now);
                 if remaining.is_empty() {

@@ -306,7 +306,7 @@ impl Node {
             configuration.clone(),
         );
         let saver = Some(saver.await?);
-        broker.budgets.announce_downtime(downtime);
+        broker.budgets.report_downtime_losses(downtime);
         broker.histories.note_unconfirmed_downtime(downtime.unconfirmed);
         let (bridges, common_bridges, bridge_states) = Bridges::new(
             &broker,

@@ -51,7 +51,7 @@ fn is_calm(broker: &Broker, cluster: &Cluster) -> bool {
 }
 
 fn may_offer(broker: &Broker, cluster: &Cluster) -> bool {
-    cluster.context.reaches_all() && !cluster.replicas.is_stopping() && !broker.intake.sends_elsewhere()
+    cluster.context.reaches_all() && !cluster.replicas.is_stopping() && !broker.intake.is_redirecting()
 }
 
 fn is_away(broker: &Broker, client: &Client) -> bool {

@@ -48,14 +48,14 @@ impl Engine {
         }
         self.blocks.remove_empty();
         // The node can start without the rest. Later writes and compactions catch up.
-        if let Err(error) = self.mend() {
+        if let Err(error) = self.repair() {
             tracing::warn!(%error, "the node's state cannot be tidied at the start: check its volume");
         }
         self.refill_reserve();
         Ok(())
     }
 
-    fn mend(&mut self) -> Result<(), StoreError> {
+    fn repair(&mut self) -> Result<(), StoreError> {
         self.log.sync_extent()?;
         self.log.remove_obsolete()?;
         self.commit(&StoreChanges::default(), Sync::Yes)?;

@@ -60,7 +60,7 @@ impl DataDirLayout {
             DataDirLayout::Current => Ok(()),
             DataDirLayout::Unmarked => {
                 // The segments can be used without it, and the next start tries again.
-                let _ = mend(disk);
+                let _ = repair(disk);
                 Ok(())
             }
         }
@@ -113,7 +113,7 @@ fn remove_segments(disk: &Disk) -> Result<(), StoreError> {
 }
 
 /// Replaces a damaged file `state`. It is copied aside, because without it the segments would not count.
-fn mend(disk: &Disk) -> Result<(), StoreError> {
+fn repair(disk: &Disk) -> Result<(), StoreError> {
     let content = disk.files().read(STATE).map_err(disk.failed("read", STATE))?;
     disk.dir.replace(&disk.dir.free_name(&format!("{STATE}.{DAMAGED}")), &content)?;
     write_format(disk, MENDED, FORMAT)?;

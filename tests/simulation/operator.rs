@@ -542,7 +542,7 @@ impl Operator {
             if fault == Fault::Forget && !self.nodes.forget(node) {
                 return;
             }
-            self.mend(fault, node);
+            self.repair(fault, node);
             self.open.entry(node).and_modify(|open| open.is_mended = true);
         }
         if !self.nodes.members().contains(&node) || self.nodes.is_ready(node) {
@@ -558,7 +558,7 @@ impl Operator {
         }
     }
 
-    fn mend(&mut self, fault: Fault, node: HostId) {
+    fn repair(&mut self, fault: Fault, node: HostId) {
         match fault {
             // A node that has reached no other one has stopped instead, and is started again.
             Fault::Drain | Fault::Leave if self.nodes.has_stopped(node) => {}

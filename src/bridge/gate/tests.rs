@@ -78,7 +78,7 @@ impl World {
             answers.iter().for_each(|answer| gate.handle_remote(answer, &mut self.suspects, self.now));
             self.take_events(&mut gate);
         }
-        self.suspects.handle_break(gate.at_break(self.now), cause, self.now);
+        self.suspects.handle_break(gate.state_at_disconnect(self.now), cause, self.now);
     }
 
     fn take_events(&mut self, gate: &mut OutboundGate) {

@@ -10,14 +10,14 @@ use crate::machine::clock::Clocks;
 impl BudgetWatch {
     /// Reports as lost the restored messages that expired during the downtime, or whose sessions did. Call this before
     /// the first tick, which removes them. Messages that expired in the previous incarnation are no longer stored.
-    pub fn announce_downtime(&self, Downtime { until_ms, .. }: Downtime) {
+    pub fn report_downtime_losses(&self, Downtime { until_ms, .. }: Downtime) {
         let steps = self.context.blocks.clock.steps();
         let until = Clocks { now: Clocks::read().to_past_instant(until_ms), wall_ms: until_ms };
         let (blocks, exit, mut sessions) = (&self.context.blocks, Exit::Loss(LossReason::Downtime), 0);
         let may_have_ended = self.sessions.has_due_timer(until.now);
         for client in self.sessions.clients() {
             if !may_have_ended
-                && let Err(mut guard) = client.lock_as_it_is()
+                && let Err(mut guard) = client.lock_without_waking()
                 && guard.sleeper().backlog().is_none_or(|it| it.expires_ms() > until_ms)
             {
                 continue;

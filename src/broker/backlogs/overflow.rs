@@ -125,7 +125,7 @@ impl BudgetWatch {
             self.histories.mark_gap(lacks_replica);
             self.context.activity.note();
         }
-        if is_due(due.announcement) && self.announce_losses() {
+        if is_due(due.announcement) && self.report_new_losses() {
             self.context.activity.note();
             due.announcement = Some(now + ANNOUNCE_EVERY);
         }
@@ -289,7 +289,7 @@ impl BudgetWatch {
 
     /// Returns the clients for which `size` is not zero, each with that size. Skips sleepers (packed offline sessions).
     fn backlogs(&self, size: impl Fn(&ClientState) -> usize) -> Vec<(usize, Arc<Client>)> {
-        sized(self.sessions.awake(), |client| client.lock_as_it_is().map_or(0, |state| size(&state)))
+        sized(self.sessions.awake(), |client| client.lock_without_waking().map_or(0, |state| size(&state)))
     }
 
     /// Like [`BudgetWatch::backlogs`], for sleepers: offline sessions that are packed to save memory.
@@ -297,7 +297,7 @@ impl BudgetWatch {
         &self,
         size: impl Fn(&PackedBacklog<QueuedMessage>) -> usize,
     ) -> Vec<(usize, Arc<Client>)> {
-        let of_sleeper = |client: &Client| client.lock_as_it_is().err()?.sleeper().backlog().map(&size);
+        let of_sleeper = |client: &Client| client.lock_without_waking().err()?.sleeper().backlog().map(&size);
         sized(self.sessions.clients(), |client| of_sleeper(client).unwrap_or(0))
     }
 
@@ -313,7 +313,7 @@ impl BudgetWatch {
     }
 
     /// Reports the losses since the last call in the log, the metrics and the events. Returns whether there were any.
-    fn announce_losses(&self) -> bool {
+    fn report_new_losses(&self) -> bool {
         self.context.cluster().inspect(|it| it.sets.share_losses(clock::now()));
         let losses = self.context.blocks.losses.take_new();
         let doubt = |is_certain| if is_certain { "" } else { "it is possible that " };

@@ -21,7 +21,7 @@ pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: imp
             && clients.len() < QUEUES_A_TICK
             && let Some(client) = sleepers.pop_unsealed()
         {
-            let mut guard = client.lock_as_it_is().err();
+            let mut guard = client.lock_without_waking().err();
             if let Some(backlog) = guard.as_mut().and_then(|guard| guard.sleeper().backlog()) {
                 block.add(backlog.loose());
                 clients.push(client.clone());
@@ -32,7 +32,7 @@ pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: imp
         }
         let _kept_meanwhile = block.finish(Clocks::read());
         for client in &clients {
-            if let Err(sleeper) = client.lock_as_it_is() {
+            if let Err(sleeper) = client.lock_without_waking() {
                 let mut state = sleeper.wake();
                 context.seal(0, &mut state);
                 state.session.join_last_runs(&context.blocks);

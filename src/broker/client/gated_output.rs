@@ -267,7 +267,7 @@ impl ClientState {
     }
 
     /// Sets the session's current output aside, to be sent when the batch with this number is saved.
-    pub fn cover_output(&mut self, batch: u64) {
+    pub fn assign_output_to_batch(&mut self, batch: u64) {
         let Some(gated) = &mut self.gated else { return };
         gated.is_listed = false;
         gated.covered.push_back((batch, self.session.outbox().take()));

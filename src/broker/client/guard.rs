@@ -39,7 +39,7 @@ impl Client {
     /// # Errors
     /// The session sleeps.
     #[inline(always)]
-    pub fn lock_as_it_is(&self) -> Result<ClientGuard<'_>, SleeperGuard<'_>> {
+    pub fn lock_without_waking(&self) -> Result<ClientGuard<'_>, SleeperGuard<'_>> {
         let form = self.state.lock();
         if matches!(*form, ClientStateForm::Awake(_)) {
             Ok(ClientGuard(form))
@@ -85,7 +85,7 @@ impl Drop for ClientGuard<'_> {
         if let ClientStateForm::Awake(state) = &*self.0
             && matches!(
                 **state,
-                ClientState { attachment: None, stored_copy: Some(_), .. }
+                ClientState { attachment: None, save_state: Some(_), .. }
                     | ClientState { woken: Some(_), .. }
             )
         {

@@ -10,9 +10,9 @@ mod gated_output;
 mod guard;
 mod holding;
 mod registry;
+mod save_state;
 mod sleeper;
 mod sleepers;
-mod stored_copy;
 mod subscriber;
 mod summary;
 mod tap;
@@ -36,9 +36,9 @@ use gated_output::GatedOutput;
 pub use guard::{ClientGuard, SleeperGuard};
 pub(crate) use holding::with_session_here;
 pub use registry::Registry;
+pub use save_state::{SessionSaveState, StoredParts};
 pub use sleeper::NewMessages;
 pub use sleepers::Sleepers;
-pub use stored_copy::{SessionSaveState, StoredParts};
 pub use subscriber::Subscriber;
 pub use summary::{ClientSummary, Lag};
 pub use unsaved_turn::{RunningTurn, UnsavedTurn, Waiter, WaiterKind};
@@ -113,7 +113,7 @@ pub struct ClientState {
     /// Passes sent packets to the operators' traces of this client.
     pub(super) tap: Option<Box<Tap>>,
     /// Tracks what the disk and the keeper have of the session. `None` if nothing of it is saved.
-    pub(super) stored_copy: Option<Box<SessionSaveState>>,
+    pub(super) save_state: Option<Box<SessionSaveState>>,
     /// Set while some output to the client is held back until the changes that caused it are saved.
     pub(super) gated: Option<Box<GatedOutput>>,
     woken: Option<Box<sleeper::Woken>>,
@@ -186,7 +186,7 @@ impl Client {
     /// Returns the bytes of the client's backlog, and whether the client is connected. Does not unpack an offline
     /// session.
     pub fn queued_bytes(&self) -> (usize, bool) {
-        match self.lock_as_it_is() {
+        match self.lock_without_waking() {
             Ok(state) => (state.session.backlog().bytes(), state.attachment.is_some()),
             Err(mut guard) => (guard.sleeper().backlog().map_or(0, |backlog| backlog.bytes()), false),
         }
@@ -200,7 +200,7 @@ impl Client {
 
     /// Allows reading from the connection again. Wakes its task if it waits for that.
     pub fn unthrottle(&self) {
-        if let Ok(mut state) = self.lock_as_it_is() {
+        if let Ok(mut state) = self.lock_without_waking() {
             state.unthrottle();
         }
     }
@@ -228,7 +228,7 @@ impl ClientState {
             written: 0,
             read_at: ReadAt::default(),
             tap: None,
-            stored_copy: None,
+            save_state: None,
             gated: None,
             woken: None,
         }

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::gated_output::DurabilityGate;
+use super::save_state::{SessionSaveState, StoredParts};
 use super::sleepers::{SleeperCounts, Sleepers};
-use super::stored_copy::{SessionSaveState, StoredParts};
 use super::{Client, ClientState};
 use crate::access::Identity;
 use crate::backlog::PackedBacklog;
@@ -51,7 +51,7 @@ struct SleeperHead {
     replicated: u64,
     /// Whether all sessions were recording changes for a possible merge when this one was packed. Packed sessions are
     /// not updated when that period ends.
-    have_all_notes: bool,
+    all_expect_merge: bool,
 }
 
 /// Marks an offline session that the current holder of its lock has unpacked. The totals of [`Sleepers`] still include
@@ -97,9 +97,9 @@ impl Sleeper {
             postcard::take_from_bytes(&self.head).expect("a packed head can be decoded");
         // A session that records its publishes for a merge drops duplicates, and has to be unpacked to do so.
         let has_notes = || {
-            self.sleepers.have_all_notes()
+            self.sleepers.all_expect_merge()
                 || head.progress.has_notes
-                    && (!head.have_all_notes || self.sleepers.expects_stale_session(&self.client))
+                    && (!head.all_expect_merge || self.sleepers.expects_stale_session(&self.client))
         };
         if head.replicated != series
             || has_notes() && self.backlog().is_some_and(PackedBacklog::repeats_a_publish)
@@ -133,28 +133,28 @@ impl Sleeper {
     pub(super) fn wake(self) -> Box<ClientState> {
         let (has_new, counts) = (self.has_new(), self.counts(0));
         let Sleeper { sleepers, client, identity, head, queue } = self;
-        let (SleeperHead { version, mut progress, epoch, number, replicated, have_all_notes }, record): (
+        let (SleeperHead { version, mut progress, epoch, number, replicated, all_expect_merge }, record): (
             _,
             PackedRecord,
         ) = postcard::from_bytes(&head).expect("a packed head can be decoded");
         let (mut record, begins_notes) =
-            (record.unpack(identity, sleepers.zero()), sleepers.have_all_notes());
+            (record.unpack(identity, sleepers.zero()), sleepers.all_expect_merge());
         record.lineage.ancestry.allocate().version = version;
         progress.has_notes |= begins_notes;
         let (mut session, messages) = Session::unpack(progress, queue);
         if begins_notes {
             record.lineage.begin_notes(&mut session);
-        } else if have_all_notes && !sleepers.expects_stale_session(&client) {
+        } else if all_expect_merge && !sleepers.expects_stale_session(&client) {
             record.lineage.end_notes(&mut session, &record.subscriptions);
         }
-        let copy = sleepers.tie(client.clone(), number, messages, replicated);
+        let saving = sleepers.tie(client.clone(), number, messages, replicated);
         let counts = SleeperCounts { subscriptions: record.subscriptions.len(), ..counts };
         Box::new(ClientState {
             epoch,
-            stored_copy: Some(Box::new(SessionSaveState {
+            save_state: Some(Box::new(SessionSaveState {
                 is_noted: has_new,
                 needs_messages: has_new,
-                ..copy
+                ..saving
             })),
             woken: Some(Box::new(Woken { sleepers, client, counts })),
             ..ClientState::new(session, record)
@@ -182,9 +182,9 @@ impl TryFrom<Box<ClientState>> for Sleeper {
             woken.inspect(|woken| woken.sleepers.note_awake(&woken.client, woken.counts));
             return Err(state);
         }
-        let ClientState { session, mut record, epoch, stored_copy, .. } = *state;
+        let ClientState { session, mut record, epoch, save_state, .. } = *state;
         let SessionSaveState { number, client, sleepers, messages, replicated, .. } =
-            *stored_copy.expect("it is stored");
+            *save_state.expect("it is stored");
         let subscriptions = record.subscriptions.len();
         let version = std::mem::take(&mut record.lineage.ancestry.allocate().version);
         let (record, identity) = record.pack(sleepers.zero());
@@ -195,7 +195,7 @@ impl TryFrom<Box<ClientState>> for Sleeper {
             epoch,
             number,
             replicated,
-            have_all_notes: sleepers.have_all_notes(),
+            all_expect_merge: sleepers.all_expect_merge(),
         };
         let head = encode(&(head, record));
         let sleeper = Sleeper { sleepers, client, identity, head: head.as_slice().into(), queue };
@@ -212,7 +212,7 @@ impl ClientState {
         let ClientState {
             session,
             record,
-            stored_copy: Some(copy),
+            save_state: Some(saving),
             attachment: None,
             former: None,
             tap: None,
@@ -237,15 +237,15 @@ impl ClientState {
         else {
             return false;
         };
-        let is_saved = !(copy.is_noted || copy.needs_messages || copy.is_record_changed);
+        let is_saved = !(saving.is_noted || saving.needs_messages || saving.is_record_changed);
         // Packing would reset the log throttle, and each message dropped from a full queue would be logged.
         let is_losing = record.loss_log.is_some() && session.has_queue_limit();
         is_saved
-            && copy.parts == StoredParts::All
-            && copy.ahead.is_none()
+            && saving.parts == StoredParts::All
+            && saving.ahead.is_none()
             && !is_losing
             && record.may_pack()
-            && session.may_pack(&copy.messages)
+            && session.may_pack(&saving.messages)
     }
 }
 

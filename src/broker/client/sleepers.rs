@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use super::Client;
 use super::gated_output::DurabilityGate;
 use super::registry::Registry;
-use super::stored_copy::{SessionSaveState, StoredParts};
+use super::save_state::{SessionSaveState, StoredParts};
 use crate::backlog::{Blocks, PackedBacklog};
 use crate::cluster::Cluster;
 use crate::machine::clock;
@@ -163,7 +163,7 @@ impl Sleepers {
 
     /// Returns whether all sessions have to record changes for a merge, because an older instance of any of them may
     /// turn up.
-    pub(super) fn have_all_notes(&self) -> bool {
+    pub(super) fn all_expect_merge(&self) -> bool {
         self.asks(|cluster| cluster.handovers.expects_any_stale_session())
     }
 

@@ -86,7 +86,7 @@ impl Client {
         address: impl Fn(SocketAddr) -> bool,
         filter: impl Fn(&TopicFilter) -> bool,
     ) -> bool {
-        match self.lock_as_it_is() {
+        match self.lock_without_waking() {
             Ok(state) => {
                 state.record.identity.username().is_some_and(user)
                     || state.record.connection.as_ref().and_then(|it| it.peer).is_some_and(address)

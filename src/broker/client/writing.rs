@@ -72,7 +72,7 @@ impl Client {
 
     /// Like [`Client::flush`], for callers that cannot update the metrics. The next writer counts the output.
     pub fn flush_uncounted(&self, now: Instant) {
-        if let Ok(mut state) = self.lock_as_it_is() {
+        if let Ok(mut state) = self.lock_without_waking() {
             flush(&mut state, now);
         }
     }

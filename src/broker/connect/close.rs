@@ -50,7 +50,7 @@ impl ClientConnector {
         if is_former {
             drop(state);
         } else if self.end_connection(client, state, ending, batch) {
-            self.shares.leave_to_others(client, batch);
+            self.shares.reassign_after_close(client, batch);
         }
         self.permissions.count_connection(client.id());
         self.system.announce_disconnected(client.id(), &identity, connection, cause, batch);

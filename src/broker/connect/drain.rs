@@ -37,20 +37,20 @@ pub enum Whereabouts {
 
 impl ClientAdmission {
     /// Starts to redirect clients to these nodes, both new clients and those that this node disconnects.
-    pub fn send_elsewhere(&self, drain_targets: Vec<DrainTarget>) {
+    pub fn start_redirecting(&self, drain_targets: Vec<DrainTarget>) {
         *self.drain.drain_targets.write() = drain_targets.into();
         self.drain.on.store(true, Ordering::Release);
     }
 
     /// Returns whether clients are sent to other nodes.
-    pub fn sends_elsewhere(&self) -> bool {
+    pub fn is_redirecting(&self) -> bool {
         self.drain.on.load(Ordering::Acquire)
     }
 
     /// Returns the reason code for a client that should connect to another server for now, or `otherwise` if there is
     /// none.
     pub fn reason_to_go(&self, otherwise: ReasonCode) -> ReasonCode {
-        match self.sends_elsewhere() {
+        match self.is_redirecting() {
             true => ReasonCode::UseAnotherServer,
             false => self.context.limits().capabilities.reason_to_go(otherwise),
         }
@@ -59,7 +59,7 @@ impl ClientAdmission {
     /// Returns the reason code for a client that should use another server from now on, or `otherwise` if there is
     /// none.
     pub fn reason_to_move(&self, otherwise: ReasonCode) -> ReasonCode {
-        match self.sends_elsewhere() {
+        match self.is_redirecting() {
             true => ReasonCode::ServerMoved,
             false => self.context.limits().capabilities.reason_to_move(otherwise),
         }
@@ -95,7 +95,7 @@ impl ClientAdmission {
 
     /// Returns whether the client is connected or offline, or its session has moved or ended.
     pub fn whereabouts(&self, client: &Client) -> Whereabouts {
-        let Ok(state) = client.lock_as_it_is() else { return Whereabouts::Offline };
+        let Ok(state) = client.lock_without_waking() else { return Whereabouts::Offline };
         match (state.record.ended, state.record.shipped, &state.attachment) {
             (true, true, _) => Whereabouts::Moved,
             (true, false, _) => Whereabouts::Over,

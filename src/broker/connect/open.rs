@@ -290,7 +290,7 @@ impl ClientConnector {
         self.context.metrics.packets_out.connack.inc();
         self.delivery.note_queue(client, &state.session, batch.now);
         state.session.resume(batch.now);
-        self.storage.tie_to_copy(client, &mut state);
+        self.storage.track_for_saving(client, &mut state);
         state.note_opened();
         state.send_connack(connack, &self.storage.gate);
         let is_subscribed = !state.record.subscriptions.is_empty();
@@ -300,7 +300,7 @@ impl ClientConnector {
         drop(state);
         cluster
             .filter(|_| begins_to_last)
-            .inspect(|cluster| cluster.sets.let_interest_last(&persistent, batch.now));
+            .inspect(|cluster| cluster.sets.make_routes_persistent(&persistent, batch.now));
         let will = will.filter(|_| !self.context.is_will_void(client.id(), former_claim));
         if is_subscribed {
             let shared = self.shares.note_presence(client, batch.now);

@@ -143,7 +143,7 @@ impl TurnBatch {
     /// Notes that messages or packet identifiers of a session change. `state` is the locked state of its client.
     #[inline]
     pub fn note_unsaved(&mut self, state: &mut ClientState) {
-        if state.stored_copy.is_some() {
+        if state.save_state.is_some() {
             self.unsaved = state.note_unsaved().or(self.unsaved.take());
         }
     }
@@ -157,7 +157,7 @@ impl TurnBatch {
         delivered: Delivered,
         is_new: bool,
     ) {
-        let Some(SessionSaveState { gate, .. }) = state.copy_for(is_shared) else { return };
+        let Some(SessionSaveState { gate, .. }) = state.save_state_for(is_shared) else { return };
         if let Some(turn) = self.wait_at(gate) {
             let may_wait =
                 is_new && qos == QoS::AtLeastOnce && matches!(delivered, Delivered::Sent | Delivered::Queued);
@@ -165,10 +165,10 @@ impl TurnBatch {
                 turn.deliveries += 1;
             } else {
                 turn.needs_batch = true;
-                state.stored_copy.iter_mut().for_each(|copy| copy.note_with_messages());
+                state.save_state.iter_mut().for_each(|saving| saving.note_with_messages());
             }
         } else {
-            state.stored_copy.iter_mut().for_each(|copy| copy.note_with_messages());
+            state.save_state.iter_mut().for_each(|saving| saving.note_with_messages());
         }
         match (delivered, qos) {
             (Delivered::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),

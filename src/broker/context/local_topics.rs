@@ -16,7 +16,7 @@ impl BrokerContext {
     /// Removes the messages and the will that match `local_topics` from the snapshot of a session that goes to another
     /// site. `filters` are its subscriptions. Returns the removed messages, or `None` if stored bodies still have to be
     /// fetched.
-    pub(in crate::broker) fn leave_local_behind(
+    pub(in crate::broker) fn remove_local_topics(
         &self,
         head: &mut SessionHead,
         body: &mut MessageImage,

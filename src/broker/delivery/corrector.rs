@@ -36,7 +36,7 @@ const A_TICK: usize = 5000;
 const RETRY_AFTER: Duration = Duration::from_secs(2);
 /// How long the replicated retained message may lag behind a forwarded publish. After that, subscribers get the older,
 /// replicated message again.
-const SET_WITHIN: Duration = Duration::from_secs(30);
+const RETAINED_LAG_MAX: Duration = Duration::from_secs(30);
 
 /// Sends subscribers a topic's retained message if it has changed and the publish has not reached them.
 pub struct Corrector {
@@ -138,7 +138,7 @@ impl Corrector {
             && qos > Some(QoS::AtMostOnce)
             && writer.is_some_and(|it| cluster.sets.is_member(it));
         if may_come
-            || lapse.is_ahead() && now < lapse.changed + SET_WITHIN
+            || lapse.is_ahead() && now < lapse.changed + RETAINED_LAG_MAX
             || !retained.end_lapse(&id, lapse.change)
         {
             steps.waiting.push_back((now + RETRY_AFTER, id));

@@ -126,7 +126,7 @@ impl Deliverer {
             if !local.identifiers.is_empty() && is_diverted(client, &local.identifiers) {
                 continue;
             }
-            match client.lock_as_it_is() {
+            match client.lock_without_waking() {
                 Ok(state) => {
                     _ = self.deliver_copy(client, state, local, DeliveryCause::Live, &mut frames, batch)
                 }
@@ -176,7 +176,7 @@ impl Deliverer {
             DeliveryCause::Late(source, _) => state.session.deliver_from(source, frames, delivery),
             _ => state.session.deliver(frames, delivery),
         };
-        if state.stored_copy.is_some() && qos > QoS::AtMostOnce {
+        if state.save_state.is_some() && qos > QoS::AtMostOnce {
             batch.note_delivered(
                 state,
                 (qos, token.is_some()),

@@ -50,7 +50,7 @@ impl Arriving for ArrivingSession {
         // Check before reading the snapshot: reading accepts its shared messages, and their origins are told of that.
         installer.check_newest(client.id(), claim)?;
         let mut image = installer.read_image(state)?;
-        installer.meet_unheard(&mut image);
+        installer.add_unknown_origins(&mut image);
         let met = installer.member_origins();
         installer.install(&client, image, claim, ImageSource::Move(missing))?;
         self.client = None;

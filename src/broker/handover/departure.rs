@@ -205,7 +205,7 @@ impl Departing for DepartingSession {
         drop(state);
         if is_far {
             *self.left_behind.lock() =
-                Some(self.departures.upgrade()?.context.leave_local_behind(&mut head, &mut body, &filters)?);
+                Some(self.departures.upgrade()?.context.remove_local_topics(&mut head, &mut body, &filters)?);
         }
         if !body.runs.is_empty() {
             let blocks = &self.departures.upgrade()?.context.blocks;

@@ -148,7 +148,7 @@ impl Installer {
         match source {
             ImageSource::Disk(number, saved) => {
                 state.session.doubt_unreleased();
-                self.storage.tie_to_restored(client, &mut state, number, *saved);
+                self.storage.track_restored(client, &mut state, number, *saved);
             }
             ImageSource::Move(missing) => state.session.finish_arrival(missing),
             ImageSource::Replica(_) | ImageSource::Backup => state.session.finish_arrival(&[]),

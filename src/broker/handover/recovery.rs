@@ -85,7 +85,8 @@ impl Installer {
             after: cluster.sets.origins_after(&positions, &of),
         };
         if cluster.context.is_far(&of.name) {
-            let Some(lost) = self.context.leave_local_behind(&mut image.head, &mut image.body, &part.filters)
+            let Some(lost) =
+                self.context.remove_local_topics(&mut image.head, &mut image.body, &part.filters)
             else {
                 return Ok(false);
             };

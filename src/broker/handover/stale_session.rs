@@ -38,7 +38,7 @@ impl Installer {
 
     /// If an arriving session still has to fetch missed publishes, adds the origins that only this node knows to those
     /// that it fetches from.
-    pub(super) fn meet_unheard(&self, image: &mut SessionImage) {
+    pub(super) fn add_unknown_origins(&self, image: &mut SessionImage) {
         if let Some((cluster, positions)) = self.context.cluster().zip(image.body.progress.positions.as_mut())
         {
             positions.meet(|named| cluster.sets.later_origins(named));
@@ -48,7 +48,7 @@ impl Installer {
     /// Merges another node's state of a client's session into the session here.
     pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<Merged, MalformedSession> {
         let mut image = self.read_image(bytes)?;
-        self.meet_unheard(&mut image);
+        self.add_unknown_origins(&mut image);
         self.merge_image(&self.sessions.find(id).ok_or(MalformedSession)?, image)
     }
 
@@ -78,7 +78,7 @@ impl Installer {
         }
         let mut batch = TurnBatch::new(clock::now());
         let has_version = image.ancestry.version.is_known();
-        discount_unknown(&stale, &mut image.ancestry);
+        demote_if_unconfirmed(&stale, &mut image.ancestry);
         let (claim, now, filters) = (image.head.claim, batch.now, client.lock().record.unshared_filters());
         let routed_by = self.merge_subscriptions(
             client,
@@ -128,7 +128,7 @@ impl Installer {
             record.lineage.advance(session);
             let (subscriptions, mut ancestry) =
                 (record.subscriptions.clone(), (*record.lineage.ancestry).clone());
-            discount_unknown(record, &mut ancestry);
+            demote_if_unconfirmed(record, &mut ancestry);
             let (began, readings) = (record.lineage.began, SessionReplays::clone(&record.readings));
             drop(state);
             let fresh = ancestry.fresh.filter(|fresh| self.context.is_fresh(fresh, now));
@@ -140,7 +140,7 @@ impl Installer {
             self.routing.adopt_exclusive(client, now);
             let mut state = former.lock();
             let mut image = state.export(former, &mut SessionPart::default(), &[], now);
-            discount_unknown(&state.record, &mut image.ancestry);
+            demote_if_unconfirmed(&state.record, &mut image.ancestry);
             image.ancestry.fresh = fresh;
             let owed = state.session.owed();
             (state.session, state.record.will) = (Session::new(self.context.limits().session.clone()), None);
@@ -179,7 +179,7 @@ impl Installer {
             return Err(MalformedSession);
         }
         let mut had_below = BTreeMap::new();
-        other.ancestry.spoil_if_known_to(&state.record.lineage.ancestry);
+        other.ancestry.end_fresh_if_known_to(&state.record.lineage.ancestry);
         if let Some(fresh) = &mut other.ancestry.fresh
             && state.record.lineage.ancestry.version.has_moved_from(other.head.claim)
         {
@@ -191,7 +191,7 @@ impl Installer {
         if state.attachment.is_none() && other.ancestry.version.rank > state.rank() {
             other = self.replace_holding(client, &mut state, other)?;
             let own = &state.record.lineage.ancestry;
-            other.ancestry.spoil_if_known_to(own);
+            other.ancestry.end_fresh_if_known_to(own);
             (descends, former_filters) = (own.includes(&other.ancestry), None);
             // Origins resend to a restarted node what its disk lacks. `had_below` identifies those duplicates.
             had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();
@@ -208,7 +208,7 @@ impl Installer {
         let version = own.lineage.ancestry.version.clone();
         // Keep the other session's unfinished QoS 2 identifiers, unless the client has since been told that it has no
         // session, and so has discarded them.
-        if own.lineage.goes_on_from(head.claim) {
+        if own.lineage.continues_claim(head.claim) {
             session.release_elsewhere(body.incomplete());
         }
         session.release_elsewhere(std::mem::take(&mut body.progress.unreleased_elsewhere));
@@ -321,7 +321,7 @@ impl Installer {
         state.session = session;
         state.record.lineage = record.lineage;
         *state.record.lineage.ancestry.allocate() = ancestry;
-        state.stored_copy.iter_mut().for_each(|copy| copy.messages.begin_anew());
+        state.save_state.iter_mut().for_each(|saving| saving.messages.begin_anew());
         self.sessions.end_will(client, state);
         state.record.expiry = record.expiry.min(self.context.max_expiry(client.id()));
         self.sessions.cancel_timer(state.record.timers.allocate().expiry.take());
@@ -348,7 +348,7 @@ impl Installer {
             let mut state = client.lock();
             let mut own = Ancestry::clone(&state.record.lineage.ancestry);
             if state.awareness() == ClientAwareness::Unknown {
-                discount_unknown(&state.record, &mut own);
+                demote_if_unconfirmed(&state.record, &mut own);
                 state.record.lineage.ancestry.allocate().notes = own.notes.clone();
             }
             // If `other` began later, while this session was unreachable, it lacks filters that the client never ended.
@@ -416,7 +416,7 @@ impl Installer {
 }
 
 /// Gives a session the lowest priority in a merge if its client may never have learned of it, and has not subscribed.
-fn discount_unknown(record: &SessionRecord, ancestry: &mut Ancestry) {
+fn demote_if_unconfirmed(record: &SessionRecord, ancestry: &mut Ancestry) {
     if record.is_unconfirmed() && record.subscriptions.is_empty() {
         let lowest = Rank { connected: 1, changes: 0 };
         (ancestry.version.rank, ancestry.notes.since) = (lowest, Some(lowest));

@@ -77,7 +77,7 @@ impl HistoryReader {
     /// Calls `work` with the subscription's replay state. Returns `None` if the subscription or the connection has
     /// ended.
     pub fn with_reading<T>(&self, work: impl FnOnce(&mut ReplayProgress) -> T) -> Option<T> {
-        self.reading(&mut *self.client.lock_as_it_is().ok()?).map(work)
+        self.reading(&mut *self.client.lock_without_waking().ok()?).map(work)
     }
 
     /// Returns which records the reader has received, after forgetting the recordings that have expired by `now`.

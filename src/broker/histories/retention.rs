@@ -105,7 +105,7 @@ impl Histories {
             return;
         }
         self.context.with_groups(|it| it.join_pages_of_ended_tracks());
-        self.announce_damage();
+        self.report_damaged_records();
         parts.thin_sort_by_key(|part| part.oldest);
         // `max_bytes` applies per recording node. If records taken over displaced a node's own, a restart would halve a
         // history.
@@ -189,7 +189,7 @@ impl Histories {
 
     /// Reports the loss of history records whose block no node has, once for each block. Their pages stay listed, so
     /// that readers learn of the gap.
-    fn announce_damage(&self) {
+    fn report_damaged_records(&self) {
         let lost: BTreeSet<u64> = self.context.blocks.lost().into_iter().collect_set();
         let announced = std::mem::replace(&mut *self.announced.lock(), lost.clone());
         if lost.is_subset(&announced) {

@@ -17,7 +17,7 @@ use crate::backlog::Usage;
 
 /// The percentage of a budget from which history records are deleted to make room. That is before the log warns, or
 /// publishes are refused.
-const GIVE_WAY_AT: usize = 75;
+const EVICT_AT_PERCENT: usize = 75;
 /// The interval at which the allowance for deleting records to fit the keeper is halved, and the records in replicas
 /// are measured even if there is room.
 const AGES_EVERY: Duration = Duration::from_secs(30);
@@ -35,15 +35,15 @@ pub(super) struct RecordRoom {
 
 impl Histories {
     /// Returns about the bytes of all records on this node, with those in replicas.
-    pub fn yielding_bytes(&self) -> usize {
+    pub fn evictable_bytes(&self) -> usize {
         self.room.own.load(Relaxed) + self.room.replicated.load(Relaxed)
     }
 
     /// Returns the total size of message blocks above which history records are deleted to make room.
     pub(in crate::broker) fn room_for_blocks(&self) -> usize {
         let blocks = &self.context.blocks;
-        let of_budget = blocks.budget().of_blocks(blocks.usage()).0 / 100 * GIVE_WAY_AT;
-        let volume = (self.yielding_bytes() > 0).then(|| blocks.volume(None)).flatten();
+        let of_budget = blocks.budget().of_blocks(blocks.usage()).0 / 100 * EVICT_AT_PERCENT;
+        let volume = (self.evictable_bytes() > 0).then(|| blocks.volume(None)).flatten();
         volume.map_or(of_budget, |it| it.room().min(of_budget))
     }
 
@@ -99,7 +99,7 @@ impl Histories {
     pub(in crate::broker) fn watch_flood(&self, usage: Usage) {
         let budget = self.context.blocks.budget();
         self.is_flooded.store(
-            budget.disk.is_some() && budget.excess(Usage { disk: 0, ..usage }, GIVE_WAY_AT) > 0,
+            budget.disk.is_some() && budget.excess(Usage { disk: 0, ..usage }, EVICT_AT_PERCENT) > 0,
             Relaxed,
         );
     }

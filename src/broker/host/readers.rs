@@ -138,7 +138,7 @@ fn end_step(state: &mut ClientState, step: &StepReply<'_>) -> Option<(ReplyEffec
             reply.complete_below.inspect(|number| positions.pass_all_below(origin, *number));
             // Without `complete_below`, the reply is from a node that stands in for the origin. No publish overtakes
             // such a reply, because the reply covers all that this node sends.
-            is_last && (reply.complete_below.is_none() || positions.remembers_rest(origin))
+            is_last && (reply.complete_below.is_none() || positions.buffers_all_skipped(origin))
         })
     });
     Some(match catches_up.unwrap_or(Some(reply.is_end))? {

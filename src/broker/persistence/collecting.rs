@@ -39,7 +39,7 @@ impl BrokerStorage {
             self.gate.want_messages();
         }
         let job_turns = self.gate.take_job_turns();
-        let clients = self.cover_gated(number);
+        let clients = self.assign_gated_to_batch(number);
         let clocks = Clocks::read();
         self.sweep_tombstones(clocks.now);
         self.context.blocks.take_removed(changes);

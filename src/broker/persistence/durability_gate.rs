@@ -19,7 +19,7 @@ use crate::cluster::SavedStreams;
 use crate::machine::clock;
 
 /// The most waiting clients and publishers that one task answers after a batch is saved.
-const RELEASES_A_TASK: usize = 64;
+const RELEASES_PER_TASK: usize = 64;
 
 /// The clients, publishers and outgoing streams whose output or acknowledgements wait until a batch of changes is
 /// saved.
@@ -43,9 +43,9 @@ impl BatchWaiters {
     /// Splits off some of the waiters for another task to release. Returns `None` if one task can release all that are
     /// left.
     pub fn split_off(&mut self) -> Option<BatchWaiters> {
-        (self.clients.len() + self.turns.len() > RELEASES_A_TASK).then(|| {
-            let clients = self.clients.split_off(self.clients.len().saturating_sub(RELEASES_A_TASK));
-            let turns = self.turns.split_off(self.turns.len() - (RELEASES_A_TASK - clients.len()));
+        (self.clients.len() + self.turns.len() > RELEASES_PER_TASK).then(|| {
+            let clients = self.clients.split_off(self.clients.len().saturating_sub(RELEASES_PER_TASK));
+            let turns = self.turns.split_off(self.turns.len() - (RELEASES_PER_TASK - clients.len()));
             BatchWaiters { batch: self.batch, clients, turns, ..BatchWaiters::default() }
         })
     }
@@ -54,10 +54,10 @@ impl BatchWaiters {
 impl BrokerStorage {
     /// Assigns all held-back output to `batch`, and returns its clients. Call this before collecting the batch, so that
     /// the batch has the changes that caused the output.
-    pub(super) fn cover_gated(&self, batch: u64) -> Vec<Arc<Client>> {
+    pub(super) fn assign_gated_to_batch(&self, batch: u64) -> Vec<Arc<Client>> {
         let clients = self.gate.take_clients();
         for client in &clients {
-            client.lock().cover_output(batch);
+            client.lock().assign_output_to_batch(batch);
         }
         clients
     }

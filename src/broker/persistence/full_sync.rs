@@ -77,7 +77,7 @@ impl BrokerStorage {
         // A session that opens after this listing marks itself as changed, so the keeper gets it, too.
         let left: Vec<_> = self.sessions.clients().collect();
         for client in left.iter().filter(|client| !client.is_asleep()) {
-            self.tie_to_copy(client, &mut client.lock());
+            self.track_for_saving(client, &mut client.lock());
         }
         if scope == ReplicaScope::Sessions {
             self.delayed.note_all_unsaved();

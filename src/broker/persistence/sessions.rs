@@ -55,7 +55,7 @@ pub(in crate::broker) struct UnsavedSessions {
     /// Messages on disk that no session has any more.
     unneeded: DeletableMessages,
     /// Wills on disk that are published or no longer needed.
-    wills_over: Mutex<Vec<u64>>,
+    obsolete_wills: Mutex<Vec<u64>>,
     /// The last numbers that were assigned to a session and to a message as their store keys.
     sessions: AtomicU64,
     messages: AtomicU64,
@@ -107,8 +107,8 @@ impl UnsavedSessions {
     }
 
     /// Notes that a will that was found on disk is no longer needed.
-    pub(super) fn note_will_over(&self, number: u64) {
-        self.wills_over.lock().push(number);
+    pub(super) fn note_will_obsolete(&self, number: u64) {
+        self.obsolete_wills.lock().push(number);
     }
 
     /// Returns how many sessions have changed.
@@ -173,49 +173,49 @@ impl UnsavedSessions {
 impl BrokerStorage {
     /// Marks the session of `client` to be saved, if it is persistent. `state` is the client's locked state.
     pub(in crate::broker) fn keep_stored(&self, client: &Arc<Client>, state: &mut ClientState) {
-        self.tie_to_copy(client, state);
+        self.track_for_saving(client, state);
         state.note_record_unsaved();
     }
 
     /// Connects a restored session to its entries on disk, whose keys have `number`, so that later changes update them.
-    pub(in crate::broker) fn tie_to_restored(
+    pub(in crate::broker) fn track_restored(
         &self,
         client: &Arc<Client>,
         state: &mut ClientState,
         number: u64,
         saved: SavedSessionState,
     ) {
-        state.stored_copy = Some(self.unsaved.sessions.tie(client, &self.sleepers, Some((number, saved))));
+        state.save_state = Some(self.unsaved.sessions.tie(client, &self.sleepers, Some((number, saved))));
     }
 
     /// Starts to track a session for saving: all of a persistent session, otherwise only its will. Unlike
     /// [`BrokerStorage::keep_stored`], does not mark it as changed.
-    pub(in crate::broker) fn tie_to_copy(&self, client: &Arc<Client>, state: &mut ClientState) {
+    pub(in crate::broker) fn track_for_saving(&self, client: &Arc<Client>, state: &mut ClientState) {
         let is_will_only = state.record.expiry.is_zero() || !self.unsaved.is_on();
         // Switch from saving parts of the session to saving all of it. It may have become persistent, or have got a
         // group's message while it was still moving here.
         if let Some(former) =
-            state.stored_copy.take_if(|copy| !is_will_only && copy.parts != StoredParts::All)
+            state.save_state.take_if(|saving| !is_will_only && saving.parts != StoredParts::All)
         {
-            self.unsaved.sessions.note_will_over(former.number);
+            self.unsaved.sessions.note_will_obsolete(former.number);
         }
         if self.unsaved.notes_wills()
-            && state.stored_copy.is_none()
+            && state.save_state.is_none()
             && (!is_will_only || state.record.will.is_some())
         {
-            let copy = self.unsaved.sessions.tie(client, &self.sleepers, None);
+            let saving = self.unsaved.sessions.tie(client, &self.sleepers, None);
             let parts = if is_will_only { StoredParts::Will } else { StoredParts::All };
-            state.stored_copy = Some(Box::new(SessionSaveState { parts, ..*copy }));
+            state.save_state = Some(Box::new(SessionSaveState { parts, ..*saving }));
         }
     }
 
     /// Starts to save the messages that a client gets through shared subscriptions, even if its session is not
     /// persistent.
     #[inline]
-    pub(in crate::broker) fn tie_member(&self, client: &Arc<Client>, state: &mut ClientState) {
-        if self.unsaved.is_on() && state.copy_for(true).is_none() {
+    pub(in crate::broker) fn track_group_member(&self, client: &Arc<Client>, state: &mut ClientState) {
+        if self.unsaved.is_on() && state.save_state_for(true).is_none() {
             let tie = || self.unsaved.sessions.tie(client, &self.sleepers, None);
-            state.stored_copy.get_or_insert_with(tie).parts = StoredParts::Jobs;
+            state.save_state.get_or_insert_with(tie).parts = StoredParts::Jobs;
         }
     }
 
@@ -237,7 +237,7 @@ impl BrokerStorage {
         for message in unneeded {
             changes.remove(MESSAGES, &message.to_be_bytes());
         }
-        for will in std::mem::take(&mut *unsaved.wills_over.lock()) {
+        for will in std::mem::take(&mut *unsaved.obsolete_wills.lock()) {
             put_will(will, None, changes);
         }
         let cluster = self.context.cluster();
@@ -369,7 +369,7 @@ fn compare(
     context: &BrokerContext,
 ) -> Option<(u64, SessionChange)> {
     let BatchParameters { batch, series, has_messages, clocks } = how;
-    let mut state = match client.lock_as_it_is() {
+    let mut state = match client.lock_without_waking() {
         Ok(state) => state,
         Err(mut guard) => match has_messages.then(|| guard.sleeper().save_new(series)).flatten() {
             Some((session, new)) => return Some((session, SessionChange::Asleep(new))),
@@ -380,65 +380,68 @@ fn compare(
     if has_burst || has_messages && state.is_awaited() && state.session.has_run_to_seal(&context.blocks) {
         // This batch saves the new messages anyway. Set the flag first, so that paging them out does not request
         // another such batch.
-        state.stored_copy.as_mut()?.needs_messages = true;
+        state.save_state.as_mut()?.needs_messages = true;
         state.note_stored_form();
         if has_burst {
             context.seal(0, &mut state);
         }
         context.page_backlog(client, &mut state);
     }
-    let mut copy = state.stored_copy.take()?;
-    copy.is_noted = false;
-    let session = copy.number;
-    if copy.parts != StoredParts::All {
-        return Some((session, compare_unstored(client, (&mut state, copy), how, context)));
+    let mut saving = state.save_state.take()?;
+    saving.is_noted = false;
+    let session = saving.number;
+    if saving.parts != StoredParts::All {
+        return Some((session, compare_unstored(client, (&mut state, saving), how, context)));
     }
-    let needs_messages = std::mem::take(&mut copy.needs_messages);
-    if !has_messages && (needs_messages || copy.replicated != series || !state.session.may_save_without_new())
+    let needs_messages = std::mem::take(&mut saving.needs_messages);
+    if !has_messages
+        && (needs_messages || saving.replicated != series || !state.session.may_save_without_new())
     {
-        copy.note_with_messages();
-        state.stored_copy = Some(copy);
+        saving.note_with_messages();
+        state.save_state = Some(saving);
         return None;
     }
     if state.record.ended || state.record.expiry.is_zero() {
-        let messages = std::mem::take(&mut copy.messages);
+        let messages = std::mem::take(&mut saving.messages);
         let mut jobs = Vec::new();
         if !state.record.ended {
-            jobs = take_jobs(&mut state.session, &mut copy.messages, context);
-            (copy.parts, copy.is_record_changed) = (StoredParts::Jobs, true);
-            copy.note();
-            state.stored_copy = Some(copy);
+            jobs = take_jobs(&mut state.session, &mut saving.messages, context);
+            (saving.parts, saving.is_record_changed) = (StoredParts::Jobs, true);
+            saving.note();
+            state.save_state = Some(saving);
         }
         return Some((session, SessionChange::Ended(messages, jobs)));
     }
-    let is_complete = std::mem::replace(&mut copy.replicated, series) != series;
+    let is_complete = std::mem::replace(&mut saving.replicated, series) != series;
     if !has_messages && state.session.has_unnumbered() {
-        copy.note();
+        saving.note();
     }
-    let sends_unsaved = state.attachment.is_some() && !copy.gate.waits_for_disk();
+    let sends_unsaved = state.attachment.is_some() && !saving.gate.waits_for_disk();
     let reserves_ids = sends_unsaved || state.session.skips_ids();
     let ClientState { session: messages, record, .. } = &mut *state;
     let begins_series = has_messages && record.lineage.advance(messages);
     let mut difference = match has_messages {
-        true => messages.save(&mut copy.messages),
-        false => messages.save_numbered(&mut copy.messages),
+        true => messages.save(&mut saving.messages),
+        false => messages.save_numbered(&mut saving.messages),
     };
-    match copy.messages.progress().filter(|_| sends_unsaved).map(MessageProgress::next_id) {
-        Some(next) => copy.ahead.get_or_insert_default().ids.handle_collected(batch, next, copy.gate.safe()),
-        None => copy.ahead = None,
+    match saving.messages.progress().filter(|_| sends_unsaved).map(MessageProgress::next_id) {
+        Some(next) => {
+            saving.ahead.get_or_insert_default().ids.handle_collected(batch, next, saving.gate.safe())
+        }
+        None => saving.ahead = None,
     }
     let ancestry = record.lineage.ancestry.allocate();
     ancestry.version.rank.changes +=
-        u64::from(ancestry.is_served && (copy.is_record_changed || difference.progress.is_some()));
+        u64::from(ancestry.is_served && (saving.is_record_changed || difference.progress.is_some()));
     let is_on_disk = client.is_asleep() && !needs_messages && !begins_series && difference.progress.is_none();
     if is_complete {
-        let whole = messages.saved(&copy.messages);
+        let whole = messages.saved(&saving.messages);
         (difference.progress, difference.added, difference.runs.added) =
             (whole.progress, whole.added, whole.runs.added);
     }
-    let is_record_changed = std::mem::take(&mut copy.is_record_changed) || is_complete;
+    let is_record_changed = std::mem::take(&mut saving.is_record_changed) || is_complete;
     if difference.progress.is_none() && (begins_series || is_record_changed) {
-        difference.progress = copy.messages.progress().cloned();
+        difference.progress = saving.messages.progress().cloned();
     }
     let version = if difference.progress.is_some() { ancestry.version.clone() } else { SessionVersion::NONE };
     let record = is_record_changed.then(|| {
@@ -449,14 +452,14 @@ fn compare(
         };
         Box::new((head, state.record.lineage.ancestry.notes.clone()))
     });
-    state.stored_copy = Some(copy);
+    state.save_state = Some(saving);
     Some((session, SessionChange::Changed { difference, record, version, reserves_ids, is_on_disk }))
 }
 
 /// Like [`compare`], for a session of which only the will and the messages of shared subscriptions are saved.
 fn compare_unstored(
     client: &Arc<Client>,
-    (state, mut copy): (&mut ClientState, Box<SessionSaveState>),
+    (state, mut saving): (&mut ClientState, Box<SessionSaveState>),
     BatchParameters { series, has_messages, clocks, .. }: BatchParameters,
     context: &BrokerContext,
 ) -> SessionChange {
@@ -464,22 +467,22 @@ fn compare_unstored(
     if state.record.ended {
         return SessionChange::Unstored { will: Some(None), jobs };
     }
-    let is_complete = std::mem::replace(&mut copy.replicated, series) != series;
-    let is_changed = std::mem::take(&mut copy.is_record_changed) || is_complete;
+    let is_complete = std::mem::replace(&mut saving.replicated, series) != series;
+    let is_changed = std::mem::take(&mut saving.is_record_changed) || is_complete;
     if is_complete {
-        copy.messages.begin_anew();
+        saving.messages.begin_anew();
     }
-    if copy.parts == StoredParts::Jobs {
-        if std::mem::take(&mut copy.needs_messages) || has_messages || is_complete {
-            jobs = take_jobs(&mut state.session, &mut copy.messages, context);
+    if saving.parts == StoredParts::Jobs {
+        if std::mem::take(&mut saving.needs_messages) || has_messages || is_complete {
+            jobs = take_jobs(&mut state.session, &mut saving.messages, context);
         } else if state.session.has_unnumbered() {
-            copy.note();
+            saving.note();
         }
     }
     let will =
-        (is_changed || copy.parts == StoredParts::Will).then(|| SavedWill::of(client, state, clocks.now));
-    copy.needs_messages = false;
-    state.stored_copy = Some(copy);
+        (is_changed || saving.parts == StoredParts::Will).then(|| SavedWill::of(client, state, clocks.now));
+    saving.needs_messages = false;
+    state.save_state = Some(saving);
     SessionChange::Unstored { will, jobs }
 }
 

@@ -28,8 +28,10 @@ impl BrokerStorage {
         for _ in 0..=self.sessions.registry().len() / TURN {
             let clocks = Clocks::read();
             for client in self.take_sleepers(&mut passed) {
-                let new =
-                    client.lock_as_it_is().err().and_then(|mut it| it.sleeper().save_new(unsaved.series()));
+                let new = client
+                    .lock_without_waking()
+                    .err()
+                    .and_then(|mut it| it.sleeper().save_new(unsaved.series()));
                 if let Some((session, new)) = new {
                     self.gate.want_messages();
                     unsaved.add_to_bundle(changes, session, new, clocks);

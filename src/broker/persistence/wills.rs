@@ -82,7 +82,7 @@ impl BrokerStorage {
     /// Drops each will that was restored without a session and for which `goes` returns `true`.
     fn drop_orphaned_wills(&self, mut goes: impl FnMut(&OrphanedWill) -> bool) {
         for will in self.orphaned_wills.wills.lock().extract_if(.., |will| goes(will)) {
-            self.unsaved.sessions.note_will_over(will.on_disk);
+            self.unsaved.sessions.note_will_obsolete(will.on_disk);
         }
     }
 
@@ -117,7 +117,7 @@ impl BrokerStorage {
         };
         for OrphanedWill { client, claim, will, on_disk, .. } in due {
             self.context.activity.note();
-            self.unsaved.sessions.note_will_over(on_disk);
+            self.unsaved.sessions.note_will_obsolete(on_disk);
             publish(&client, claim, will);
         }
     }

@@ -38,7 +38,7 @@ impl HubBoundTopics {
 /// Returns `set` with user properties for the publisher, the time and the Sparkplug birth. A publisher or time that the
 /// client has set itself is replaced.
 #[cold]
-pub(super) fn with_claims<'a>(
+pub(super) fn with_edge_properties<'a>(
     set: &PropertySet<'a>,
     client: &'a str,
     time: &'a str,

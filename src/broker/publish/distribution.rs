@@ -65,7 +65,8 @@ impl Publishing {
         }
         let mut shares = None;
         if !matches.groups.is_empty() {
-            let for_others = self.shares.share_out(application, publish, matches, from, message, batch);
+            let for_others =
+                self.shares.dispatch_to_groups(application, publish, matches, from, message, batch);
             (shares, message) = (Some(for_others.shares).filter(|it| !it.is_empty()), for_others.message);
         }
         batch.waiter = None;

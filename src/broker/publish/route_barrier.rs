@@ -56,8 +56,8 @@ impl RouteBarrier {
 
     /// Returns whether a CONNECT may be obsolete: its client may have gone to another node while this one was
     /// suspended.
-    pub fn may_be_given_up(&self, id: &str) -> bool {
-        self.context.cluster().is_some_and(|cluster| cluster.sets.may_be_given_up(id))
+    pub fn may_be_obsolete_connect(&self, id: &str) -> bool {
+        self.context.cluster().is_some_and(|cluster| cluster.sets.may_be_obsolete_connect(id))
     }
 
     /// Returns whether a packet has to wait until the node has caught up.

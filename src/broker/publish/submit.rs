@@ -5,7 +5,7 @@ use std::sync::Arc;
 use rumormq_gossip::Stamp;
 
 use super::Publishing;
-use super::claims::with_claims;
+use super::claims::with_edge_properties;
 use super::distribution::{Publisher, acknowledge};
 use super::resolved_topic::{ResolvedTopic, TopicResolver};
 use crate::access::acl::Refusal;
@@ -80,7 +80,7 @@ pub(crate) enum PublishRejection {
 
 impl PublishRejection {
     /// Returns whether the node only lacks room, so that it may accept the message later.
-    pub(crate) fn is_for_now(self) -> bool {
+    pub(crate) fn is_lack_of_room(self) -> bool {
         matches!(
             self,
             PublishRejection::Refused(ReasonCode::QuotaExceeded)
@@ -125,8 +125,12 @@ impl Publishing {
             if !matches!(source, PublishSource::Delayed(_)) && self.topics.claims.concern(message.topic) {
                 time = clock::cluster_ms().to_string();
                 birth = self.birth_of(&message);
-                claimed =
-                    with_claims(message.properties, from.map_or("", Client::own_id), &time, birth.as_deref());
+                claimed = with_edge_properties(
+                    message.properties,
+                    from.map_or("", Client::own_id),
+                    &time,
+                    birth.as_deref(),
+                );
                 message.properties = &claimed;
             }
         }

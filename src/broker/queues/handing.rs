@@ -44,7 +44,7 @@ impl JobQueues {
             .unwrap_or_default();
         let former = std::mem::replace(&mut queue.group, self.group(&queue.share));
         let is_same = Arc::ptr_eq(&former, &queue.group) || former.connected == queue.group.connected;
-        if !std::mem::take(&mut queue.is_crew_stale) && is_same {
+        if !std::mem::take(&mut queue.are_workers_stale) && is_same {
             return;
         }
         queue.inbox.crew().for_each(|worker| _ = workers[worker].drains_for.take_if(|it| *it == id));
@@ -69,7 +69,7 @@ impl JobQueues {
             });
             (!workers[id].has_ended()).then_some((id, index))
         });
-        queue.inbox.handle_crew(crew.collect());
+        queue.inbox.set_workers(crew.collect());
     }
 
     /// Sends the jobs that origins have passed to this node to the queue's local workers.
@@ -236,7 +236,7 @@ impl QueueTable {
     fn end_worker(&mut self, id: WorkerId, failure: impl Fn(LeaseId) -> JobFailure) {
         for queue in self.workers[id].queues() {
             let queue = &mut self.queues[usize::from(queue)];
-            queue.is_crew_stale = true;
+            queue.are_workers_stale = true;
             queue.inbox.begin_round();
         }
         self.workers[id].handle_end(failure);

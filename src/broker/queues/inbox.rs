@@ -126,7 +126,7 @@ impl JobInbox {
         self.jobs.push_back(job);
     }
 
-    pub fn handle_crew(&mut self, crew: Vec<(WorkerId, usize)>) {
+    pub fn set_workers(&mut self, crew: Vec<(WorkerId, usize)>) {
         self.crew = crew;
     }
 

@@ -11,7 +11,7 @@ use crate::backoff::Backoff;
 use crate::message::{JobFailure, LeaseId, ShareOutcome};
 
 /// The most bytes of unfinished jobs that an origin sends to a node, for each worker on that node.
-const BYTES_A_WORKER: usize = 16 << 20;
+const BYTES_PER_WORKER: usize = 16 << 20;
 /// While the failed jobs that wait for a retry have more bytes than this, no new job is given out.
 const PAUSED_BYTES_MAX: usize = 16 << 20;
 /// The delays between retries of a job that no worker may read. Each retry may cross the network.
@@ -303,7 +303,7 @@ impl Borrower {
     }
 
     pub fn has_room(&self, limit: usize, workers: usize) -> bool {
-        self.lent() < limit && self.bytes < workers.saturating_mul(BYTES_A_WORKER)
+        self.lent() < limit && self.bytes < workers.saturating_mul(BYTES_PER_WORKER)
     }
 
     pub fn lent(&self) -> usize {

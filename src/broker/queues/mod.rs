@@ -200,7 +200,7 @@ impl JobQueues {
             QueueEvent::Awaited(share, place, turn) => {
                 self.open(table, &share, now).turns.push_back((place, turn))
             }
-            QueueEvent::Worker(share) => self.open(table, &share, now).is_crew_stale = true,
+            QueueEvent::Worker(share) => self.open(table, &share, now).are_workers_stale = true,
             QueueEvent::Offers(share, jobs) => {
                 let inbox = &mut self.open(table, &share, now).inbox;
                 jobs.into_iter().for_each(|job| inbox.handle_offer(job));

@@ -48,7 +48,7 @@ pub(super) struct ServedQueue {
     pub limits: QueueLimits,
     pub group: Arc<ShareGroup<Subscriber>>,
     /// Whether the inbox's list of workers has to be rebuilt, because a worker has connected or disconnected.
-    pub is_crew_stale: bool,
+    pub are_workers_stale: bool,
     pub ledger: LeaseLedger,
     pub inbox: JobInbox,
     /// The bursts of publishes whose publishers wait until the jobs are done or saved, each with the backlog position
@@ -102,7 +102,7 @@ impl JobQueues {
             filter: None,
             limits: QueueLimits::default(),
             group: self.group(share),
-            is_crew_stale: true,
+            are_workers_stale: true,
             ledger: LeaseLedger::new(
                 id,
                 table.queues.get(at).map_or(0, |former| former.ledger.serial()),

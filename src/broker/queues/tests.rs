@@ -31,7 +31,7 @@ fn after(failures: &[JobFailure]) -> JobAttempts {
 impl Stand {
     fn new(count: usize) -> Stand {
         let (mut inbox, mut workers, now) = (JobInbox::new(0), Workers::default(), Instant::now());
-        inbox.handle_crew(
+        inbox.set_workers(
             (0..count).map(|at| (workers.insert(|id| Worker::new((), id as u32, 1024, now)), at)).collect(),
         );
         Stand { ledger: LeaseLedger::new(0, 0, now), origin: OtherNode::new(), inbox, workers, now }

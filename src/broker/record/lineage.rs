@@ -100,7 +100,7 @@ impl Empty for Ancestry {
 
 impl Lineage {
     /// Returns whether the client considers this session to be the continuation of its session with the claim `other`.
-    pub fn goes_on_from(&self, other: u64) -> bool {
+    pub fn continues_claim(&self, other: u64) -> bool {
         self.began.is_some_and(|began| other > began)
     }
 
@@ -203,7 +203,7 @@ impl Ancestry {
 
     /// Stops treating this session as freshly recovered if `owner` has had a snapshot of it from after the recovery.
     /// That owner includes this instance, but may have begun too late for the origins to send it the same messages.
-    pub fn spoil_if_known_to(&mut self, owner: &Ancestry) {
+    pub fn end_fresh_if_known_to(&mut self, owner: &Ancestry) {
         let first_later = self.fresh.and_then(|fresh| self.version.dot(fresh.last.saturating_add(1)));
         self.fresh.take_if(|_| first_later.is_some_and(|dot| owner.version.has_had(dot)));
     }
@@ -238,7 +238,7 @@ mod tests {
             if is_merged {
                 owner.version.merge(&stale.version);
             }
-            stale.spoil_if_known_to(&owner);
+            stale.end_fresh_if_known_to(&owner);
             assert_eq!(stale.fresh.is_some(), is_fresh, "{last} {is_merged}");
         }
     }

@@ -42,7 +42,7 @@ impl Routing {
     }
 
     /// Returns a sentence for the operator if a plain subscription looks as if it were meant for a queue or a history.
-    pub fn doubt_about(&self, client: &Client, filter: &SubscriptionFilter) -> Option<&'static str> {
+    pub fn mistyped_filter_hint(&self, client: &Client, filter: &SubscriptionFilter) -> Option<&'static str> {
         let text = as_written(client, filter)?;
         let (first, rest) = text.split_once('/')?;
         let is_like = |word: &str| {

@@ -92,7 +92,7 @@ impl ShareGroups {
 
     /// Chooses a member for each group that a publish matches. Returns the deliveries to forward to other nodes.
     #[inline(never)]
-    pub(crate) fn share_out(
+    pub(crate) fn dispatch_to_groups(
         &self,
         application: &ApplicationMessage<'_>,
         publish: Option<PublishId>,
@@ -401,7 +401,7 @@ impl ShareGroups {
 
     /// Gives the shared messages of a client whose connection has closed to other members, if these are connected.
     /// Jobs that 0.1.1 has put into the session return to their queue.
-    pub(crate) fn leave_to_others(&self, client: &Arc<Client>, batch: &mut TurnBatch) {
+    pub(crate) fn reassign_after_close(&self, client: &Arc<Client>, batch: &mut TurnBatch) {
         self.note_presence(client, batch.now);
         // The client may have left the group meanwhile and still have its messages.
         let shares = client.lock().session.shares();

@@ -41,7 +41,7 @@ enum HeldSearchResult {
 const SEARCH_INTERVAL: Duration = Duration::from_secs(1);
 /// The search of a group's offline members ends when it has moved no message for this long. It needs a limit, because a
 /// node that is down may count for days as having connected members.
-const IN_VAIN: Duration = Duration::from_secs(30);
+const SEARCH_GIVE_UP_AFTER: Duration = Duration::from_secs(30);
 
 impl HeldShares {
     /// Has the next tick search this group's offline members for waiting messages.
@@ -58,7 +58,7 @@ impl HeldShares {
     }
 
     fn look_again(&self, share: SubscriptionFilter, since: Instant, now: Instant) {
-        if now.saturating_duration_since(since) < IN_VAIN {
+        if now.saturating_duration_since(since) < SEARCH_GIVE_UP_AFTER {
             self.0.lock().entry(share).or_insert(HeldShareSearch { since, next: now + SEARCH_INTERVAL });
         }
     }

@@ -132,7 +132,7 @@ impl<'a, 'f> MemberOffer<'a, 'f> {
         let occasion = DeliveryCause::Shared(self.token, is_fit);
         for ShareMember { subscriber: Subscriber(client), subscription, .. } in members {
             let mut state = client.lock();
-            self.storage.tie_member(client, &mut state);
+            self.storage.track_group_member(client, &mut state);
             match self.delivery.deliver_copy(client, state, subscription, occasion, self.frames, self.batch) {
                 Ok(Delivered::Dropped(why)) => reason = why,
                 Ok(_) => return Ok(()),

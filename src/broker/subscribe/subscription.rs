@@ -323,7 +323,7 @@ impl SubscriptionManager {
         let connected = state.attachment.is_some();
         drop(state);
         self.routing.route(&filter, Subscriber(subscribed.client.clone()), subscription, connected);
-        if let Some(advice) = self.routing.doubt_about(&subscribed.client, &filter) {
+        if let Some(advice) = self.routing.mistyped_filter_hint(&subscribed.client, &filter) {
             tracing::warn!(client = subscribed.client.id(), filter = ?text, "a subscription may be mistyped: {advice}");
             subscribed.problem = Some(advice.to_owned());
         }

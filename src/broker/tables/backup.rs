@@ -61,7 +61,7 @@ impl BackupKey {
 impl ClusterTables {
     /// Returns the keys that a backup may have, in no order.
     pub fn backup_keys(&self) -> Vec<String> {
-        self.lifetimes.lock().lasting_keys().map(str::to_owned).collect()
+        self.lifetimes.lock().exportable_keys().map(str::to_owned).collect()
     }
 
     /// Returns the value to write to a backup for a key, or `None` to leave the key out. An empty value records that a

@@ -47,7 +47,7 @@ impl Lifetimes {
     }
 
     /// Returns the keys that a backup may have, with or without a value.
-    pub fn lasting_keys(&self) -> impl Iterator<Item = &str> {
+    pub fn exportable_keys(&self) -> impl Iterator<Item = &str> {
         self.backed_up.iter().chain(self.withdrawals.keys()).map(|key| &**key)
     }
 

@@ -129,7 +129,7 @@ impl Cables {
     }
 
     /// Repairs all cables of the network's shape, and gives them the usual loss of the network.
-    pub(super) fn mend(&self) {
+    pub(super) fn repair(&self) {
         self.network.set_loss(self.network.profile.loss_percent);
         self.cut.send_replace(self.absent.clone());
     }
@@ -355,7 +355,7 @@ mod tests {
         assert!(timeout(Duration::from_millis(200), two.0.accept()).await.is_err());
         assert_eq!(accepted.try_read(&mut bytes).unwrap_err().kind(), io::ErrorKind::WouldBlock);
 
-        cables.mend();
+        cables.repair();
         timeout(PATIENCE, accepted.read_exact(&mut bytes)).await.unwrap().unwrap();
         assert_eq!(&bytes, b"during");
         one.1.send_to(b"kept", cables.plug(1)).await.unwrap();
@@ -409,7 +409,7 @@ mod tests {
         cables.network.set_loss(100.0);
         dialled.write_all(b"x").await.unwrap();
         assert!(timeout(Duration::from_millis(300), accepted.read_u8()).await.is_err());
-        cables.mend();
+        cables.repair();
         assert_eq!(timeout(PATIENCE, accepted.read_u8()).await.unwrap().unwrap(), b'x');
     }
 }

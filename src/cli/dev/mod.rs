@@ -199,7 +199,7 @@ impl Dev {
                 format!("the cables lose {percent} % of the packets")
             }
             Some(Ok(ConsoleCommand::Heal)) => {
-                cables.mend();
+                cables.repair();
                 "all links work again".to_owned()
             }
             Some(Ok(ConsoleCommand::Kill(node))) => match nodes.kill(node) {

@@ -13,7 +13,9 @@ use tokio::sync::Notify;
 
 use crate::cluster::Cluster;
 use crate::cluster::host::confirm_all;
-use crate::cluster::link::{Established, Halves, LinkError, LinkHello, Pings, SPOKEN, TransportHandle};
+use crate::cluster::link::{
+    Established, Halves, LinkError, LinkHello, Pings, SUPPORTED_PROTOCOLS, TransportHandle,
+};
 use crate::cluster::link_state::{LinkProof, LinkTransport};
 use crate::cluster::membership::{Link, Peer, RelayedPeers};
 use crate::cluster::stream::Received;
@@ -30,7 +32,7 @@ impl Cluster {
         let gossip = postcard::to_stdvec(&node.hello(clock::now())).unwrap_or_default();
         LinkHello {
             cluster: self.context.config.cluster.clone(),
-            protocol: SPOKEN,
+            protocol: SUPPORTED_PROTOCOLS,
             incarnation_id: node.me().clone(),
             addresses: self.transport.locator.advertised(),
             gossip,
@@ -66,7 +68,7 @@ impl Cluster {
             postcard::from_bytes(&hello.gossip).map_err(|_| LinkError::MalformedFrame(kind::HELLO))?;
         self.transport.check_name(&gossip, me, handshake, now)?;
         if !self.transport.is_ready() {
-            self.outdo_earlier_starts(&gossip, me, now)?;
+            self.raise_incarnation(&gossip, me, now)?;
         }
         if !self.context.clock.handle_reading(&theirs.name, hello.clock_reading(), handshake) {
             self.context.clock.doubt();
@@ -129,7 +131,7 @@ impl Cluster {
             {
                 present.test(now);
                 if present.incarnation_id != *theirs {
-                    self.transport.note_second_start(theirs, now);
+                    self.transport.note_duplicate_name(theirs, now);
                 }
                 return Err(LinkError::Superseded);
             }
@@ -176,12 +178,7 @@ impl Cluster {
     /// Begins a higher incarnation if the peer remembers a higher one of this node than the current one. This happens
     /// if the node's clock was behind when it started. Once clients are accepted, a higher incarnation means that
     /// another node has the name, and then both keep theirs.
-    fn outdo_earlier_starts(
-        &self,
-        gossip: &Digest,
-        me: &IncarnationId,
-        now: Instant,
-    ) -> Result<(), LinkError> {
+    fn raise_incarnation(&self, gossip: &Digest, me: &IncarnationId, now: Instant) -> Result<(), LinkError> {
         let remembered = gossip.applied.iter().map(|(incarnation_id, _)| incarnation_id);
         let gone = gossip.left.iter().chain(&gossip.forgotten);
         let starts = remembered.chain(gone).filter(|other| other.name == me.name);

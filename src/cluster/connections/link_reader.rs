@@ -224,7 +224,7 @@ impl<'a> LinkReader<'a> {
             }
             kind::PONG => cluster.handle_pong(link, link.handle_pong(read_body(frame)?, now), now),
             kind::WANT_QUIC => {
-                peer.gauge.lock().handle_wish_for_quic(now);
+                peer.gauge.lock().handle_quic_request(now);
                 cluster.transport.review_topology();
             }
             kind::INTRODUCTIONS => cluster.sets.handle_introductions(read_body(frame)?),

@@ -56,12 +56,12 @@ impl TransportChanges {
     }
 }
 
-/// Watches a link until it has been silent for too long. `is_translated` says that the peer is behind NAT.
+/// Watches a link until it has been silent for too long. `is_peer_behind_nat` says that the peer is behind NAT.
 pub async fn watch(
     cluster: &Cluster,
     peer: &Peer,
     link: &Link,
-    is_translated: bool,
+    is_peer_behind_nat: bool,
     acknowledgements: &(dyn Fn() -> u64 + Sync),
 ) -> LinkError {
     let (mut acknowledged, mut changes) = (0, TransportChanges::default());
@@ -71,7 +71,7 @@ pub async fn watch(
         let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
         let interval = match interval_in_use(peer, link, network) {
             Some(interval) => interval,
-            None => idle_interval(cluster, link, network, is_translated),
+            None => idle_interval(cluster, link, network, is_peer_behind_nat),
         };
         let is_only_slow = network.is_thin && link.transport == LinkTransport::Tcp
             || network.loss > 0.0
@@ -106,7 +106,7 @@ pub async fn watch(
         if judged.replace(present) != Some(present) {
             cluster.transport.review_topology();
         }
-        let cannot_dial = || is_translated || cluster.transport.dialer().failures(peer.name()) > 0;
+        let cannot_dial = || is_peer_behind_nat || cluster.transport.dialer().failures(peer.name()) > 0;
         if present.1 == LinkTransport::Quic
             && link.dialled_by == *peer.name()
             && cannot_dial()
@@ -131,11 +131,14 @@ fn interval_in_use(peer: &Peer, link: &Link, network: Conditions) -> Option<Dura
     peer.gauge.lock().needs_samples(is_avoided).then(|| BUSY_INTERVAL + 16 * network.pause())
 }
 
-fn idle_interval(cluster: &Cluster, link: &Link, network: Conditions, is_translated: bool) -> Duration {
+fn idle_interval(cluster: &Cluster, link: &Link, network: Conditions, is_peer_behind_nat: bool) -> Duration {
     // Each end sends its own pings, so each waits twice as long.
     let for_all = 2 * (IDLE_INTERVAL + 4 * network.pause()) * cluster.context.peers.count().max(1) as u32;
-    let longest =
-        if is_translated && link.transport == LinkTransport::Quic { NAT_INTERVAL } else { IDLE_INTERVAL_MAX };
+    let longest = if is_peer_behind_nat && link.transport == LinkTransport::Quic {
+        NAT_INTERVAL
+    } else {
+        IDLE_INTERVAL_MAX
+    };
     // Links that have opened together must not ping together.
     for_all.min(longest) / 256 * (192 + ((link.origin ^ link.id) % 64) as u32)
 }

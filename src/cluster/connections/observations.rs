@@ -83,7 +83,7 @@ impl Cluster {
         if let Some((start, found)) =
             settled.as_ref().zip(keys.get(LAST_FOUND).and_then(|it| it.parse().ok()))
         {
-            self.replicas.announce_starts_between(Incarnation(found), start);
+            self.replicas.report_lost_between(Incarnation(found), start);
         }
         let observation = Observation {
             alive: observation.liveness == Liveness::Alive,

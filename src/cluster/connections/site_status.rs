@@ -32,7 +32,7 @@ impl Cluster {
             .iter()
             .filter(|(_, member)| member.route.is_some())
             .map(|(incarnation_id, _)| incarnation_id);
-        topology::kept_apart(&review.directory, review.near.iter().chain(far))
+        topology::partitioned_wan_nodes(&review.directory, review.near.iter().chain(far))
     }
 
     /// Updates the status of each other site for operators, if the topology has changed or a measurement is due.

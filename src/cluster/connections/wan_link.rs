@@ -184,7 +184,7 @@ impl Cluster {
             }
             WanControl::Pong(sent) => wan_link.note_round_trip(wan_link.link.handle_pong(sent, now), now),
             WanControl::WantQuic => {
-                wan_link.gauge.lock().handle_wish_for_quic(now);
+                wan_link.gauge.lock().handle_quic_request(now);
                 wan_link.link.wake_watch.notify_one();
             }
             WanControl::Gossip(message) => {

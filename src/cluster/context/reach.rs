@@ -6,7 +6,7 @@ use std::time::Instant;
 use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
-use crate::cluster::link::SPOKEN;
+use crate::cluster::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::membership::Peer;
 use crate::cluster::observe::Bottleneck;
 use crate::cluster::wire::origin_of;
@@ -40,8 +40,8 @@ impl ClusterContext {
             let published = self.members.published_by(incarnation_id);
             published
                 .protocol
-                .filter(|protocol| *protocol >= SPOKEN.min)
-                .map(|protocol| protocol.min(SPOKEN.max))
+                .filter(|protocol| *protocol >= SUPPORTED_PROTOCOLS.min)
+                .map(|protocol| protocol.min(SUPPORTED_PROTOCOLS.max))
         })
     }
 

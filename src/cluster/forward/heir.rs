@@ -75,7 +75,7 @@ impl Streams {
 
     /// Reports as possibly lost all own and inherited forwards that are still kept for the node `to`, whose sessions
     /// are lost.
-    pub(crate) fn announce_kept_for(&self, to: &NodeName) {
+    pub(crate) fn report_kept_as_lost(&self, to: &NodeName) {
         let own = self.context.peers.find(to).map(|peer| peer.stream().stored().publishes(0..=u64::MAX));
         let mut kept = own.unwrap_or_default();
         for (_, stream) in self.inherited.lock().streams.iter().filter(|(name, _)| name.to == *to) {

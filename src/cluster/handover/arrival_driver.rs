@@ -340,7 +340,7 @@ impl Transfer<'_> {
         let is_urgent = handovers.arrivals.is_waited_for(id);
         let missing = match is_urgent {
             true => {
-                handovers.sets.present_replicas().into_keys().chain([handovers.streams.number()]).collect()
+                handovers.sets.possible_origins().into_keys().chain([handovers.streams.number()]).collect()
             }
             false => await_sent(handovers).await,
         };
@@ -352,7 +352,7 @@ impl Transfer<'_> {
                 if handovers.context.host.origins(id).is_none_or(|(_, is_behind)| is_behind) {
                     handovers.readers.watch(id);
                 }
-                spawn(finish_noting(handovers.clone(), id.into(), finish));
+                spawn(end_deduplication(handovers.clone(), id.into(), finish));
             }
             false => handovers.readers.watch(id),
         }
@@ -381,7 +381,7 @@ async fn await_sent(handovers: &Arc<Handovers>) -> Vec<u64> {
 
 /// Waits for the publishes in flight to this node, and then lets a moved session forget the IDs that it kept to drop
 /// duplicates.
-async fn finish_noting(handovers: Arc<Handovers>, id: Box<str>, finish: FinishArrival) {
+async fn end_deduplication(handovers: Arc<Handovers>, id: Box<str>, finish: FinishArrival) {
     finish(&await_sent(&handovers).await);
     handovers.readers.watch(&id);
 }

@@ -96,7 +96,7 @@ impl Arrivals {
 
     /// Removes an arrival that has finished and for which no connection waits, and returns its claim. `gone` is a
     /// connection that has stopped waiting.
-    fn take_forsaken(&self, id: &str, gone: Option<u64>) -> Option<Claimed> {
+    fn take_unawaited(&self, id: &str, gone: Option<u64>) -> Option<Claimed> {
         let mut entries = self.entries.lock();
         let entry = entries.get_mut(id)?;
         entry.waiters.retain(|waiter| Some(*waiter) != gone);
@@ -198,7 +198,7 @@ impl Handovers {
     /// Forgets an arrival for which no connection waits. A session that has arrived stays, but a claim without a
     /// session is taken back. `gone` is a connection that has stopped waiting.
     pub(super) fn forget_arrival(&self, id: &str, gone: Option<u64>) {
-        if let Some(claimed) = self.arrivals.take_forsaken(id, gone)
+        if let Some(claimed) = self.arrivals.take_unawaited(id, gone)
             && self.context.host.session_claim(id) != Some(claimed.stamp)
         {
             // Takes the claim back without discarding anything: other nodes keep the session, or older versions of it.
@@ -344,11 +344,11 @@ mod tests {
         arrivals.entries.lock().insert("x".into(), entry);
         // This receiver is not a waiting connection.
         let _looks_on = finished;
-        assert_eq!(arrivals.take_forsaken("x", Some(2)), None);
+        assert_eq!(arrivals.take_unawaited("x", Some(2)), None);
         finish.send_replace(true);
-        assert_eq!(arrivals.take_forsaken("x", Some(2)), None, "the first one is there");
-        let forsaken = arrivals.take_forsaken("x", Some(1)).map(|claimed| claimed.stamp);
+        assert_eq!(arrivals.take_unawaited("x", Some(2)), None, "the first one is there");
+        let forsaken = arrivals.take_unawaited("x", Some(1)).map(|claimed| claimed.stamp);
         assert_eq!((forsaken, arrivals.claim("x")), (Some(Stamp(7)), None));
-        assert_eq!(arrivals.take_forsaken("x", None), None);
+        assert_eq!(arrivals.take_unawaited("x", None), None);
     }
 }

@@ -227,7 +227,7 @@ impl DepartureDriver<'_> {
         if let Some((owner, routes)) = &to {
             let learns = timeout(
                 handovers.context.move_timeout_with(Some(owner)) / 4,
-                handovers.sets.learns_routes(owner, *routes),
+                handovers.sets.wait_for_routes_of(owner, *routes),
             );
             let knows = tokio::select! {
                 knows = learns => knows.unwrap_or(false),

@@ -76,7 +76,7 @@ impl Handovers {
     pub(in crate::cluster) fn hands_back_to(&self, asker: &IncarnationId) -> bool {
         let mut ids = self.departing();
         ids.retain(|id| self.sets.owner_elsewhere(id).is_some_and(|claim| claim.owner == *asker));
-        let mut met = self.met_by_rounds.lock();
+        let mut met = self.moves_at_last_round.lock();
         let former = met.get(&asker.name).filter(|(start, _)| start == asker);
         let is_busy = ids.iter().any(|id| former.is_none_or(|(_, former)| former.contains(id)));
         met.insert(asker.name.clone(), (asker.clone(), ids.into_iter().collect()));
@@ -90,7 +90,8 @@ impl Handovers {
         if !self.streams.floors().is_empty() {
             tokio::time::sleep(self.context.move_timeout()).await;
         }
-        wait_while(deadline, || self.context.peers.has_backlog() || !self.sets.is_followed()).await;
+        wait_while(deadline, || self.context.peers.has_backlog() || !self.sets.peers_have_own_changes())
+            .await;
         // A slow WAN link has no fixed time limit: the wait goes on while other sites keep acknowledging messages.
         let acked = || {
             self.context.peers.all().iter().filter(|it| it.is_far()).map(|it| it.counters.acked.get()).sum()

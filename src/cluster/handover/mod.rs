@@ -100,7 +100,7 @@ pub struct Handovers {
     departures: Mutex<HashMap<Box<str>, mpsc::Sender<FromOwner>>>,
     /// For each restarted node, the clients whose sessions were moving to it when it last asked. See
     /// [`Handovers::hands_back_to`].
-    met_by_rounds: Mutex<HashMap<NodeName, (IncarnationId, ClientIds)>>,
+    moves_at_last_round: Mutex<HashMap<NodeName, (IncarnationId, ClientIds)>>,
     /// The channels to the tasks that receive sessions, by offering node and number of the offer.
     offers: Mutex<HashMap<(IncarnationId, u64), mpsc::Sender<OfferMessage>>>,
     late_wills: LateWills,
@@ -175,7 +175,7 @@ impl Handovers {
             arrivals: Arrivals::default(),
             moves: Arc::default(),
             departures: Mutex::default(),
-            met_by_rounds: Mutex::default(),
+            moves_at_last_round: Mutex::default(),
             offers: Mutex::default(),
             late_wills: LateWills::default(),
             stale_sessions: StaleSessions::default(),

@@ -18,7 +18,7 @@ const MOVES_MAX: usize = 128;
 /// On a low-bandwidth network, the limit of concurrent moves is this time divided by the round trip.
 const THIN_TIME: Duration = Duration::from_secs(1);
 /// When only one move may run at a time, two moves begin at least this many times the network's queueing delay apart.
-const REST_IN_QUEUES: u32 = 32;
+const PAUSE_IN_QUEUE_DELAYS: u32 = 32;
 
 /// A semaphore for session moves, whose limit follows the state of the network.
 #[derive(Default)]
@@ -46,7 +46,7 @@ impl MovePermits {
             };
             self.is_thin.store(most < MOVES_MAX, Ordering::Relaxed);
             // Pauses between moves. Even one move for each node can fill the network, and then none would end in time.
-            let rest = if most == 1 { REST_IN_QUEUES * delay.queue } else { Duration::ZERO };
+            let rest = if most == 1 { PAUSE_IN_QUEUE_DELAYS * delay.queue } else { Duration::ZERO };
             if self.began.lock().is_some_and(|at| clock::since(at) < rest) {
                 tokio::time::sleep(THIN_TIME / 4).await;
                 continue;

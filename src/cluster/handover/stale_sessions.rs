@@ -22,7 +22,7 @@ use crate::machine::clock;
 /// for all.
 const MAX: usize = 100_000;
 /// The most clients for which one tick ends the wait for an older session from another node.
-const ENDS_A_ROUND: usize = 4000;
+const EXPIRIES_PER_TICK: usize = 4000;
 
 /// How long all nodes must be reachable before no older session is expected any more. A broken link is noticed within
 /// this time.
@@ -88,7 +88,7 @@ impl StaleSessions {
         if table.together.is_none_or(|since| now < since + PATIENCE + slack) {
             return (Vec::new(), false);
         }
-        let named = std::iter::from_fn(|| table.clients.pop_expired(now)).take(ENDS_A_ROUND).collect();
+        let named = std::iter::from_fn(|| table.clients.pop_expired(now)).take(EXPIRIES_PER_TICK).collect();
         (named, table.all_until.take_if(|until| *until <= now).is_some())
     }
 }

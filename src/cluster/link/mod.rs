@@ -36,7 +36,7 @@ pub use handshake::{
     shake_hands, shake_hands_with,
 };
 pub use held::HeldAck;
-pub use hello::{Addresses, LinkHello, ProtocolRange, QUIET_PROTOCOL, SPOKEN};
+pub use hello::{Addresses, LinkHello, ProtocolRange, QUIET_PROTOCOL, SUPPORTED_PROTOCOLS};
 pub use loss_probes::LossProbes;
 pub use pings::{PingVerdict, Pings};
 pub use preamble::Preamble;

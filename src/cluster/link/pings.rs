@@ -14,7 +14,7 @@ const SILENT_AFTER: Duration = Duration::from_millis(600);
 /// A silent link is closed after this time. Other paths are used sooner.
 const CLOSED_AFTER: Duration = Duration::from_secs(15);
 /// The shortest and the longest time after which a ping goes along with other frames, to measure the link.
-const ALONG_AFTER: (Duration, Duration) = (Duration::from_millis(400), Duration::from_secs(4));
+const PIGGYBACK_AFTER: (Duration, Duration) = (Duration::from_millis(400), Duration::from_secs(4));
 /// If a timeout is handled this much too late, the process did not run, and answers may wait in its sockets.
 const PAUSE_FROM: Duration = Duration::from_millis(200);
 
@@ -71,7 +71,7 @@ impl Pings {
     pub fn handle_write(&mut self, is_question: bool, is_probe: bool, now: Instant) -> bool {
         let pings = std::mem::take(&mut self.is_wanted)
             || is_probe
-            || is_question && now >= self.pinged + self.along_after();
+            || is_question && now >= self.pinged + self.piggyback_after();
         if pings {
             self.pinged = now;
             self.unanswered_since.get_or_insert(now);
@@ -192,8 +192,8 @@ impl Pings {
         PING_AFTER + 4 * self.network.delay
     }
 
-    fn along_after(&self) -> Duration {
-        (ALONG_AFTER.0 + 64 * self.network.delay).min(ALONG_AFTER.1)
+    fn piggyback_after(&self) -> Duration {
+        (PIGGYBACK_AFTER.0 + 64 * self.network.delay).min(PIGGYBACK_AFTER.1)
     }
 }
 

@@ -191,18 +191,18 @@ impl LinkGauge {
     }
 
     /// Handles the peer's request to redial with QUIC. The peer sees packet loss, but cannot dial this node.
-    pub fn handle_wish_for_quic(&mut self, now: Instant) {
+    pub fn handle_quic_request(&mut self, now: Instant) {
         // This end keeps QUIC for longer than the peer counts the link as lossy, or the peer would ask again.
-        self.loss.take_for_lossy(now + 4 * CALM);
-        self.loss_at_answer.take_for_lossy(now + 4 * CALM);
+        self.loss.mark_lossy(now + 4 * CALM);
+        self.loss_at_answer.mark_lossy(now + 4 * CALM);
     }
 
     fn begin(&mut self, reading: &LinkReading<'_>, now: Instant) -> GaugedConnection {
         // Adopt the transport of the new link. The peer may have chosen it for losses that this node has not seen, or
         // may have seen them end a moment earlier.
         match reading.transport {
-            LinkTransport::Quic => self.loss.take_for_lossy(now),
-            LinkTransport::Tcp => self.loss.end_calm(),
+            LinkTransport::Quic => self.loss.mark_lossy(now),
+            LinkTransport::Tcp => self.loss.clear_lossy_if_clean(),
         }
         self.loss_at_answer = self.loss;
         GaugedConnection {

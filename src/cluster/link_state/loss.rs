@@ -61,7 +61,7 @@ impl LossMeter {
         let pays =
             !network.is_thin && (network.shortest() <= FAST || is_busy || self.sent >= PACKETS_MAX * 0.99);
         if self.lost >= LOSSY_FROM && pays || self.lossy_until.is_some() && self.share() >= CLEAN_BELOW {
-            self.take_for_lossy(now);
+            self.mark_lossy(now);
         }
         self.lossy_until.take_if(|until| *until <= now);
     }
@@ -78,12 +78,12 @@ impl LossMeter {
     }
 
     /// Marks the link as lossy until at least `now + CALM`.
-    pub fn take_for_lossy(&mut self, now: Instant) {
+    pub fn mark_lossy(&mut self, now: Instant) {
         self.lossy_until = self.lossy_until.max(Some(now + CALM));
     }
 
     /// Clears the lossy mark without waiting for [`CALM`] to pass, if the measured loss is already negligible.
-    pub fn end_calm(&mut self) {
+    pub fn clear_lossy_if_clean(&mut self) {
         if self.share() < CLEAN_BELOW {
             self.lossy_until = None;
         }

@@ -328,7 +328,7 @@ mod tests {
     use rumormq_gossip::{Incarnation, NodeName};
 
     use super::*;
-    use crate::cluster::link::SPOKEN;
+    use crate::cluster::link::SUPPORTED_PROTOCOLS;
 
     #[test]
     fn any_clock_of_a_peer_is_handled() {
@@ -347,7 +347,7 @@ mod tests {
                 transport: Default::default(),
                 listens_at: Vec::new(),
                 cluster: "c".to_owned(),
-                protocol: SPOKEN,
+                protocol: SUPPORTED_PROTOCOLS,
                 incarnation_id: incarnation_id.clone(),
                 addresses: Addresses { cluster: "127.0.0.1:1".to_owned(), ..Addresses::default() },
                 gossip: Vec::new(),

@@ -239,7 +239,7 @@ impl CatchUpDriver {
                 Some(ReaderAction::Rejoin(clients)) => (clients, false),
                 Some(ReaderAction::GiveUp(clients)) => (clients, true),
             };
-            let is_enough = clients.len() == ReaderAction::ENDS_MAX;
+            let is_enough = clients.len() == ReaderAction::FINISHED_CLIENTS_MAX;
             for client in clients {
                 readers.pins.tell_not_needed(&client, readers.context.host.rejoin(&client, number, gives_up));
                 match readers.context.host.origins(&client) {

@@ -155,7 +155,7 @@ impl Readers {
 
     /// Calls [`Readers::meet_origins`] for all incarnations that are currently known. Called periodically.
     pub(super) fn meet_present_origins(&self) {
-        let present = self.sets.present_replicas();
+        let present = self.sets.possible_origins();
         let mut table = self.table.lock();
         if table.known.len() > KNOWN_MAX {
             table.known.retain(|origin| present.contains_key(origin));

@@ -38,7 +38,7 @@ impl Readers {
             // A reply that names an origin unknown here is ignored, and requested again. Otherwise a session could
             // finish catching up without that origin's messages.
             ReadMessage::Reply(token, reply, origins) => {
-                let present = self.sets.present_replicas();
+                let present = self.sets.possible_origins();
                 if origins.iter().all(|it| present.contains_key(it) || self.knows(*it)) {
                     self.handle_answer(token, Some(reply));
                 }
@@ -117,7 +117,7 @@ async fn answer(
 /// Waits until this node knows the routes of another one up to this change. Returns `false` if they do not arrive soon.
 async fn knows_routes_of(readers: &Readers, node: &IncarnationId, routes: u64) -> bool {
     node.name == *readers.context.name_of_node()
-        || readers.sets.learns_routes(node, routes).await && readers.sets.is_member(node)
+        || readers.sets.wait_for_routes_of(node, routes).await && readers.sets.is_member(node)
 }
 
 /// Begins to search an origin's streams for the messages that `asker` has missed. The origin is this node, or one whose

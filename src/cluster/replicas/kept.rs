@@ -75,7 +75,7 @@ impl Replicas {
         let wants_replica = self.own.lock().scope == Some(ReplicaScope::Sessions);
         let is_single = wants_replica
             && self.whole_keeper().is_none()
-            && (self.has_site_mates() || self.context.site().copies_across);
+            && (self.has_peers_in_site() || self.context.site().copies_across);
         if let Some(since) = std::mem::replace(&mut *self.single_at.lock(), is_single.then_some(now)) {
             self.context
                 .counters

@@ -17,7 +17,7 @@ use crate::thin::ThinCollect;
 const CLAIMS_MAX: usize = 100;
 
 /// Reports as lost the sessions of a node's incarnations before `start` that no disk or replica in `found` covers.
-pub(super) fn announce_before(
+pub(super) fn report_lost_before(
     context: &ClusterContext,
     sets: &Sets,
     start: &IncarnationId,
@@ -32,7 +32,7 @@ pub(super) fn announce_before(
 
 /// Reports as lost the sessions of a peer's [skipped](RecoveredIncarnations::skips) incarnations, unless they were claimed again.
 /// The peer cannot do that itself, because a node keeps no claims of its own earlier incarnations.
-pub(super) fn announce_skipped(
+pub(super) fn report_skipped(
     context: &ClusterContext,
     sets: &Sets,
     peer: &IncarnationId,
@@ -46,7 +46,7 @@ pub(super) fn announce_skipped(
         claims
             .iter()
             .filter(|(client, _)| is_unclaimed(client))
-            .for_each(|(client, _)| announce_one(context, client));
+            .for_each(|(client, _)| report_lost_session(context, client));
     }
 }
 
@@ -56,7 +56,7 @@ pub(super) fn announce_skipped(
 pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[IncarnationId]) -> bool {
     let mut lost = claims_of(sets, starts);
     lost.retain(|client, _| sets.session_node(client).is_some_and(|owner| owner == starts[0].name));
-    lost.keys().for_each(|client| announce_one(context, client));
+    lost.keys().for_each(|client| report_lost_session(context, client));
     !lost.is_empty()
 }
 
@@ -66,16 +66,16 @@ pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Stre
     for origin in &context.reachable() {
         context.tell(origin, &CustodyMessage::SessionsLost(of.clone()));
     }
-    announce_kept(sets, streams, of, &context.me());
+    report_kept_messages(sets, streams, of, &context.me());
 }
 
 /// Reports as lost the messages kept here for the node `of`, whose sessions are lost. Does so only if no incarnation of
 /// `of` is known, or one other than `teller` has had a persistent session.
-pub(super) fn announce_kept(sets: &Sets, streams: &Streams, of: &NodeName, teller: &IncarnationId) {
+pub(super) fn report_kept_messages(sets: &Sets, streams: &Streams, of: &NodeName, teller: &IncarnationId) {
     let had_session =
         |start: &IncarnationId| start != teller && !sets.persistent_sessions_of(start).is_empty();
     if sets.unheard_members().contains(of) || sets.starts_of(of).iter().any(had_session) {
-        streams.announce_kept_for(of);
+        streams.report_kept_as_lost(of);
     }
 }
 
@@ -97,15 +97,15 @@ pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[Incar
             context.tell(owner, &CustodyMessage::LostClaims(part.to_vec()));
         }
     }
-    announce_replaced(context, &own)
+    report_replaced(context, &own)
 }
 
 /// Reports a lost session for each of these clients that has had to begin a new session on this node. `claims` has the
 /// claims of the lost sessions. Returns whether any was reported.
-pub(super) fn announce_replaced(context: &ClusterContext, claims: &[(String, Stamp)]) -> bool {
+pub(super) fn report_replaced(context: &ClusterContext, claims: &[(String, Stamp)]) -> bool {
     let replaced: Vec<_> =
         claims.iter().filter(|(client, lost)| context.host.has_begun_without(client, *lost)).collect();
-    replaced.iter().for_each(|(client, _)| announce_one(context, client));
+    replaced.iter().for_each(|(client, _)| report_lost_session(context, client));
     !replaced.is_empty()
 }
 
@@ -113,7 +113,7 @@ fn claims_of(sets: &Sets, starts: &[IncarnationId]) -> BTreeMap<String, Stamp> {
     starts.iter().flat_map(|start| sets.persistent_sessions_of(start)).collect_map()
 }
 
-fn announce_one(context: &ClusterContext, client: &str) {
+fn report_lost_session(context: &ClusterContext, client: &str) {
     let exit = Exit::PossibleLoss(LossReason::Session);
     context.blocks().note_exit(exit, BacklogReceiver::Client(client), || Publishes::unnamed(1));
 }

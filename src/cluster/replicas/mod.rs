@@ -223,20 +223,18 @@ impl Replicas {
             CustodyMessage::RoomForRecords(bytes) => self.handle_room_for_records(from, bytes),
             CustodyMessage::Reserved => {}
             CustodyMessage::Accounted(found, disk) => {
-                lost_sessions::announce_skipped(&self.context, &self.sets, from, &found, &disk);
-                lost_sessions::announce_before(&self.context, &self.sets, from, &found)
+                lost_sessions::report_skipped(&self.context, &self.sets, from, &found, &disk);
+                lost_sessions::report_lost_before(&self.context, &self.sets, from, &found)
             }
             CustodyMessage::LastStarts(starts) => starts.iter().for_each(|it| self.sets.note_last_start(it)),
-            CustodyMessage::LostClaims(claims) => {
-                _ = lost_sessions::announce_replaced(&self.context, &claims)
-            }
+            CustodyMessage::LostClaims(claims) => _ = lost_sessions::report_replaced(&self.context, &claims),
             CustodyMessage::Evidence(of, evidence) => self.gaps.note_replica(of, evidence),
             CustodyMessage::StartEnded(start, evidence) => self.gaps.note(start, evidence),
             CustodyMessage::SessionsLost(of) => {
                 let mut lost = self.sets.starts_of(&of);
                 lost.retain(|start| start != from);
                 if self.gaps.is_news(&lost) || self.sets.unheard_members().contains(&of) {
-                    lost_sessions::announce_kept(&self.sets, &self.streams, &of, from)
+                    lost_sessions::report_kept_messages(&self.sets, &self.streams, &of, from)
                 }
             }
             CustodyMessage::Heir(message) => self.heirs.handle_heir(from, message),

@@ -338,7 +338,7 @@ impl Replicas {
     }
 
     /// Returns whether the site has other members.
-    pub fn has_site_mates(&self) -> bool {
+    pub fn has_peers_in_site(&self) -> bool {
         self.context
             .peers
             .all()
@@ -355,7 +355,7 @@ impl Replicas {
     /// of a loss.
     pub fn must_hand_over(&self) -> bool {
         let peers = &self.context.peers;
-        let is_needed = !self.sets.all_others_go()
+        let is_needed = !self.sets.all_others_are_leaving()
             || !peers.far_nodes().is_empty()
             || peers.all().iter().any(|peer| peer.backlog(clock::now()).messages > 0);
         is_needed && self.own.lock().scope == Some(ReplicaScope::Sessions)
@@ -365,7 +365,7 @@ impl Replicas {
     fn able_keepers(&self) -> Vec<DrainTarget> {
         let mut able = self.handovers.drain_targets();
         let is_leaving = self.own.lock().is_leaving;
-        let may_cross = is_leaving || self.context.site().copies_across && !self.has_site_mates();
+        let may_cross = is_leaving || self.context.site().copies_across && !self.has_peers_in_site();
         able.retain(|target| may_cross || !self.context.is_far(&target.incarnation_id.name));
         able.retain(|target| self.context.is_understood(&target.incarnation_id));
         able

@@ -79,7 +79,7 @@ impl Replicas {
             let answers = asker.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
             takeover.handle_round(&answers, &self.origins_in(&answers), &self.possible_keepers(name));
         }
-        self.announce_forgotten(name, takeover.had_replica() && self.have_sessions());
+        self.report_forgotten(name, takeover.had_replica() && self.have_sessions());
         asker.ask_all::<Forgotten>(&CustodyQuestion::Forget(name.clone())).await;
         while self.sets.node().withdraws(name) {
             asker.next_round().await;
@@ -87,7 +87,7 @@ impl Replicas {
     }
 
     /// Reports what is lost with a forgotten member. `had_replica` says whether a keeper has just taken over its sessions.
-    fn announce_forgotten(&self, name: &NodeName, had_replica: bool) {
+    fn report_forgotten(&self, name: &NodeName, had_replica: bool) {
         let Replicas { context, sets, .. } = self;
         let starts = sets.starts_of(name);
         // A keeper that was unreachable for a time lacks the newest sessions. It has claimed all others by now, so the

@@ -132,7 +132,7 @@ impl Replicas {
     /// Reports the losses of a member's incarnations between `found`, the last one whose state it has recovered, and
     /// the current one, `settled`. The member has recovered while it could not reach this node, and does not know of
     /// them.
-    pub(in crate::cluster) fn announce_starts_between(&self, found: Incarnation, settled: &IncarnationId) {
+    pub(in crate::cluster) fn report_lost_between(&self, found: Incarnation, settled: &IncarnationId) {
         let mut lost = self.sets.starts_of(&settled.name);
         lost.retain(|it| found < it.incarnation && it < settled);
         if !self.gaps.is_news(&lost) {
@@ -145,7 +145,7 @@ impl Replicas {
             is_any_lost |= evidence.possible_loss(DiskEnd::Missing).is_some();
         }
         if is_any_lost && lost.iter().any(|it| !self.sets.persistent_sessions_of(it).is_empty()) {
-            self.streams.announce_kept_for(&settled.name);
+            self.streams.report_kept_as_lost(&settled.name);
         }
     }
 
@@ -198,7 +198,7 @@ impl Replicas {
             LifecycleStep::EndRestoredSessions => context.host.end_restored_sessions(),
             LifecycleStep::DropRestoredShares => context.host.drop_restored_shares(&context.live_origins()),
             LifecycleStep::Account(found, has_earlier_start) => {
-                self.announce_lost_sessions(found, has_earlier_start)
+                self.report_lost_sessions(found, has_earlier_start)
             }
             LifecycleStep::Settle => {
                 tracing::debug!("the earlier starts of this node are settled");
@@ -228,7 +228,7 @@ impl Replicas {
 
     /// Reports the sessions of this node's earlier incarnations that no disk and no keeper has brought back. A peer is
     /// asked to do that if possible, because WAN links never send a site its own claims.
-    fn announce_lost_sessions(&self, found: RecoveredIncarnations, has_earlier_start: bool) {
+    fn report_lost_sessions(&self, found: RecoveredIncarnations, has_earlier_start: bool) {
         let (me, Replicas { context, sets, transport, .. }) = (self.context.me(), self);
         self.report_own_starts();
         if !has_earlier_start {
@@ -246,7 +246,7 @@ impl Replicas {
             .min_by_key(|it| it.incarnation)
         {
             Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found, self.disk_state())),
-            None => lost_sessions::announce_before(context, sets, &me, &found),
+            None => lost_sessions::report_lost_before(context, sets, &me, &found),
         }
     }
 

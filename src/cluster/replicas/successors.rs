@@ -48,8 +48,11 @@ pub async fn await_successors(replicas: Arc<Replicas>) {
         rounds.retain(|name, _| left.contains_key(name) || name == me && !new.is_empty());
         for (name, origins) in left.iter().filter(|(name, _)| *name != me) {
             let question = CustodyQuestion::Needs(name.clone());
-            let needed =
-                if reaches_all { asker.ask_all::<NeedsAnswer>(&question).await.sure_needs() } else { None };
+            let needed = if reaches_all {
+                asker.ask_all::<NeedsAnswer>(&question).await.confirmed_needs()
+            } else {
+                None
+            };
             let unneeded =
                 handle_round("successors", rounds.entry(name.clone()).or_default(), origins, needed);
             streams.drop_leftovers(name, &unneeded);
@@ -57,7 +60,7 @@ pub async fn await_successors(replicas: Arc<Replicas>) {
         if !new.is_empty() {
             let answers =
                 asker.ask_all::<RecoveryAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
-            let needed = answers.sure_needs(&replicas.life.lock().needing());
+            let needed = answers.confirmed_needs(&replicas.life.lock().needing());
             streams.inbound().end_new(&handle_round(
                 "successors",
                 rounds.entry(me.clone()).or_default(),

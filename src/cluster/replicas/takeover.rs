@@ -111,7 +111,7 @@ impl Replicas {
         }
         // After a long partition, only the retained messages may show which wills were published: the keeper has
         // dropped the replica.
-        if self.sets.has_missed_for_long(now) && self.sets.has_met_lately(now) {
+        if self.sets.had_long_absence(now) && self.sets.has_met_lately(now) {
             self.is_reuniting.store(true, Ordering::Relaxed);
         } else if self.is_reuniting.load(Ordering::Relaxed) && self.sets.has_converged() {
             self.is_reuniting.store(false, Ordering::Relaxed);

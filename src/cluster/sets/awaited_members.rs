@@ -145,7 +145,7 @@ impl Sets {
 
     /// Returns whether a member has been unreachable for `forget_after` while this node ran, and any member is still
     /// unreachable or has only just returned.
-    pub(in crate::cluster) fn has_missed_for_long(&self, now: Instant) -> bool {
+    pub(in crate::cluster) fn had_long_absence(&self, now: Instant) -> bool {
         let awaited = &self.replication.lock().awaited;
         awaited.has_had_overdue
             && (awaited.is_any_down || awaited.returned.is_some_and(|at| now < at + CAUGHT_UP_WITHIN))

@@ -273,7 +273,7 @@ impl Sets {
 
     /// Returns whether a CONNECT may be outdated: it may have waited in its socket while this process was suspended,
     /// and the client has connected to another node meanwhile. Do not call this while a client is locked.
-    pub fn may_be_given_up(&self, id: &str) -> bool {
+    pub fn may_be_obsolete_connect(&self, id: &str) -> bool {
         self.context.recent_standstill().is_some_and(|standstill| {
             self.owner_elsewhere(id).is_some_and(|claim| standstill.may_precede(claim.connected()))
         })

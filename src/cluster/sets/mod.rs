@@ -120,7 +120,7 @@ impl Sets {
 
     /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in
     /// time. The routes of a node that is no longer a member do not count.
-    pub(in crate::cluster) async fn learns_routes(&self, owner: &IncarnationId, sequence: u64) -> bool {
+    pub(in crate::cluster) async fn wait_for_routes_of(&self, owner: &IncarnationId, sequence: u64) -> bool {
         let deadline = clock::now() + ROUTES_PATIENCE + 8 * self.context.round_trip_to(owner);
         self.changed
             .wait_while(deadline, || !self.replication.lock().knows_routes(owner, sequence & !LOCAL))

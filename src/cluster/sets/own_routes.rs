@@ -36,7 +36,7 @@ impl Sets {
     }
 
     /// Notes that the session of a subscriber with these filters outlives its connection from now on.
-    pub fn let_interest_last(&self, filters: &[SubscriptionFilter], now: Instant) {
+    pub fn make_routes_persistent(&self, filters: &[SubscriptionFilter], now: Instant) {
         self.add_interest(filters, &[], true, now);
         self.remove_interest(filters, now);
     }

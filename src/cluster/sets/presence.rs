@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::Sets;
-use crate::cluster::link::SPOKEN;
+use crate::cluster::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::wire::origin_of;
 use crate::custody::SessionStreamPosition;
 use crate::machine::clock;
@@ -93,7 +93,7 @@ impl OriginPresence {
 impl Sets {
     /// Returns the other origins from which publishes may still come, by the number that identifies each in its
     /// publishes.
-    pub(crate) fn present_replicas(&self) -> HashMap<u64, IncarnationId> {
+    pub(crate) fn possible_origins(&self) -> HashMap<u64, IncarnationId> {
         let numbered = |incarnation_id: &IncarnationId| (origin_of(incarnation_id), incarnation_id.clone());
         let mut present: HashMap<u64, IncarnationId> = {
             let ended = self.ended.lock();
@@ -194,7 +194,9 @@ impl Sets {
         let starts: Vec<IncarnationId> = self.node().replicas().cloned().collect();
         let last = starts.chunk_by(|one, next| one.name == next.name).filter_map(<[IncarnationId]>::last);
         last.filter(|it| it.name != *self.context.name_of_node())
-            .filter(|it| self.context.protocol_of(it).is_some_and(|protocol| protocol < SPOKEN.max))
+            .filter(|it| {
+                self.context.protocol_of(it).is_some_and(|protocol| protocol < SUPPORTED_PROTOCOLS.max)
+            })
             .map(|it| it.name.clone())
             .collect_set()
     }
@@ -204,7 +206,7 @@ impl Sets {
     pub fn later_origins(&self, named: &BTreeSet<u64>) -> Vec<u64> {
         let mut starts: BTreeSet<_> =
             self.streams.inbound().all().into_iter().map(|(start, _)| start).collect_set();
-        starts.extend(self.present_replicas().into_values());
+        starts.extend(self.possible_origins().into_values());
         let is_named = |start: &&IncarnationId| named.contains(&origin_of(start));
         let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect_map();
         let is_unheard = |start: &&IncarnationId| {
@@ -227,7 +229,7 @@ impl Sets {
         let named =
             positions.keys().map(|incarnation_id| (origin_of(incarnation_id), incarnation_id.clone()));
         let others = self
-            .present_replicas()
+            .possible_origins()
             .into_iter()
             .chain(named)
             .filter(|(_, incarnation_id)| incarnation_id != of);
@@ -271,7 +273,7 @@ impl Sets {
 
     /// Returns the origins from which publishes may still come, and the nodes that deliver in place of ended ones.
     pub(crate) fn presence(&self, now: Instant) -> OriginPresence {
-        let incarnation_ids = self.present_replicas();
+        let incarnation_ids = self.possible_origins();
         let members: HashSet<IncarnationId> = self.node().replicas().cloned().collect();
         let names: HashSet<&NodeName> = members.iter().map(|incarnation_id| &incarnation_id.name).collect();
         let knows_all = self.transport.is_ready()
@@ -306,7 +308,7 @@ impl Sets {
         drop(ended);
         if !doubts.origins.is_empty() {
             let had = self.streams.inbound().all().into_iter().map(|(origin, _)| origin);
-            for incarnation_id in had.chain(self.present_replicas().into_values()) {
+            for incarnation_id in had.chain(self.possible_origins().into_values()) {
                 doubts
                     .origins
                     .entry(origin_of(&incarnation_id))
@@ -323,7 +325,7 @@ impl Sets {
         ended.begin_epoch();
         ended.last = Some(now);
         drop(ended);
-        let present = self.present_replicas();
+        let present = self.possible_origins();
         self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_of(origin)));
     }
 

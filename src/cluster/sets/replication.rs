@@ -75,7 +75,7 @@ struct MissingRoutes {
 
 /// If publishes have waited for a peer's routes without success, they do not wait for this peer again within this time,
 /// even if its link opens again.
-const NO_PATIENCE: Duration = Duration::from_secs(10);
+const ROUTE_WAIT_COOLDOWN: Duration = Duration::from_secs(10);
 
 /// The routes and claims of a node's earlier incarnation stay for at most this time plus `forget_after` after the next
 /// incarnation is known. They go sooner if the new incarnation says that it no longer needs them.
@@ -222,7 +222,7 @@ impl Replication {
         self.missing_routes.retain(|peer, routes| {
             let lacks = |(set, written)| node.applied(set, peer).map_or(0, |head| head.seq) < written;
             let missing = [ROUTES, LOCAL_ROUTES].into_iter().zip(routes.written).any(lacks);
-            missing && now < routes.patience + NO_PATIENCE
+            missing && now < routes.patience + ROUTE_WAIT_COOLDOWN
         });
         self.missing_routes.values().any(|routes| now < routes.patience)
     }

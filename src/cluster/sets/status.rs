@@ -156,7 +156,7 @@ impl Sets {
     }
 
     /// Returns whether all linked peers have applied everything that this node has written.
-    pub(crate) fn is_followed(&self) -> bool {
+    pub(crate) fn peers_have_own_changes(&self) -> bool {
         let ClusterStatus { heads, members, .. } = self.status(clock::now());
         let linked = members.iter().filter(|member| member.link == LinkState::Direct);
         linked.flat_map(|member| &member.lanes).all(|lane| {
@@ -167,7 +167,7 @@ impl Sets {
 
     /// Returns whether every other node is leaving: it is drained, has stopped or has left. A dead node has not
     /// announced anything and may return.
-    pub fn all_others_go(&self) -> bool {
+    pub fn all_others_are_leaving(&self) -> bool {
         self.status(clock::now()).members.iter().all(|member| match member.state {
             Some(MemberState::Stopped | MemberState::Left) => true,
             Some(MemberState::Alive | MemberState::Suspect) => {

@@ -13,10 +13,10 @@ const TURN: Duration = Duration::from_secs(2);
 const COURTESY: Duration = Duration::from_secs(1);
 /// The pauses between attempts while the site cannot be reached at all.
 const RESTS: Backoff = Backoff::from_millis(200, 2000);
-/// The pause between rounds of dialling a site that is reached through a third site. `NEVER_MET_REST` applies instead
+/// The pause between rounds of dialling a site that is reached through a third site. `NEVER_LINKED_PAUSE` applies instead
 /// if there has never been a direct WAN link.
-const AROUND_REST: Duration = Duration::from_secs(60);
-const NEVER_MET_REST: Duration = Duration::from_secs(6 * 3600);
+const INDIRECT_REDIAL_PAUSE: Duration = Duration::from_secs(60);
+const NEVER_LINKED_PAUSE: Duration = Duration::from_secs(6 * 3600);
 
 /// The facts about another site that decide whether and when this node dials it.
 #[derive(Clone, Copy, Debug)]
@@ -57,8 +57,8 @@ impl SiteDialer {
         let rest = match target.is_reached {
             true if target.rank > 0 => return None,
             true if at > 0 || *attempts == 0 => RESTS.first,
-            true if self.has_had_wan_link => AROUND_REST,
-            true => NEVER_MET_REST,
+            true if self.has_had_wan_link => INDIRECT_REDIAL_PAUSE,
+            true => NEVER_LINKED_PAUSE,
             false => RESTS.pause(attempts.saturating_add(1)) * (1 + target.rank),
         };
         let begins = *since + TURN * target.rank + if target.is_second { COURTESY } else { Duration::ZERO };

@@ -157,7 +157,7 @@ pub fn reached_otherwise(
 
 /// Returns the nodes that have WAN links but are partitioned from each other within their site, by site. `reached` are
 /// the members of all sites that can be reached.
-pub fn kept_apart<'a>(
+pub fn partitioned_wan_nodes<'a>(
     directory: &'a SiteDirectory,
     reached: impl Iterator<Item = &'a IncarnationId>,
 ) -> BTreeMap<SiteName, BTreeSet<NodeName>> {

@@ -274,7 +274,7 @@ impl ForwardStream {
     /// Those that are still kept are sent again.
     fn take_back(&mut self, received: u64, now: Instant) {
         if received + 1 < self.first {
-            self.drop_void();
+            self.drop_accepted_shares();
             let (first, from) = (self.first, self.log.index_of(received + 1));
             self.log
                 .backlog

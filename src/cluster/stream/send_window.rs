@@ -15,7 +15,7 @@ const START: usize = 64 << 10;
 /// The smallest window. A link that takes long for so few bytes is slow.
 const MIN: usize = 16 << 10;
 /// The smallest window while the network is full. All streams may share one channel.
-const STRAINED_MIN: usize = 1 << 10;
+const CONGESTED_MIN: usize = 1 << 10;
 /// The queueing delay that streams aim at on a low-bandwidth network. With less, the channel idles during
 /// retransmissions.
 const THIN_QUEUE: Duration = Duration::from_millis(250);
@@ -78,7 +78,7 @@ impl StreamSendWindow {
 
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
-        debug_assert!(self.window >= STRAINED_MIN, "the window is below its minimum");
+        debug_assert!(self.window >= CONGESTED_MIN, "the window is below its minimum");
         if !self.is_tried && !self.is_far && self.delay.may_be_thin() {
             self.window.min(THIN_START * self.length())
         } else {
@@ -118,7 +118,7 @@ impl StreamSendWindow {
         self.is_tried |= limited;
         match took - quickest {
             _ if queue > THIN_QUEUE.max(round_trip) => {
-                self.window = (self.window * 3 / 4).max(STRAINED_MIN * self.length())
+                self.window = (self.window * 3 / 4).max(CONGESTED_MIN * self.length())
             }
             caused if caused < grows_below + THIN_QUEUE && limited && is_thin => {
                 self.window = (self.window + self.window / 4).min(MAX)

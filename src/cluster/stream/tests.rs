@@ -194,7 +194,7 @@ impl World {
                 for ack in self.acks.drain(..count.min(self.acks.len())).collect::<Vec<_>>() {
                     self.stream.handle_ack(ack.sequence, ack.released, self.now, &mut done);
                 }
-                self.trimmed += self.stream.take_unkept();
+                self.trimmed += self.stream.take_dropped_accepted();
             }
             Step::Cut => {
                 self.link.clear();

@@ -175,7 +175,7 @@ impl ClusterClock {
 
     /// Takes a pending request to read the members' clocks, or returns `None`. The flag says whether this node has
     /// adjusted its time since the last such request was taken.
-    pub(super) fn take_doubt(&self) -> Option<bool> {
+    pub(super) fn take_recheck_request(&self) -> Option<bool> {
         self.is_in_doubt.swap(false, Relaxed).then(|| self.has_moved.swap(false, Relaxed))
     }
 

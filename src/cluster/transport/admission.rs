@@ -35,7 +35,7 @@ impl ClusterTransport {
         let is_other = |peer: &&IncarnationId| peer.name == me.name && !own.contains(&peer.incarnation);
         let Some(holder) = gossip.links.iter().map(|link| &link.peer).find(is_other) else { return Ok(()) };
         if self.is_ready() {
-            self.note_second_start(holder, now);
+            self.note_duplicate_name(holder, now);
             return Ok(());
         }
         let first = *self.life.name_contested.get_or_init(|| now);
@@ -46,7 +46,7 @@ impl ClusterTransport {
     }
 
     /// Notes that the incarnation `start` seems to run at the same time as another node with the same name.
-    pub(crate) fn note_second_start(&self, start: &IncarnationId, now: Instant) {
+    pub(crate) fn note_duplicate_name(&self, start: &IncarnationId, now: Instant) {
         self.refusal_log.note(Conflict::SameName, start.to_string(), now);
     }
 
@@ -75,7 +75,7 @@ impl ClusterTransport {
                     self.context.counters.rejected.with_label_values(&[reason]).inc();
                     let (log, now) = (&self.refusal_log, clock::now());
                     match &error {
-                        LinkError::SameName(holder) => self.note_second_start(holder, now),
+                        LinkError::SameName(holder) => self.note_duplicate_name(holder, now),
                         _ if matches!(reason, "link_wrong_key" | "link_other_cluster") => {
                             log.note(Conflict::OtherCluster, address.ip().to_string(), now)
                         }

@@ -36,9 +36,9 @@ const QUIC_MUTE_AFTER: Duration = Duration::from_millis(1500);
 /// The redial helps if a firewall has forgotten the connection.
 const LOSSY_AFTER: Duration = Duration::from_secs(7);
 /// For this long a datagram shows that its sender can be reached.
-const DATAGRAM_SPEAKS: Duration = Duration::from_secs(2);
+const DATAGRAM_VALID_FOR: Duration = Duration::from_secs(2);
 /// For this long after a change of addresses, a silent link counts as broken, and the new addresses are tried often.
-const MOVE_LASTS: Duration = Duration::from_secs(10);
+const ADDRESS_CHANGE_PERIOD: Duration = Duration::from_secs(10);
 
 /// After no other site was reachable for this long, the seeds are dialled again. A seed may be the only address that
 /// leads to another site.
@@ -286,11 +286,14 @@ impl ClusterTransport {
         now: Instant,
     ) -> Option<MemberTarget> {
         let address = Some(address);
-        let has_moved =
-            self.locator.book().changed(&incarnation_id.name).is_some_and(|at| now < at + MOVE_LASTS);
+        let has_moved = self
+            .locator
+            .book()
+            .changed(&incarnation_id.name)
+            .is_some_and(|at| now < at + ADDRESS_CHANGE_PERIOD);
         let spell = self
             .heard(incarnation_id, now)
-            .filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_SPEAKS);
+            .filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_VALID_FOR);
         let (me, peer) =
             (&self.context.config.incarnation_id.name, self.context.peers.find(&incarnation_id.name));
         let link = peer.as_ref().and_then(|peer| peer.link());

@@ -246,7 +246,7 @@ impl ClusterTransport {
         };
         tokio::select! {
             _ = while_progressing(self.context.config.join_grace, arriving, joined) => {}
-            never = self.tell_who_is_awaited() => match never {},
+            never = self.log_awaited_seeds() => match never {},
         }
         self.life.ready.send_replace(true);
         self.context.changes.note();
@@ -265,7 +265,7 @@ impl ClusterTransport {
 
     /// Logs that the node goes on trying if no seed answers soon. Otherwise it would seem to hang until `join_grace` is
     /// over.
-    async fn tell_who_is_awaited(&self) -> Infallible {
+    async fn log_awaited_seeds(&self) -> Infallible {
         tokio::time::sleep(SOON).await;
         if !self.context.has_links() && !self.context.config.seeds.is_empty() {
             let seeds = self.context.config.seeds.join(", ");

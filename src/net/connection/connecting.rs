@@ -53,7 +53,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         }
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
         let refused = |reason| Stop::Refused(ConnectRefusal { reason, version, max_packet_size });
-        let is_going = self.broker.intake.sends_elsewhere()
+        let is_going = self.broker.intake.is_redirecting()
             || self.broker.context.phase() == custody::NodePhase::Stopping;
         if self.permit.admits_consumer && self.broker.sessions.has_backlog(connect.client_id) {
             self.permit.open();
@@ -62,7 +62,9 @@ impl<T: ClientTransport> ConnectionTask<T> {
             return Err(refused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)));
         }
         // It would end the later connection, or its session. A client that still waits tries again.
-        if !self.transport.is_internal() && self.broker.route_barrier.may_be_given_up(connect.client_id) {
+        if !self.transport.is_internal()
+            && self.broker.route_barrier.may_be_obsolete_connect(connect.client_id)
+        {
             return Err(refused(ReasonCode::ServerBusy));
         }
         let certificate = self.transport.certificate().cloned();

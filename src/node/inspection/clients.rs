@@ -85,7 +85,7 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
             filter: cut(&filter.to_string()),
             qos: qos as u8,
             denied,
-            doubt: broker.routing.doubt_about(&client, &filter).map(str::to_owned),
+            doubt: broker.routing.mistyped_filter_hint(&client, &filter).map(str::to_owned),
         });
     }
     let (state, clocks) = (client.lock(), Clocks::read());

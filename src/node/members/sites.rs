@@ -26,7 +26,7 @@ pub async fn of_site(cluster: &Cluster) -> SitesView {
 pub fn of_node(cluster: &Cluster) -> SitesView {
     SitesView {
         site: cluster.context.site().name().to_string(),
-        copies_across: cluster.context.site().copies_across && !cluster.replicas.has_site_mates(),
+        copies_across: cluster.context.site().copies_across && !cluster.replicas.has_peers_in_site(),
         sites: cluster.context.sites.statuses().iter().map(site).collect(),
         missing: Vec::new(),
         distant: cluster.context.distant_peers().iter().map(|(name, _)| name.to_string()).collect(),

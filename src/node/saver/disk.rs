@@ -97,8 +97,8 @@ impl DiskWriter {
         if let Some(volume) = volume.filter(|_| self.follows_volume) {
             blocks.raise_disk_budget(usize::try_from(volume.capacity() / 2).unwrap_or(usize::MAX));
         }
-        let is_short =
-            volume.is_some_and(|it| it.is_short(blocks.usage().disk, self.broker.histories.yielding_bytes()));
+        let is_short = volume
+            .is_some_and(|it| it.is_short(blocks.usage().disk, self.broker.histories.evictable_bytes()));
         self.broker.storage.note_short_of_space(is_short);
         let was_short = std::mem::replace(&mut self.is_short, is_short);
         if was_short && !is_short {

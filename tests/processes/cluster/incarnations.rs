@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
-use rumormq::cluster::link::{Addresses, Established, LinkCredentials, LinkHello, SPOKEN, shake_hands};
+use rumormq::cluster::link::{
+    Addresses, Established, LinkCredentials, LinkHello, SUPPORTED_PROTOCOLS, shake_hands,
+};
 use rumormq_gossip::{Digest, Incarnation, IncarnationId, NodeName};
 use support::processes::{Launch, await_converged};
 use tokio::net::{TcpListener, TcpStream};
@@ -24,7 +26,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[IncarnationId]
         transport: Default::default(),
         listens_at: Vec::new(),
         cluster: "rumormq".to_owned(),
-        protocol: SPOKEN,
+        protocol: SUPPORTED_PROTOCOLS,
         incarnation_id: incarnation_id("peer@127.0.0.1", 1),
         addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&gossip).expect("it can be written"),

@@ -5,7 +5,7 @@ use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
 use rumormq::cluster::link::{
-    Addresses, HANDSHAKE_LEN, Initiator, LinkHello, Preamble, SPOKEN, SecureChannel, prologue,
+    Addresses, HANDSHAKE_LEN, Initiator, LinkHello, Preamble, SUPPORTED_PROTOCOLS, SecureChannel, prologue,
 };
 use rumormq::cluster::wire::{frame, kind};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
@@ -69,7 +69,7 @@ fn hello(name: &str, cluster: &str) -> LinkHello {
         transport: Default::default(),
         listens_at: Vec::new(),
         cluster: cluster.to_owned(),
-        protocol: SPOKEN,
+        protocol: SUPPORTED_PROTOCOLS,
         incarnation_id: IncarnationId {
             name: NodeName::parse(name).expect("a name"),
             incarnation: Incarnation(u64::MAX / 2),

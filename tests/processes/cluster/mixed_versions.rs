@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use rumormq::cluster::link::{Addresses, LinkHello, Preamble, ProtocolRange, SPOKEN};
+use rumormq::cluster::link::{Addresses, LinkHello, Preamble, ProtocolRange, SUPPORTED_PROTOCOLS};
 use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
@@ -299,7 +299,7 @@ fn additions_of_later_versions_are_skipped() {
         answers.extend_from_slice(&buffer[..count]);
     }
     awaits("the link is up", PATIENCE, || {
-        node.has_logged(&["link up", "n9@", &format!("protocol={}", SPOKEN.max)])
+        node.has_logged(&["link up", "n9@", &format!("protocol={}", SUPPORTED_PROTOCOLS.max)])
     });
     ping(&mut stream, 200, false);
     awaits("it is counted", PATIENCE, || node.rejected("link_protocol") == 1.0);
@@ -319,10 +319,10 @@ fn both_nodes_report_that_they_have_no_common_version() {
         stream.read_to_end(&mut answer).expect("it closes");
         let (frame, _) =
             frame::LinkFrame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
-        assert_eq!(LinkHello::decode(frame.body).expect("a greeting").protocol, SPOKEN);
+        assert_eq!(LinkHello::decode(frame.body).expect("a greeting").protocol, SUPPORTED_PROTOCOLS);
         awaits("it is counted", PATIENCE, || node.rejected("link_no_common_protocol") == 1.0);
     }
-    let own = format!("this node {} to {}", SPOKEN.min, SPOKEN.max);
+    let own = format!("this node {} to {}", SUPPORTED_PROTOCOLS.min, SUPPORTED_PROTOCOLS.max);
     one.logs(&["WARN", &format!("the peer speaks protocol 98 to 99, {own}")]);
     assert!(!one.has_logged(&["upgrade the peer"]));
     two.logs(&["WARN", &format!("protocol 5 to 6, {own}; upgrade the peer one release at a time")]);

@@ -5,8 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use rumormq::cluster::link::{
-    Addresses, Established, HandshakeError, LinkCredentials, LinkHello, LinkTls, LinkTlsFiles, SPOKEN,
-    shake_hands,
+    Addresses, Established, HandshakeError, LinkCredentials, LinkHello, LinkTls, LinkTlsFiles,
+    SUPPORTED_PROTOCOLS, shake_hands,
 };
 use rumormq::codec::packet::QoS::{AtMostOnce, ExactlyOnce};
 use rumormq_gossip::seal::LinkPsk;
@@ -49,7 +49,7 @@ fn hello(node: &str) -> LinkHello {
         transport: Default::default(),
         listens_at: Vec::new(),
         cluster: "rumormq".to_owned(),
-        protocol: SPOKEN,
+        protocol: SUPPORTED_PROTOCOLS,
         incarnation_id: IncarnationId { name: name(node), incarnation: Incarnation(1) },
         addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&rumormq_gossip::Digest::default()).expect("it can be written"),

@@ -157,7 +157,7 @@ impl NamedBacklogs {
         let backlog = self.pages(key)?;
         let loose = backlog.loose().get(backlog.loose().partition_point(|entry| entry.key <= stamp));
         let loose = loose.map(|it| StoredPage { last: it.key, content: Ok(page_of(it)), place: it.place });
-        let sealed = backlog.first_run(|run| last_of(run.last_how()) > stamp).and_then(|run| {
+        let sealed = backlog.first_run(|run| last_of(run.last_encoded_delivery()) > stamp).and_then(|run| {
             let stub = run.stubs().into_iter().find(|stub| last_of(&stub.how) > stamp)?;
             let alone =
                 if run.count() == 1 { run.clone() } else { run.without(|it| it != stub.number).pop()? };
@@ -170,7 +170,7 @@ impl NamedBacklogs {
     /// of the recording, to the newest record.
     pub fn stamps_of(&self, key: &HistoryPart) -> Option<(u64, u64)> {
         let backlog = self.pages(key)?;
-        let sealed = backlog.runs().next_back().map(|run| last_of(run.last_how()));
+        let sealed = backlog.runs().next_back().map(|run| last_of(run.last_encoded_delivery()));
         let last = sealed.max(backlog.loose().back().map(|entry| entry.key))?;
         Some((tombstone_of(backlog).unwrap_or(key.born), last))
     }

@@ -105,7 +105,7 @@ impl ForwardStream {
 
     /// Returns how many accepted forwards were dropped before the destination had released them, and resets that
     /// number.
-    pub fn take_unkept(&mut self) -> u64 {
+    pub fn take_dropped_accepted(&mut self) -> u64 {
         std::mem::take(&mut self.unkept)
     }
 
@@ -127,7 +127,7 @@ impl ForwardStream {
     #[inline]
     pub(super) fn trim_accepted(&mut self) {
         if self.void > 64 && self.void > self.log.loose().len() / 2 {
-            self.drop_void();
+            self.drop_accepted_shares();
         }
         while (self.accepted.0 > self.limits.messages / 2 || self.accepted.1 > self.limits.bytes / 2)
             && let Some(oldest) = self.log.first_number().filter(|oldest| *oldest < self.first)
@@ -143,7 +143,7 @@ impl ForwardStream {
         self.unkept += before.saturating_sub(plain(self)) as u64;
     }
 
-    pub(super) fn drop_void(&mut self) {
+    pub(super) fn drop_accepted_shares(&mut self) {
         let first = self.first;
         if std::mem::take(&mut self.void) > 0 {
             self.log.take_if(|forward| forward.sequence < first && !forward.is_plain());

@@ -20,7 +20,7 @@ impl ForwardStream {
         let window = if is_reachable { budget.window_bytes() + self.under_way } else { 0 };
         let is_slow = || self.is_late() || self.log.age_from(0, now) >= RELEASED_WITHIN;
         if self.log.has_run_to_seal(window, budget.run_bytes()) && is_slow() {
-            self.drop_void();
+            self.drop_accepted_shares();
             self.log.backlog.unload(|_| !is_reachable);
             self.log.seal((self.first, window), &blocks);
             self.recount();

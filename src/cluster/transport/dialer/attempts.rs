@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use crate::backoff::Backoff;
 
 /// If a link has lasted this long, its end does not count as a failure.
-const GOOD_LIFE: Duration = Duration::from_secs(5);
+const STABLE_LINK_AGE: Duration = Duration::from_secs(5);
 
 /// The reason for dialling a node, the least urgent first. It limits the backoff after failures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -112,7 +112,7 @@ impl DialAttempts {
     pub fn end(&mut self, lasted: Duration, itself: bool, jitter: f64, now: Instant) {
         self.running = self.running.saturating_sub(1);
         self.itself = itself;
-        self.failures = if lasted > GOOD_LIFE { 0 } else { self.failures.saturating_add(1) };
+        self.failures = if lasted > STABLE_LINK_AGE { 0 } else { self.failures.saturating_add(1) };
         self.jitter = jitter;
         self.ended = Some(now);
         self.not_before = now;
@@ -203,7 +203,7 @@ mod tests {
         assert_eq!(attempts.begin(free, LIMIT, start + LIMIT), None, "it is under way");
         assert!(attempts.begin(held, LIMIT, start + LIMIT).is_some(), "it is a link");
         assert_eq!(attempts.begin(held, LIMIT, start + 2 * LIMIT), None);
-        attempts.end(GOOD_LIFE * 2, false, 1.0, start + 2 * LIMIT);
+        attempts.end(STABLE_LINK_AGE * 2, false, 1.0, start + 2 * LIMIT);
         attempts.end(Duration::ZERO, false, 1.25, start + 2 * LIMIT);
         assert!(!attempts.is_running());
         assert_eq!(attempts.begin(free, LIMIT, start + 2 * LIMIT + Duration::from_millis(124)), None);

@@ -101,26 +101,26 @@ impl ClientState {
     /// Returns the gate that holds output back until changes are saved, or `None` unless the whole session is saved.
     #[inline]
     pub fn gate(&self) -> Option<&Arc<DurabilityGate>> {
-        self.stored_copy.as_ref().filter(|copy| copy.parts == StoredParts::All).map(|copy| &copy.gate)
+        self.save_state.as_ref().filter(|saving| saving.parts == StoredParts::All).map(|saving| &saving.gate)
     }
 
     /// Returns the tracker of the session's saved state, if a new message has to be saved. `is_shared` says whether the
     /// message comes through a shared subscription.
     #[inline]
-    pub fn copy_for(&mut self, is_shared: bool) -> Option<&mut SessionSaveState> {
+    pub fn save_state_for(&mut self, is_shared: bool) -> Option<&mut SessionSaveState> {
         let has_it = |parts| parts == StoredParts::All || is_shared && parts == StoredParts::Jobs;
-        self.stored_copy.as_deref_mut().filter(|copy| has_it(copy.parts))
+        self.save_state.as_deref_mut().filter(|saving| has_it(saving.parts))
     }
 
     /// Marks the session's messages or packet identifiers as changed, and holds back the client's output until the
     /// change is saved. Returns the gate if other clients that learn of the change have to wait, too.
     pub fn note_unsaved(&mut self) -> Option<Arc<DurabilityGate>> {
-        let copy = self.stored_copy.as_mut().filter(|copy| copy.parts == StoredParts::All)?;
-        copy.note_with_messages();
-        if !copy.gate.is_on() {
+        let saving = self.save_state.as_mut().filter(|saving| saving.parts == StoredParts::All)?;
+        saving.note_with_messages();
+        if !saving.gate.is_on() {
             return None;
         }
-        let (client, gate) = (copy.client.upgrade()?, copy.gate.clone());
+        let (client, gate) = (saving.client.upgrade()?, saving.gate.clone());
         self.withhold(&client, &gate);
         Some(gate)
     }
@@ -134,30 +134,30 @@ impl ClientState {
 
     /// Marks the session's queue for saving without holding back any output, for a change that no client learns of.
     pub fn note_stored_form(&mut self) {
-        self.stored_copy
+        self.save_state
             .iter_mut()
-            .filter(|copy| copy.parts == StoredParts::All)
-            .for_each(|copy| copy.note_with_messages());
+            .filter(|saving| saving.parts == StoredParts::All)
+            .for_each(|saving| saving.note_with_messages());
     }
 
     /// Marks the progress of deliveries for saving. QoS 1 messages in the outbox are sent at once if the saved session
     /// reserves their packet identifiers. QoS 2 output waits until the change is saved.
     #[inline]
     pub fn note_sent(&mut self) {
-        let Some(copy) = self.stored_copy.as_mut().filter(|copy| copy.parts == StoredParts::All) else {
+        let Some(saving) = self.save_state.as_mut().filter(|saving| saving.parts == StoredParts::All) else {
             return;
         };
-        copy.note();
-        if self.session.outbox().is_empty() || !copy.gate.is_on() {
+        saving.note();
+        if self.session.outbox().is_empty() || !saving.gate.is_on() {
             return;
         }
-        let waits = if self.session.take_exactly_once() || copy.gate.waits_for_disk() {
+        let waits = if self.session.take_exactly_once() || saving.gate.waits_for_disk() {
             true
         } else if self.session.inflight() > 0 {
             let supply =
-                copy.ahead.get_or_insert_default().ids.poll(self.session.next_id(), || copy.gate.safe());
+                saving.ahead.get_or_insert_default().ids.poll(self.session.next_id(), || saving.gate.safe());
             if supply == IdSupply::Low {
-                copy.gate.wake_writer();
+                saving.gate.wake_writer();
             }
             supply == IdSupply::Exhausted
         } else {
@@ -172,7 +172,7 @@ impl ClientState {
     /// is saved.
     #[inline]
     pub fn note_confirmed(&mut self) {
-        if self.stored_copy.is_some() && self.session.take_exactly_once() {
+        if self.save_state.is_some() && self.session.take_exactly_once() {
             self.note_unsaved();
         }
     }
@@ -181,17 +181,17 @@ impl ClientState {
     /// Returns `false` if that will not be soon, or the message has to be saved anyway.
     #[inline]
     pub fn await_acknowledgement(&mut self, turn: &Arc<UnsavedTurn>) -> bool {
-        let Some(copy) = &mut self.stored_copy else { return false };
+        let Some(saving) = &mut self.save_state else { return false };
         let (ended, newest) = self.session.delivery_counts();
         if self.attachment.is_none()
-            || copy.gate.waits_for_disk()
+            || saving.gate.waits_for_disk()
             || !self.session.may_save_without_new()
             || newest.wrapping_sub(ended) > AHEAD_MAX
         {
             return false;
         }
-        copy.note();
-        let turns = &mut copy.ahead.get_or_insert_default().turns;
+        saving.note();
+        let turns = &mut saving.ahead.get_or_insert_default().turns;
         match turns.back_mut() {
             Some((last, of)) if Arc::ptr_eq(of, turn) => *last = newest,
             _ => {
@@ -206,14 +206,17 @@ impl ClientState {
     /// Returns whether any publisher waits for this client to acknowledge a message.
     #[inline]
     pub fn is_awaited(&self) -> bool {
-        self.stored_copy.as_ref().and_then(|copy| copy.ahead.as_ref()).is_some_and(|it| !it.turns.is_empty())
+        self.save_state
+            .as_ref()
+            .and_then(|saving| saving.ahead.as_ref())
+            .is_some_and(|it| !it.turns.is_empty())
     }
 
     /// Call this after the session has handled acknowledgements. Returns the publishers' turns (bursts of deliveries)
     /// that now wait for no subscriber.
     pub fn note_acknowledged(&mut self) -> AcknowledgedTurns {
         let (mut done, (ended, _)) = (AcknowledgedTurns::new(), self.session.delivery_counts());
-        if let Some(ahead) = self.stored_copy.as_mut().and_then(|copy| copy.ahead.as_mut()) {
+        if let Some(ahead) = self.save_state.as_mut().and_then(|saving| saving.ahead.as_mut()) {
             let has_ended = |last: u32| ended.wrapping_sub(last).cast_signed() >= 0;
             while let Some((_, turn)) = ahead.turns.pop_front_if(|(last, _)| has_ended(*last)) {
                 if turn.close_one() {
@@ -227,10 +230,10 @@ impl ClientState {
 
     /// Notes that the client has connected. Messages that are sent with CONNACK wait until the session is stored.
     pub fn note_opened(&mut self) {
-        if let Some(copy) = &mut self.stored_copy {
-            (copy.is_record_changed, copy.ahead) = (true, None);
-            copy.note_with_messages();
-            if copy.gate.waits_for_disk() || self.session.inflight() > 0 {
+        if let Some(saving) = &mut self.save_state {
+            (saving.is_record_changed, saving.ahead) = (true, None);
+            saving.note_with_messages();
+            if saving.gate.waits_for_disk() || self.session.inflight() > 0 {
                 self.note_unsaved();
             }
         }
@@ -239,9 +242,9 @@ impl ClientState {
     /// Notes that something other than the session's messages has changed, too, and holds back the client's output
     /// until that is stored. So a SUBACK waits for its subscriptions.
     pub fn note_record_unsaved(&mut self) {
-        if let Some(copy) = &mut self.stored_copy {
-            copy.is_record_changed = true;
-            copy.note();
+        if let Some(saving) = &mut self.save_state {
+            saving.is_record_changed = true;
+            saving.note();
             self.note_unsaved();
         }
     }
