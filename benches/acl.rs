@@ -5,12 +5,12 @@ use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
 use rumormq::access::acl::Acl;
-use rumormq::access::actions::Actions;
-use rumormq::access::origin::ClientOrigin;
-use rumormq::access::pattern::Subject;
+use rumormq::access::actions::TopicActionSet;
+use rumormq::access::origin::ClientConnectionInfo;
+use rumormq::access::pattern::AclSubject;
 use rumormq::topic::{Topic, TopicFilter};
 
-const LIVE: Actions = Actions::publish(1, false);
+const LIVE: TopicActionSet = TopicActionSet::publish(1, false);
 
 fn main() {
     for count in [10, 100_000] {
@@ -37,7 +37,7 @@ fn rules(count: usize) -> String {
 }
 
 fn decide(acl: &Acl, count: usize) {
-    let subject = Subject { username: Some("alice"), client_id: "c", conditional: &[] };
+    let subject = AclSubject { username: Some("alice"), client_id: "c", conditional: &[] };
     measure("publish to one topic", |_| {
         let _ = black_box(acl.check_publish(subject, topic("site/3/state"), LIVE));
     });
@@ -68,11 +68,12 @@ fn decide_by_connection(count: usize) {
         format!("pattern from {address} qos 0,1 write site/{i}/#\npattern from {address} read site/{i}/#\n")
     };
     let acl = Acl::parse(&(0..count).map(rule).collect::<String>()).expect("rules");
-    let subject = Subject { username: Some("alice"), client_id: "c", conditional: &[] };
-    let origin = ClientOrigin { address: "10.0.0.3".parse().ok(), certificate: Some("gateway".into()) };
+    let subject = AclSubject { username: Some("alice"), client_id: "c", conditional: &[] };
+    let origin =
+        ClientConnectionInfo { address: "10.0.0.3".parse().ok(), certificate: Some("gateway".into()) };
     measure("connect", |_| assert_eq!(black_box(acl.conditional(subject, &[], Some(&origin))).len(), 2));
     let conditional = acl.conditional(subject, &[], Some(&origin));
-    let subject = Subject { conditional: &conditional, ..subject };
+    let subject = AclSubject { conditional: &conditional, ..subject };
     measure("publish to a new topic each time", |i| {
         let name = format!("site/3/{i}");
         assert!(black_box(acl.check_publish(subject, topic(&name), LIVE)).is_ok());

@@ -10,16 +10,16 @@ use postcard::from_bytes;
 use rumormq_gossip::Message;
 
 use crate::access::acl::Acl;
-use crate::access::actions::Actions;
-use crate::access::origin::ClientOrigin;
+use crate::access::actions::TopicActionSet;
+use crate::access::origin::ClientConnectionInfo;
 use crate::access::password::file::PasswordFile;
-use crate::access::pattern::Subject;
+use crate::access::pattern::AclSubject;
 use crate::cluster::link::LinkHello;
 use crate::cluster::wire::forward::{self, ForwardAck, ForwardSkip};
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::handover::HandoverMessage;
 use crate::cluster::wire::relay;
-use crate::cluster::wire::{Rebalance, ShareReport};
+use crate::cluster::wire::{GroupRebalanceMessage, SharedDeliveryReport};
 use crate::codec::packet::{Packet, ProtocolVersion};
 use crate::codec::{decode, encode};
 use crate::router::{MatchOptions, PeerIndex, PeerSet, Router};
@@ -79,7 +79,7 @@ fn packet(data: &[u8]) {
 fn link(mut data: &[u8]) {
     let name = rumormq_gossip::NodeName::parse("a@h").expect("a name");
     let sender = rumormq_gossip::IncarnationId { name, incarnation: rumormq_gossip::Incarnation(1) };
-    let mut letters = crate::cluster::wire::LettersIn::default();
+    let mut letters = crate::cluster::wire::ReliableFrameReceiver::default();
     while let Ok(Some((frame, length))) = LinkFrame::parse(data) {
         let body = frame.body;
         let _ = LinkHello::decode(body);
@@ -90,8 +90,8 @@ fn link(mut data: &[u8]) {
         let _ = from_bytes::<HandoverMessage>(body);
         let _ = crate::cluster::wire::custody::ReplicaMessage::read(body);
         let _ = from_bytes::<Message>(body);
-        let _ = from_bytes::<ShareReport>(body);
-        let _ = from_bytes::<Rebalance>(body);
+        let _ = from_bytes::<SharedDeliveryReport>(body);
+        let _ = from_bytes::<GroupRebalanceMessage>(body);
         data = &data[length..];
     }
 }
@@ -101,14 +101,15 @@ fn acl(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
     let Ok(acl) = Acl::parse(text) else { return };
     for username in [None, Some("u")] {
-        let subject = Subject { username, client_id: "c", conditional: &[] };
-        let origin = ClientOrigin { address: "10.0.0.1".parse().ok(), certificate: Some("a b".into()) };
+        let subject = AclSubject { username, client_id: "c", conditional: &[] };
+        let origin =
+            ClientConnectionInfo { address: "10.0.0.1".parse().ok(), certificate: Some("a b".into()) };
         let conditional = acl.conditional(subject, &["r".into()], Some(&origin));
-        let subject = Subject { conditional: &conditional, ..subject };
+        let subject = AclSubject { conditional: &conditional, ..subject };
         for name in ["a", "a/b", "c/u"] {
             let (topic, filter) =
                 (Topic::new(name).expect("a topic"), TopicFilter::parse(name).expect("a filter"));
-            let _ = acl.check_publish(subject, topic, Actions::publish(1, true));
+            let _ = acl.check_publish(subject, topic, TopicActionSet::publish(1, true));
             assert_eq!(
                 acl.check_delivery(subject, topic, &filter, 1).is_ok(),
                 acl.check_subscribe(subject, &filter, 1, usize::MAX).is_ok(),

@@ -66,7 +66,7 @@ pub struct HttpClient {
 
 /// The limits of a request.
 #[derive(Clone, Copy, Debug)]
-pub struct RequestLimits {
+pub struct HttpRequestLimits {
     /// Longest time from the request to the end of the answer.
     pub time: Duration,
     /// Longest answer in bytes.
@@ -75,7 +75,7 @@ pub struct RequestLimits {
 
 /// The answer of a service with a status of 200 to 299.
 #[derive(Debug)]
-pub struct HttpAnswer {
+pub struct HttpSuccessResponse {
     /// The status.
     pub status: u16,
     /// The body.
@@ -154,8 +154,8 @@ impl HttpClient {
     pub async fn get(
         &self,
         service: &ServiceEndpoint,
-        limits: RequestLimits,
-    ) -> Result<HttpAnswer, HttpError> {
+        limits: HttpRequestLimits,
+    ) -> Result<HttpSuccessResponse, HttpError> {
         self.request(Method::GET, service, Bytes::new(), limits).await
     }
 
@@ -164,8 +164,8 @@ impl HttpClient {
         &self,
         service: &ServiceEndpoint,
         json: Vec<u8>,
-        limits: RequestLimits,
-    ) -> Result<HttpAnswer, HttpError> {
+        limits: HttpRequestLimits,
+    ) -> Result<HttpSuccessResponse, HttpError> {
         self.request(Method::POST, service, json.into(), limits).await
     }
 
@@ -174,8 +174,8 @@ impl HttpClient {
         method: Method,
         service: &ServiceEndpoint,
         body: Bytes,
-        limits: RequestLimits,
-    ) -> Result<HttpAnswer, HttpError> {
+        limits: HttpRequestLimits,
+    ) -> Result<HttpSuccessResponse, HttpError> {
         let response = self.send(method, &service.url, &service.headers.0, body);
         let answer = async { read(response.await?, limits.length).await };
         timeout(limits.time, answer).await.unwrap_or(Err(HttpError::Timeout))
@@ -232,7 +232,7 @@ impl HttpClient {
 }
 
 /// Reads an answer. The body is read with every status, because the connection can only be kept then.
-async fn read(response: Response<Incoming>, length_max: usize) -> Result<HttpAnswer, HttpError> {
+async fn read(response: Response<Incoming>, length_max: usize) -> Result<HttpSuccessResponse, HttpError> {
     let (head, body) = response.into_parts();
     let body = read_body(body, length_max).await;
     if !head.status.is_success() {
@@ -241,7 +241,7 @@ async fn read(response: Response<Incoming>, length_max: usize) -> Result<HttpAns
     let header = |name| head.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let media_type = header(CONTENT_TYPE).split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
     let max_age = max_age(header(CACHE_CONTROL));
-    Ok(HttpAnswer { status: head.status.as_u16(), body: body?, media_type, max_age })
+    Ok(HttpSuccessResponse { status: head.status.as_u16(), body: body?, media_type, max_age })
 }
 
 /// Reads a body of at most `length_max` bytes.
@@ -361,7 +361,7 @@ mod tests {
 
     #[tokio::test]
     async fn answers_are_limited_and_connections_kept() {
-        let limits = RequestLimits { time: Duration::from_secs(10), length: 10 };
+        let limits = HttpRequestLimits { time: Duration::from_secs(10), length: 10 };
         let ok = |body: &str| {
             format!(
                 "HTTP/1.1 200 OK\r\nCache-Control: public, max-age=7\r\nContent-Length: {}\r\n\r\n{body}",
@@ -381,7 +381,7 @@ mod tests {
         assert!(matches!(client.get(&url, limits).await, Err(HttpError::TooLong)));
 
         let silent = service(vec![String::new()]);
-        let hurried = RequestLimits { time: Duration::from_millis(50), ..limits };
+        let hurried = HttpRequestLimits { time: Duration::from_millis(50), ..limits };
         assert!(matches!(client.get(&silent, hurried).await, Err(HttpError::Timeout)));
     }
 

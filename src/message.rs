@@ -17,13 +17,15 @@ use smol_str::SmolStr;
 
 use crate::codec::packet::{Properties, PropertySet, QoS};
 use crate::topic::{Topic, discouraged_character};
-pub use carried::CarriedProperties;
+pub use carried::ForwardedProperties;
 #[cfg(test)]
 pub(crate) use delivery_token::tests::OtherNode;
-pub use delivery_token::{DeliveryToken, PortableToken, ShareOutcome, StoredJob, TokenOrigin};
-pub use in_block::{BLOCK_MESSAGES_MAX, BLOCK_NAME_BITS, InBlock};
-pub use lease::{JobFailure, LeaseId};
-pub use on_disk::{DeletableMessages, OnDisk};
+pub use delivery_token::{
+    DeliveryToken, DeliveryTokenOrigin, PortableDeliveryToken, SharedDeliveryOutcome, StoredGroupBacklogEntry,
+};
+pub use in_block::{BLOCK_MESSAGES_MAX, BLOCK_NAME_BITS, MessageBlockPosition};
+pub use lease::{JobFailure, JobLeaseId};
+pub use on_disk::{DeletableMessages, MessageDiskCopySlot};
 
 /// Payloads of at least this many bytes are shared instead of copied.
 pub const SHARED_PAYLOAD_MIN: usize = 2048;
@@ -88,8 +90,8 @@ impl<'a> ApplicationMessage<'a> {
             expires_at: self.expires_at,
             publish: None,
             taken_at: None,
-            on_disk: OnDisk::default(),
-            in_block: InBlock::default(),
+            on_disk: MessageDiskCopySlot::default(),
+            in_block: MessageBlockPosition::default(),
         }
     }
 }
@@ -124,10 +126,10 @@ pub struct Message {
     pub taken_at: Option<Instant>,
     /// The copy on disk. All sessions with the message share it.
     #[doc(hidden)]
-    pub on_disk: OnDisk,
+    pub on_disk: MessageDiskCopySlot,
     /// The place of its body in a block.
     #[doc(hidden)]
-    pub in_block: InBlock,
+    pub in_block: MessageBlockPosition,
 }
 
 /// A message in a form that can be sent to another node. It has the rest of the expiry interval instead of a time.
@@ -248,8 +250,8 @@ impl PortableMessage {
             expires_at,
             publish: self.publish,
             taken_at: Some(now),
-            on_disk: OnDisk::default(),
-            in_block: InBlock::default(),
+            on_disk: MessageDiskCopySlot::default(),
+            in_block: MessageBlockPosition::default(),
         })
     }
 }
@@ -322,8 +324,8 @@ impl Message {
             expires_at: None,
             publish: None,
             taken_at: Some(now),
-            on_disk: OnDisk::default(),
-            in_block: InBlock::default(),
+            on_disk: MessageDiskCopySlot::default(),
+            in_block: MessageBlockPosition::default(),
         }
     }
 
@@ -382,7 +384,7 @@ impl Message {
 
     /// Returns a copy that has only this value for a user property, or none. It is not stored anywhere yet.
     pub(crate) fn with_user_property(&self, name: &str, value: Option<&str>) -> Message {
-        let mut copy = Message { in_block: InBlock::default(), ..self.clone() };
+        let mut copy = Message { in_block: MessageBlockPosition::default(), ..self.clone() };
         let all = &mut copy.properties.get_or_insert_default().user_properties;
         all.retain(|(key, _)| **key != *name);
         all.extend(value.map(|value| (name.into(), value.into())));

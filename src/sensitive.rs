@@ -44,7 +44,7 @@ pub struct Sensitive(String);
 
 /// The reader of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Audience {
+pub enum RedactionAudience {
     /// An admin, or the program that embeds the node. It may see payloads and secrets.
     Admin,
     /// Anybody else.
@@ -63,10 +63,10 @@ impl Sensitive {
     }
 
     /// Returns an error as this reader may see it.
-    pub fn error_for(self, audience: Audience) -> String {
+    pub fn error_for(self, audience: RedactionAudience) -> String {
         match audience {
-            Audience::Admin => self.0,
-            Audience::Public => self.error_summary(),
+            RedactionAudience::Admin => self.0,
+            RedactionAudience::Public => self.error_summary(),
         }
     }
 

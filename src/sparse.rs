@@ -3,17 +3,17 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Deref;
 
-/// A value that is allocated at its first change. Until then it reads as [`Empty::EMPTY`].
+/// A value that is allocated at its first change. Until then it reads as [`ConstDefault::EMPTY`].
 #[derive(Clone, Debug, Default)]
-pub struct Sparse<T>(Option<Box<T>>);
+pub struct BoxOnWrite<T>(Option<Box<T>>);
 
 /// A type whose default value is a constant.
-pub trait Empty: Default + 'static {
+pub trait ConstDefault: Default + 'static {
     /// The default value.
     const EMPTY: &'static Self;
 }
 
-impl<T: Empty> Sparse<T> {
+impl<T: ConstDefault> BoxOnWrite<T> {
     /// Returns the value for adding to it. Allocates it if necessary.
     #[inline]
     pub fn allocate(&mut self) -> &mut T {
@@ -32,7 +32,7 @@ impl<T: Empty> Sparse<T> {
     }
 }
 
-impl<T: Empty> Deref for Sparse<T> {
+impl<T: ConstDefault> Deref for BoxOnWrite<T> {
     type Target = T;
 
     #[inline]
@@ -41,22 +41,22 @@ impl<T: Empty> Deref for Sparse<T> {
     }
 }
 
-impl<A, T: FromIterator<A>> FromIterator<A> for Sparse<T> {
-    fn from_iter<I: IntoIterator<Item = A>>(items: I) -> Sparse<T> {
+impl<A, T: FromIterator<A>> FromIterator<A> for BoxOnWrite<T> {
+    fn from_iter<I: IntoIterator<Item = A>>(items: I) -> BoxOnWrite<T> {
         let mut items = items.into_iter().peekable();
-        Sparse(items.peek().is_some().then(|| Box::new(items.collect())))
+        BoxOnWrite(items.peek().is_some().then(|| Box::new(items.collect())))
     }
 }
 
-impl<A: 'static> Empty for Vec<A> {
+impl<A: 'static> ConstDefault for Vec<A> {
     const EMPTY: &'static Self = &Vec::new();
 }
 
-impl<A: 'static> Empty for VecDeque<A> {
+impl<A: 'static> ConstDefault for VecDeque<A> {
     const EMPTY: &'static Self = &VecDeque::new();
 }
 
-impl<A: 'static> Empty for BTreeSet<A> {
+impl<A: 'static> ConstDefault for BTreeSet<A> {
     const EMPTY: &'static Self = &BTreeSet::new();
 }
 
@@ -66,12 +66,12 @@ mod tests {
 
     #[test]
     fn only_a_value_with_content_is_allocated() {
-        let mut numbers: Sparse<Vec<u8>> = (0..0).collect();
+        let mut numbers: BoxOnWrite<Vec<u8>> = (0..0).collect();
         assert!(numbers.is_empty() && numbers.if_allocated().is_none());
         numbers.allocate().push(7);
         assert_eq!(*numbers, [7]);
         assert_eq!(numbers.take(), [7]);
         assert!(numbers.if_allocated().is_none());
-        assert_eq!(*(1..3).collect::<Sparse<Vec<u8>>>(), [1, 2]);
+        assert_eq!(*(1..3).collect::<BoxOnWrite<Vec<u8>>>(), [1, 2]);
     }
 }

@@ -7,7 +7,7 @@ use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The stable sorts of a slice.
-pub trait ThinSort<T> {
+pub trait SmallCodeSort<T> {
     /// Like [`slice::sort_by`].
     fn thin_sort_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering);
 
@@ -25,7 +25,7 @@ pub trait ThinSort<T> {
     }
 }
 
-impl<T> ThinSort<T> for [T] {
+impl<T> SmallCodeSort<T> for [T] {
     fn thin_sort_by(&mut self, mut compare: impl FnMut(&T, &T) -> Ordering) {
         let order = sorted_indices(self.len(), &mut |one, other| compare(&self[one], &self[other]));
         permute(order, &mut |one, other| self.swap(one, other));
@@ -54,7 +54,7 @@ fn permute(mut order: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
 }
 
 /// [`Iterator::collect`] for B-trees.
-pub trait ThinCollect: Iterator + Sized {
+pub trait CollectBTree: Iterator + Sized {
     /// Returns the pairs as a map. The last value of a key counts.
     fn collect_map<K: Ord, V>(self) -> BTreeMap<K, V>
     where
@@ -80,7 +80,7 @@ pub trait ThinCollect: Iterator + Sized {
     }
 }
 
-impl<I: Iterator> ThinCollect for I {}
+impl<I: Iterator> CollectBTree for I {}
 
 #[cfg(test)]
 mod tests {

@@ -122,13 +122,13 @@ pub(crate) struct ByteSize(pub usize);
 
 /// A duration in a table: `"7d"`. A number without a unit is refused, as in settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct TimeSpan(pub Duration);
+pub(crate) struct ConfigDuration(pub Duration);
 
-impl TimeSpan {
+impl ConfigDuration {
     /// Returns the duration that a table has in `key`, or as a number in `key` with the suffix `_secs`.
     pub(crate) fn or_secs(
         key: &str,
-        span: Option<TimeSpan>,
+        span: Option<ConfigDuration>,
         secs: Option<u64>,
     ) -> Result<Option<Duration>, String> {
         match (span, secs) {
@@ -147,9 +147,9 @@ impl<'de> Deserialize<'de> for ByteSize {
     }
 }
 
-impl<'de> Deserialize<'de> for TimeSpan {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<TimeSpan, D::Error> {
-        deserializer.deserialize_any(Unit::Millis).map(Duration::from_millis).map(TimeSpan)
+impl<'de> Deserialize<'de> for ConfigDuration {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<ConfigDuration, D::Error> {
+        deserializer.deserialize_any(Unit::Millis).map(Duration::from_millis).map(ConfigDuration)
     }
 }
 

@@ -14,7 +14,7 @@ use crate::hash::{LaneKey, SetHash};
 use crate::head::Head;
 use crate::history::RemoveHistory;
 use dot_map::DotMap;
-use staging::Staged;
+use staging::StagedLaneChanges;
 
 /// The limits of a copy of a lane.
 #[derive(Clone, Copy, Debug)]
@@ -51,9 +51,9 @@ pub struct Lane {
     bytes: usize,
     history: RemoveHistory,
     limits: LaneLimits,
-    staged: Option<Box<Staged>>,
+    staged: Option<Box<StagedLaneChanges>>,
     doubt: Option<LaneDivergence>,
-    turns: turns::Turns,
+    turns: turns::LaneVisibility,
 }
 
 /// This copy was found to differ from the owner's lane at the same sequence number. The variant says what to request
@@ -277,7 +277,7 @@ impl Lane {
                 // Two transfers at a time would undo each other, so the first one goes on.
                 return Outcome::Duplicate;
             }
-            self.staged = Some(Box::new(Staged::new(frontier, held)));
+            self.staged = Some(Box::new(StagedLaneChanges::new(frontier, held)));
         }
         let Some(mut staged) = self.staged.take() else { return Outcome::Duplicate };
         staged.add(&self.elements, interval);
@@ -294,7 +294,7 @@ impl Lane {
     }
 
     /// Returns whether the lane would exceed its limits together with the staged pieces.
-    fn is_too_large(&self, staged: &Staged) -> bool {
+    fn is_too_large(&self, staged: &StagedLaneChanges) -> bool {
         let elements = self.elements.len() + staged.added.len();
         let bytes = self.bytes + staged.added_bytes;
         // The removed elements are measured only if they can make the difference.
@@ -306,7 +306,7 @@ impl Lane {
     }
 
     /// Makes the staged pieces the state at `seq`, provided that the hash then equals the owner's.
-    fn commit(&mut self, staged: Staged, seq: u64, expected: SetHash) -> Outcome {
+    fn commit(&mut self, staged: StagedLaneChanges, seq: u64, expected: SetHash) -> Outcome {
         let mut hash = self.hash;
         for dot in &staged.removed {
             if let Some(element) = self.elements.get(*dot) {

@@ -70,23 +70,23 @@ impl Mesh {
 
 /// Returns the nodes that `me` links to in the grid of itself and `others`.
 pub fn neighbours(me: &NodeName, others: &BTreeSet<&NodeName>) -> BTreeSet<NodeName> {
-    let grid = Grid::of(others.len() + 1);
+    let grid = MeshGridSize::of(others.len() + 1);
     let mine = grid.position(me);
     let mut taken = vec![false; grid.rows as usize * grid.columns as usize];
-    let mut is_taken = |position: GridPosition, take: bool| {
+    let mut is_taken = |position: MeshGridPosition, take: bool| {
         let crossing = &mut taken[(position.row * grid.columns + position.column) as usize];
         *crossing |= take;
         *crossing
     };
-    let positions: Vec<(&NodeName, GridPosition)> =
+    let positions: Vec<(&NodeName, MeshGridPosition)> =
         others.iter().map(|name| (*name, grid.position(name))).collect();
     for (_, position) in &positions {
         is_taken(*position, true);
     }
     let linked = positions.into_iter().filter(|(_, theirs)| {
         let crossings = [
-            GridPosition { row: mine.row, column: theirs.column },
-            GridPosition { row: theirs.row, column: mine.column },
+            MeshGridPosition { row: mine.row, column: theirs.column },
+            MeshGridPosition { row: theirs.row, column: mine.column },
         ];
         mine.row == theirs.row
             || mine.column == theirs.column
@@ -97,30 +97,30 @@ pub fn neighbours(me: &NodeName, others: &BTreeSet<&NodeName>) -> BTreeSet<NodeN
 
 /// The size of the grid. Rows and columns only grow with the number of nodes.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Grid {
+struct MeshGridSize {
     rows: u32,
     columns: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct GridPosition {
+struct MeshGridPosition {
     row: u32,
     column: u32,
 }
 
-impl Grid {
-    fn of(nodes: usize) -> Grid {
+impl MeshGridSize {
+    fn of(nodes: usize) -> MeshGridSize {
         let crossings = (nodes / PER_CROSSING).max(1) as u32;
         let rows = crossings.isqrt();
-        Grid { rows, columns: if crossings >= rows * (rows + 1) { rows + 1 } else { rows } }
+        MeshGridSize { rows, columns: if crossings >= rows * (rows + 1) { rows + 1 } else { rows } }
     }
 
-    fn position(self, name: &NodeName) -> GridPosition {
+    fn position(self, name: &NodeName) -> MeshGridPosition {
         // Both hashes are fixed by their papers, so nodes on different machines and versions agree.
         let mut hasher = SipHasher13::new();
         hasher.write(name.as_str().as_bytes());
         let hash = hasher.finish128();
-        GridPosition { row: bucket(hash.h1, self.rows), column: bucket(hash.h2, self.columns) }
+        MeshGridPosition { row: bucket(hash.h1, self.rows), column: bucket(hash.h2, self.columns) }
     }
 }
 

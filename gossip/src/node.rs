@@ -52,18 +52,18 @@ use crate::lane::Lane;
 use crate::link_graph::LinkGraph;
 use crate::mesh::Mesh;
 use crate::message::{Digest, Hello, Message, MessageError};
-use crate::registers::{Orphans, Registers};
+use crate::registers::{Orphans, StampedSetIndex};
 use crate::set::ReplicatedSet;
 use crate::stamp::HybridClock;
 use beat::BeatState;
-use departed::{Departed, RevokedIncarnations};
+use departed::{DepartedIncarnations, RevokedIncarnations};
 pub use far::FarMessage;
 use members::MemberRecord;
 use push::LanePushes;
 pub use registers::Written;
-use repair::{EarlyDeltas, Repair};
-use settlement::SetSettlement;
-use slot::{MemberSlot, MemberSlots, Versions};
+use repair::{EarlyDeltas, LaneRepair};
+use settlement::SetChangeAckTracker;
+use slot::{MemberSlot, MemberSlots, PeerAppliedSequences};
 pub use status::{LaneStatus, LinkState, MemberStatus};
 pub use wan_links::LineSets;
 
@@ -89,11 +89,11 @@ pub struct Node {
     withdrawals: Option<turns::Withdrawals>,
     sets: Vec<ReplicatedSet>,
     /// The winners of stamped sets, by set; `None` for plain sets.
-    registers: Vec<Option<Registers>>,
+    registers: Vec<Option<StampedSetIndex>>,
     clock: HybridClock,
     members: BTreeMap<IncarnationId, MemberRecord>,
     slots: MemberSlots,
-    departed: Departed,
+    departed: DepartedIncarnations,
     revoked: RevokedIncarnations,
     /// Whether the application was asked to restart the lane, so that it is asked once.
     restart_asked: bool,
@@ -115,9 +115,9 @@ pub struct Node {
     last_tick: (Instant, Instant),
     /// The link reports that peers have got, and the order in which peers get digests.
     beat_state: BeatState,
-    repairs: BTreeMap<(SetId, IncarnationId), Repair>,
+    repairs: BTreeMap<(SetId, IncarnationId), LaneRepair>,
     early_deltas: EarlyDeltas,
-    settlement: Vec<SetSettlement>,
+    settlement: Vec<SetChangeAckTracker>,
     outbox: VecDeque<(IncarnationId, PendingMessage)>,
     events: VecDeque<Event>,
     counters: Counters,
@@ -169,7 +169,7 @@ impl SetSpec {
 /// The state of the link to a peer.
 struct LinkSync {
     /// The state that the peer has applied.
-    applied: Versions,
+    applied: PeerAppliedSequences,
     /// Lanes that this node pushes to the peer.
     pushes: BTreeMap<MemberSlot, LanePushes>,
     /// Requests of the peer that are not answered yet, the newest of each lane.
@@ -210,7 +210,7 @@ impl Node {
                 SetKind::Plain => (ReplicatedSet::new(id, spec.name, me.clone(), config.lane), None),
                 SetKind::Stamped(orphans) => {
                     let set = ReplicatedSet::unindexed(id, spec.name, me.clone(), config.lane);
-                    let registers = Registers::new(&set, orphans);
+                    let registers = StampedSetIndex::new(&set, orphans);
                     (set, Some(registers))
                 }
             }
@@ -219,11 +219,11 @@ impl Node {
         Node {
             registers,
             clock: HybridClock::default(),
-            settlement: sets.iter().map(|_| SetSettlement::default()).collect(),
+            settlement: sets.iter().map(|_| SetChangeAckTracker::default()).collect(),
             sets,
             members: BTreeMap::new(),
             slots: MemberSlots::default(),
-            departed: Departed::new(config.max_departed),
+            departed: DepartedIncarnations::new(config.max_departed),
             revoked: RevokedIncarnations::default(),
             restart_asked: false,
             links: BTreeMap::new(),
@@ -396,7 +396,7 @@ impl Node {
         }
         let link = LinkSync {
             told,
-            applied: Versions::new(self.sets.len(), &self.slots),
+            applied: PeerAppliedSequences::new(self.sets.len(), &self.slots),
             pushes: BTreeMap::new(),
             asked: BTreeMap::new(),
             acks: BTreeSet::new(),
@@ -548,7 +548,7 @@ impl Node {
 
     /// Returns when the next work is due that is not periodic.
     fn next_deadline(&self) -> Option<Instant> {
-        let settling = self.settlement.iter().filter_map(SetSettlement::next_check);
+        let settling = self.settlement.iter().filter_map(SetChangeAckTracker::next_check);
         let repairs = self.repairs.values().map(|repair| repair.due);
         let other = self.next_flush.into_iter().chain(self.next_upkeep()).chain(self.next_turn());
         settling.chain(repairs).chain(other).min()

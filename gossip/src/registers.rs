@@ -21,7 +21,7 @@ use crate::incarnation_id::{Incarnation, IncarnationId};
 use crate::lane::{Change, Lane};
 use crate::set::ReplicatedSet;
 use crate::stamp::{HybridClock, Stamp};
-use adoption::Orphan;
+use adoption::OrphanedEntry;
 pub(crate) use tombstones::TombstoneExpiry;
 use tombstones::Tombstones;
 
@@ -56,7 +56,7 @@ impl Winner {
 pub(crate) type WinnerCallback<'a> = &'a mut dyn FnMut(Option<Winner>, Option<Winner>);
 
 /// The index and the maintenance state of a stamped set.
-pub(crate) struct Registers {
+pub(crate) struct StampedSetIndex {
     key: LaneKey,
     policy: Orphans,
     /// All entries of all lanes and all orphans, by the hash of the key. It holds no keys, because those are in the
@@ -64,7 +64,7 @@ pub(crate) struct Registers {
     locations: HashTable<EntryLocation>,
     /// The owner of the copy that each slot stands for, beginning with [`FIRST_COPY`].
     slots: Vec<Option<IncarnationId>>,
-    orphans: BTreeMap<u64, Orphan>,
+    orphans: BTreeMap<u64, OrphanedEntry>,
     next_orphan: u64,
     adoption_cursor: u64,
     next_adoption: Option<Instant>,
@@ -120,7 +120,7 @@ impl<'a> RankedEntry<'a> {
         Some(RankedEntry { location, element, stamp, writer, owner: Some(owner), header, orphaned_by: None })
     }
 
-    fn of_orphan(location: EntryLocation, orphan: &'a Orphan) -> Option<RankedEntry<'a>> {
+    fn of_orphan(location: EntryLocation, orphan: &'a OrphanedEntry) -> Option<RankedEntry<'a>> {
         let header = EntryHeader::read(&orphan.element)?;
         let writer = (orphan.writer.name.as_str(), orphan.writer.incarnation);
         let (element, stamp) = (&orphan.element, header.stamp);
@@ -151,9 +151,9 @@ impl<'a> RankedEntry<'a> {
     }
 }
 
-impl Registers {
-    pub fn new(set: &ReplicatedSet, policy: Orphans) -> Registers {
-        Registers {
+impl StampedSetIndex {
+    pub fn new(set: &ReplicatedSet, policy: Orphans) -> StampedSetIndex {
+        StampedSetIndex {
             // Any key will do, because the hashes never leave this node.
             key: LaneKey::new(set.me(), set.name()),
             policy,
@@ -337,7 +337,10 @@ impl Registers {
             match self.policy {
                 Orphans::Adopted => {
                     let writer = gone.header.writer(incarnation_id);
-                    self.orphan(hash, Orphan { element, writer, lane: incarnation_id.clone(), since: now });
+                    self.orphan(
+                        hash,
+                        OrphanedEntry { element, writer, lane: incarnation_id.clone(), since: now },
+                    );
                 }
                 Orphans::Dropped => {
                     let (before, after) = (gone.winner(), rest.and_then(|rest| rest.winner()));

@@ -14,18 +14,18 @@ use ring::digest;
 use smallvec::SmallVec;
 use smol_str::SmolStr;
 
-use super::actions::Actions;
-use super::origin::ClientOrigin;
-use super::pattern::{Subject, has_names};
+use super::actions::TopicActionSet;
+use super::origin::ClientConnectionInfo;
+use super::pattern::{AclSubject, has_names};
 use super::rule_filter::as_topic;
-use super::rule_set::{AccessRuleSet, Roots};
+use super::rule_set::{AccessRuleSet, AclIndexRoots};
 use crate::topic::{NodeId, Topic, TopicFilter};
 use conditional::ConditionalRules;
-use file::{AclRule, RuleClients, RuleOrder};
+use file::{AclRule, AclRulePrecedence, RuleClients};
 use index::{AclIndex, AclLineNumber};
 
-pub use file::{AclError, AclFault, is_role_name, is_well_worded};
-pub(super) use file::{Effect, Permission, permission};
+pub use file::{AclError, AclLineError, is_role_name, is_well_worded};
+pub(super) use file::{AclRuleEffect, AclTopicPermission, permission};
 
 /// The rules of an ACL file. An action that no rule allows is denied. A rule that denies an action beats all rules that
 /// allow it, in any order. With the line `order first-match`, the first rule that matches decides instead.
@@ -44,10 +44,10 @@ pub(super) use file::{Effect, Permission, permission};
 #[derive(Default)]
 pub struct Acl {
     index: AclIndex,
-    everyone: Roots,
-    anonymous: Roots,
-    users: HashMap<Box<str>, Roots>,
-    clients: HashMap<Box<str>, Roots>,
+    everyone: AclIndexRoots,
+    anonymous: AclIndexRoots,
+    users: HashMap<Box<str>, AclIndexRoots>,
+    clients: HashMap<Box<str>, AclIndexRoots>,
     superusers: HashSet<Box<str>>,
     conditional: ConditionalRules,
     /// The first `topic` line with `%c` or `%u`.
@@ -58,7 +58,7 @@ pub struct Acl {
 
 /// The reason why the rules do not allow an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Refusal {
+pub enum AclRefusal {
     /// A rule denies it.
     #[error("line {0} of the ACL file denies it")]
     Denied(u32),
@@ -97,16 +97,18 @@ pub enum Refusal {
     NotGranted,
 }
 
-impl Refusal {
+impl AclRefusal {
     /// Returns whether a subscription is refused for this reason, even if those that are wider than the rules are not.
     pub fn refuses_subscription(self) -> bool {
-        matches!(self, Refusal::Disconnected(_) | Refusal::FilterDenied(_) | Refusal::FilterDeniedByToken)
-            || self.ends_subscription()
+        matches!(
+            self,
+            AclRefusal::Disconnected(_) | AclRefusal::FilterDenied(_) | AclRefusal::FilterDeniedByToken
+        ) || self.ends_subscription()
     }
 
     /// Returns whether a subscription that exists ends for this reason, whatever the settings say.
     pub fn ends_subscription(self) -> bool {
-        matches!(self, Refusal::PartOfQueue | Refusal::NotGranted)
+        matches!(self, AclRefusal::PartOfQueue | AclRefusal::NotGranted)
     }
 }
 
@@ -148,7 +150,7 @@ impl Acl {
 
     /// Returns whether there is no rule at all.
     pub fn is_empty(&self) -> bool {
-        let has_none = |roots: &Roots| roots.allows.is_none() && roots.denies.is_none();
+        let has_none = |roots: &AclIndexRoots| roots.allows.is_none() && roots.denies.is_none();
         has_none(&self.everyone)
             && has_none(&self.anonymous)
             && self.users.is_empty()
@@ -183,13 +185,13 @@ impl Acl {
         !self.conditional.is_empty()
     }
 
-    /// Returns the rules with conditions that apply to a client with these roles and this connection, for [`Subject::conditional`].
+    /// Returns the rules with conditions that apply to a client with these roles and this connection, for [`AclSubject::conditional`].
     /// `None` stands for a client that is away.
     pub fn conditional(
         &self,
-        subject: Subject<'_>,
+        subject: AclSubject<'_>,
         roles: &[SmolStr],
-        origin: Option<&ClientOrigin>,
+        origin: Option<&ClientConnectionInfo>,
     ) -> Box<[AccessRuleSet]> {
         self.conditional.find(subject, roles, origin)
     }
@@ -202,28 +204,28 @@ impl Acl {
     /// Checks whether this client may publish to the topic in this way.
     pub fn check_publish(
         &self,
-        subject: Subject<'_>,
+        subject: AclSubject<'_>,
         topic: Topic<'_>,
-        publish: Actions,
-    ) -> Result<(), Refusal> {
+        publish: TopicActionSet,
+    ) -> Result<(), AclRefusal> {
         self.check(subject, publish, topic, None)
     }
 
     /// Checks whether a message of the topic may be delivered to this client, whatever its subscription is. Rules with
     /// `eq` do not count, and rules for any QoS do.
-    pub fn check_read(&self, subject: Subject<'_>, topic: Topic<'_>) -> Result<(), Refusal> {
-        self.check(subject, Actions::READ, topic, None)
+    pub fn check_read(&self, subject: AclSubject<'_>, topic: Topic<'_>) -> Result<(), AclRefusal> {
+        self.check(subject, TopicActionSet::READ, topic, None)
     }
 
     /// Checks whether a subscription with this filter and QoS may bring this client a message of the topic.
     pub fn check_delivery(
         &self,
-        subject: Subject<'_>,
+        subject: AclSubject<'_>,
         topic: Topic<'_>,
         filter: &TopicFilter,
         qos: u8,
-    ) -> Result<(), Refusal> {
-        self.check(subject, Actions::read(qos), topic, Some(filter))
+    ) -> Result<(), AclRefusal> {
+        self.check(subject, TopicActionSet::read(qos), topic, Some(filter))
     }
 
     /// Checks whether this client may read everything that a subscription with this QoS brings: a rule allows all topics
@@ -233,15 +235,15 @@ impl Acl {
     /// and the answer is no.
     pub fn check_subscribe(
         &self,
-        subject: Subject<'_>,
+        subject: AclSubject<'_>,
         filter: &TopicFilter,
         qos: u8,
         looks_max: usize,
-    ) -> Result<(), Refusal> {
-        let is_allowed = self.first_allow(subject, Actions::read(qos), filter.as_str(), Some(filter))
+    ) -> Result<(), AclRefusal> {
+        let is_allowed = self.first_allow(subject, TopicActionSet::read(qos), filter.as_str(), Some(filter))
             != AclLineNumber::NONE;
         match self.check_denies(subject, filter, qos, looks_max) {
-            Ok(()) | Err(Refusal::TooWide) if !is_allowed => Err(Refusal::NotAllowed),
+            Ok(()) | Err(AclRefusal::TooWide) if !is_allowed => Err(AclRefusal::NotAllowed),
             checked => checked,
         }
     }
@@ -249,30 +251,30 @@ impl Acl {
     /// Checks that no rule denies this client a part of what a subscription brings. Gives up after `looks_max` rules.
     pub(super) fn check_denies(
         &self,
-        subject: Subject<'_>,
+        subject: AclSubject<'_>,
         filter: &TopicFilter,
         qos: u8,
         looks_max: usize,
-    ) -> Result<(), Refusal> {
-        let action = Actions::read(qos);
+    ) -> Result<(), AclRefusal> {
+        let action = TopicActionSet::read(qos);
         let end = self.end_of_denials(self.first_allow(subject, action, filter.as_str(), Some(filter)));
         self.check_covering_denials(subject, action, filter.as_str(), Some(filter), end)?;
         let denies = self.roots(subject, action, |roots| roots.denies);
         match self.index.overlapping_denial(&denies, subject, filter, end, looks_max) {
             Some(AclLineNumber::NONE) => Ok(()),
-            Some(AclLineNumber(line)) => Err(Refusal::Denied(line)),
-            None => Err(Refusal::TooWide),
+            Some(AclLineNumber(line)) => Err(AclRefusal::Denied(line)),
+            None => Err(AclRefusal::TooWide),
         }
     }
 
     /// Checks an action on a topic. `subscription` is the filter that brings the message, if it is read.
     pub(super) fn check(
         &self,
-        subject: Subject<'_>,
-        action: Actions,
+        subject: AclSubject<'_>,
+        action: TopicActionSet,
         topic: Topic<'_>,
         subscription: Option<&TopicFilter>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), AclRefusal> {
         let allow = self.first_allow(subject, action, topic.as_str(), subscription);
         self.check_covering_denials(
             subject,
@@ -281,14 +283,14 @@ impl Acl {
             subscription,
             self.end_of_denials(allow),
         )?;
-        if allow == AclLineNumber::NONE { Err(Refusal::NotAllowed) } else { Ok(()) }
+        if allow == AclLineNumber::NONE { Err(AclRefusal::NotAllowed) } else { Ok(()) }
     }
 
     /// Returns the first rule that allows the action for all of `wanted`, which is a topic or a filter.
     fn first_allow(
         &self,
-        subject: Subject<'_>,
-        action: Actions,
+        subject: AclSubject<'_>,
+        action: TopicActionSet,
         wanted: &str,
         subscription: Option<&TopicFilter>,
     ) -> AclLineNumber {
@@ -307,20 +309,20 @@ impl Acl {
     /// Returns the line before which denials beat the rule in the line `allow`.
     fn end_of_denials(&self, allow: AclLineNumber) -> AclLineNumber {
         match self.index.order {
-            RuleOrder::DenialWins => AclLineNumber::NONE,
-            RuleOrder::FirstMatch => allow,
+            AclRulePrecedence::DenialWins => AclLineNumber::NONE,
+            AclRulePrecedence::FirstMatch => allow,
         }
     }
 
     /// Checks that no rule before the line `end` denies the action for all of `wanted`, which is a topic or a filter.
     fn check_covering_denials(
         &self,
-        subject: Subject<'_>,
-        action: Actions,
+        subject: AclSubject<'_>,
+        action: TopicActionSet,
         wanted: &str,
         subscription: Option<&TopicFilter>,
         end: AclLineNumber,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), AclRefusal> {
         let denies = self.roots(subject, action, |roots| roots.denies);
         let denial = self.index.covering_denial(&denies, subject, wanted);
         if denial < end {
@@ -329,12 +331,12 @@ impl Acl {
             let roots: SmallVec<[NodeId; 4]> = sets.filter_map(|set| set.roots.denies).collect();
             let disconnect = self.index.covering_denial(&roots, subject, wanted);
             if disconnect != AclLineNumber::NONE && disconnect <= self.end_of_denials(denial) {
-                return Err(Refusal::Disconnected(disconnect.0));
+                return Err(AclRefusal::Disconnected(disconnect.0));
             }
         }
         match subscription.map_or(AclLineNumber::NONE, |filter| self.index.exact_denial(&denies, filter)) {
-            exact if exact < end => Err(Refusal::FilterDenied(exact.0)),
-            _ if denial < end => Err(Refusal::Denied(denial.0)),
+            exact if exact < end => Err(AclRefusal::FilterDenied(exact.0)),
+            _ if denial < end => Err(AclRefusal::Denied(denial.0)),
             _ => Ok(()),
         }
     }
@@ -342,9 +344,9 @@ impl Acl {
     /// Returns the roots of the rules that apply to an action of a client.
     fn roots(
         &self,
-        subject: Subject<'_>,
-        action: Actions,
-        of: impl Fn(&Roots) -> Option<NodeId>,
+        subject: AclSubject<'_>,
+        action: TopicActionSet,
+        of: impl Fn(&AclIndexRoots) -> Option<NodeId>,
     ) -> SmallVec<[NodeId; 4]> {
         let of_user = match subject.username {
             Some(name) => self.users.get(name),
@@ -365,7 +367,7 @@ impl Acl {
             return self.conditional.add(rule, |roots| index.add(roots, rule));
         }
         let roots = match rule.about {
-            RuleClients::User(name) if rule.effect == Effect::AllowAll => {
+            RuleClients::User(name) if rule.effect == AclRuleEffect::AllowAll => {
                 self.superusers.insert(name.into());
                 return;
             }

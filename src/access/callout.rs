@@ -19,21 +19,21 @@ use parking_lot::Mutex;
 use serde_json::json;
 use tokio::time::timeout;
 
-use super::identity::Grant;
-use super::password::fair_queue::QueuePlace;
-use super::pattern::Subject;
-use super::token_rules::TokenRules;
-use super::{Access, AccessVerdict, Authenticator, ClientCredentials, Denial, Identity};
+use super::identity::GrantedPermissions;
+use super::password::fair_queue::FairQueueSlot;
+use super::pattern::AclSubject;
+use super::token_rules::AclClaimRules;
+use super::{AccessControl, AccessVerdict, Authenticator, ClientCredentials, ConnectDenial, Identity};
 use crate::http_client::ServiceEndpoint;
 use crate::machine::clock;
-use cache::Cache;
-use reply::{ServiceDecision, ServiceReply};
+use cache::AuthnVerdictCache;
+use reply::{CalloutDecision, CalloutReply};
 use service::{CalloutService, ServiceUnavailable};
 
 /// Asks the service. Only the clients that it is asked about wait for it.
-pub struct Callout {
+pub struct AuthnCallout {
     service: CalloutService,
-    cache: Mutex<Cache>,
+    cache: Mutex<AuthnVerdictCache>,
 }
 
 /// The service's answer about a client.
@@ -56,22 +56,22 @@ struct PendingCredentials {
     peer: Option<IpAddr>,
 }
 
-impl Callout {
+impl AuthnCallout {
     /// Creates the authenticator for a service. An answer must arrive within `timeout`.
-    pub fn new(endpoint: ServiceEndpoint, timeout: Duration) -> Callout {
-        Callout { service: CalloutService::new(endpoint, "auth_url", timeout), cache: Mutex::default() }
+    pub fn new(endpoint: ServiceEndpoint, timeout: Duration) -> AuthnCallout {
+        AuthnCallout { service: CalloutService::new(endpoint, "auth_url", timeout), cache: Mutex::default() }
     }
 
     /// Returns the answer for a client. Returns `None` if the service is known to leave it to the next authenticator.
     /// At most `waiting_max` clients wait at a time.
     pub(super) fn check(
         self: &Arc<Self>,
-        access: &Arc<Access>,
+        access: &Arc<AccessControl>,
         credentials: ClientCredentials<'_>,
         waiting_max: usize,
     ) -> Option<AccessVerdict> {
         let Ok(password) = credentials.password.map(std::str::from_utf8).transpose() else {
-            return Some(AccessVerdict::Denied(Denial::WrongPassword)); // JSON has no place for it.
+            return Some(AccessVerdict::Denied(ConnectDenial::WrongPassword)); // JSON has no place for it.
         };
         let question = json!({
             "clientid": credentials.client_id,
@@ -86,7 +86,7 @@ impl Callout {
             Some(AuthnVerdict::Allow(identity))
                 if identity.ends_at().is_some_and(|at| at <= clock::wall()) => {}
             Some(AuthnVerdict::Allow(identity)) => return Some(AccessVerdict::Known(identity)),
-            Some(AuthnVerdict::Deny) => return Some(AccessVerdict::Denied(Denial::Service)),
+            Some(AuthnVerdict::Deny) => return Some(AccessVerdict::Denied(ConnectDenial::Service)),
             Some(AuthnVerdict::Ignore) => return None,
             None => {}
         }
@@ -94,13 +94,13 @@ impl Callout {
             return Some(AccessVerdict::Denied(self.no_turn()));
         };
         if !self.service.may_ask(now) {
-            return Some(AccessVerdict::Denied(Denial::NoService));
+            return Some(AccessVerdict::Denied(ConnectDenial::NoService));
         }
         let (callout, access, waiting) = (self.clone(), access.clone(), PendingCredentials::new(credentials));
         Some(AccessVerdict::Hashing(Box::pin(async move {
             match callout.ask(question, waiting.credentials(), place).await? {
                 AuthnVerdict::Allow(identity) => Ok(identity),
-                AuthnVerdict::Deny => Err(Denial::Service),
+                AuthnVerdict::Deny => Err(ConnectDenial::Service),
                 AuthnVerdict::Ignore => {
                     match access.check_after(Some(Authenticator::Http), waiting.credentials()) {
                         AccessVerdict::Known(identity) => Ok(identity),
@@ -113,8 +113,8 @@ impl Callout {
     }
 
     /// Returns the reason for a client that does not get its turn.
-    fn no_turn(&self) -> Denial {
-        if self.service.is_failing() { Denial::NoService } else { Denial::Busy }
+    fn no_turn(&self) -> ConnectDenial {
+        if self.service.is_failing() { ConnectDenial::NoService } else { ConnectDenial::Busy }
     }
 
     /// Asks the service when it is the client's turn.
@@ -122,16 +122,19 @@ impl Callout {
         &self,
         question: Vec<u8>,
         credentials: ClientCredentials<'_>,
-        place: QueuePlace,
-    ) -> Result<AuthnVerdict, Denial> {
+        place: FairQueueSlot,
+    ) -> Result<AuthnVerdict, ConnectDenial> {
         let _turn = timeout(self.service.timeout, place.wait()).await.map_err(|_| self.no_turn())?;
-        let answer =
-            self.service.ask(question.clone()).await.map_err(|ServiceUnavailable| Denial::NoService)?;
+        let answer = self
+            .service
+            .ask(question.clone())
+            .await
+            .map_err(|ServiceUnavailable| ConnectDenial::NoService)?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age);
         let verdict =
-            ServiceReply::parse(answer).and_then(|reply| verdict(reply, credentials)).map_err(|error| {
+            CalloutReply::parse(answer).and_then(|reply| verdict(reply, credentials)).map_err(|error| {
                 self.service.complain(credentials.client_id, &error);
-                Denial::NoService
+                ConnectDenial::NoService
             })?;
         if let Some(max_age) = max_age {
             self.cache.lock().insert(&question, verdict.clone(), max_age, clock::now());
@@ -141,27 +144,27 @@ impl Callout {
 }
 
 /// Returns the decision about a client. The error says why the answer cannot be used.
-fn verdict(reply: ServiceReply, credentials: ClientCredentials<'_>) -> Result<AuthnVerdict, String> {
-    let ServiceReply { outcome, mut fields } = reply;
+fn verdict(reply: CalloutReply, credentials: ClientCredentials<'_>) -> Result<AuthnVerdict, String> {
+    let CalloutReply { outcome, mut fields } = reply;
     match outcome {
-        ServiceDecision::Allow => {}
-        ServiceDecision::Deny => return Ok(AuthnVerdict::Deny),
-        ServiceDecision::Ignore | ServiceDecision::Missing => return Ok(AuthnVerdict::Ignore),
+        CalloutDecision::Allow => {}
+        CalloutDecision::Deny => return Ok(AuthnVerdict::Deny),
+        CalloutDecision::Ignore | CalloutDecision::Missing => return Ok(AuthnVerdict::Ignore),
     }
     let username = fields.username()?.or_else(|| credentials.username.map(str::to_owned));
     let subject =
-        Subject { username: username.as_deref(), client_id: credentials.client_id, conditional: &[] };
+        AclSubject { username: username.as_deref(), client_id: credentials.client_id, conditional: &[] };
     let rules = fields
         .acl
         .take()
-        .map(|acl| TokenRules::parse(acl, subject).ok_or("the acl in its answer cannot be used"));
+        .map(|acl| AclClaimRules::parse(acl, subject).ok_or("the acl in its answer cannot be used"));
     let rules = rules.transpose()?;
     let now = clock::wall();
     let ends_at = fields.ends_at(now)?;
     if ends_at.is_some_and(|ends_at| ends_at <= now) {
         return Ok(AuthnVerdict::Deny);
     }
-    let grant = Grant { ends_at, is_superuser: fields.is_superuser(), rules };
+    let grant = GrantedPermissions { ends_at, is_superuser: fields.is_superuser(), rules };
     Ok(AuthnVerdict::Allow(Identity::with_grant(username.map(Into::into), grant)))
 }
 
@@ -188,13 +191,13 @@ impl PendingCredentials {
 }
 
 /// A call-out is equal only to itself.
-impl PartialEq for Callout {
-    fn eq(&self, other: &Callout) -> bool {
+impl PartialEq for AuthnCallout {
+    fn eq(&self, other: &AuthnCallout) -> bool {
         std::ptr::eq(self, other)
     }
 }
 
-impl fmt::Debug for Callout {
+impl fmt::Debug for AuthnCallout {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Callout").field("url", &self.service.endpoint.url).finish_non_exhaustive()
     }

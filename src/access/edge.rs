@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::lane::{EdgeLane, check_urgent};
+use super::lane::{EdgePriorityLane, check_urgent};
 use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
-use crate::unit::{ByteSize, TimeSpan};
+use crate::unit::{ByteSize, ConfigDuration};
 
 /// The beginning of the client identifier and of the user name of an edge. No other client may have such an identifier.
 pub const EDGE_CLIENTS: &str = "$edge/";
@@ -25,11 +25,11 @@ const AWAY_MAX_SECS: u64 = 3650 * 24 * 3600;
 /// Returns the name of the edge that has this client identifier.
 #[inline]
 pub fn edge_name(client_id: &str) -> Option<&str> {
-    client_id.strip_prefix(EDGE_CLIENTS).map(|rest| EdgeLane::of_session(rest).1)
+    client_id.strip_prefix(EDGE_CLIENTS).map(|rest| EdgePriorityLane::of_session(rest).1)
 }
 
 /// Returns the client identifier of one of an edge's sessions at its hub.
-pub fn edge_session(name: &str, lane: EdgeLane) -> String {
+pub fn edge_session(name: &str, lane: EdgePriorityLane) -> String {
     lane.session(&format!("{EDGE_CLIENTS}{name}"))
 }
 
@@ -78,7 +78,7 @@ struct GrantFields {
     common: Vec<TopicFilter>,
     #[serde(default)]
     urgent: Vec<TopicFilter>,
-    max_away: Option<TimeSpan>,
+    max_away: Option<ConfigDuration>,
     max_away_secs: Option<u64>,
     max_message_rate: Option<usize>,
     max_byte_rate: Option<ByteSize>,
@@ -135,7 +135,7 @@ impl TryFrom<GrantFields> for GrantConfig {
     fn try_from(fields: GrantFields) -> Result<GrantConfig, String> {
         let GrantFields { name, prefix, up, down, common, urgent, .. } = fields;
         check_name(&name)?;
-        let max_away = TimeSpan::or_secs("max_away", fields.max_away, fields.max_away_secs)
+        let max_away = ConfigDuration::or_secs("max_away", fields.max_away, fields.max_away_secs)
             .map_err(|reason| format!("grant {name}: {reason}"))?;
         let grant = GrantConfig {
             name,

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::acl::{Acl, Refusal};
-use super::actions::Actions;
-use super::origin::ClientOrigin;
+use super::acl::{Acl, AclRefusal};
+use super::actions::TopicActionSet;
+use super::origin::ClientConnectionInfo;
 use super::rules::ClientAccessRules;
 use super::{Identity, Roles};
 use crate::topic::{Topic, TopicFilter};
@@ -32,7 +32,7 @@ pub struct AccessAttempt<'a> {
     /// The roles of the user.
     pub roles: Roles,
     /// The connection.
-    pub origin: ClientOrigin,
+    pub origin: ClientConnectionInfo,
     /// The topic or the filter.
     pub filter: &'a TopicFilter,
     /// The QoS of the publish or the subscription.
@@ -42,7 +42,7 @@ pub struct AccessAttempt<'a> {
 }
 
 /// The rules that decide.
-pub struct RuleSource<'a> {
+pub struct AccessRuleSource<'a> {
     /// The rules of the ACL file.
     pub acl: &'a Arc<Acl>,
     /// The content of that file. Without it, a line that allows something is not named.
@@ -54,7 +54,7 @@ pub struct RuleSource<'a> {
 }
 
 /// A decision with its reason.
-pub struct Explanation {
+pub struct AccessExplanation {
     /// Whether the action is allowed.
     pub allowed: bool,
     /// The reason.
@@ -73,7 +73,7 @@ impl AccessAttempt<'_> {
     }
 
     /// Decides as a node does.
-    fn check(&self, acl: &Arc<Acl>, action: TopicAction) -> Result<(), Refusal> {
+    fn check(&self, acl: &Arc<Acl>, action: TopicAction) -> Result<(), AclRefusal> {
         let mut identity = self.username.map_or(Identity::ANONYMOUS, |name| Identity::user(name.into()));
         identity.meet_conditions(
             Some(acl),
@@ -84,7 +84,7 @@ impl AccessAttempt<'_> {
         let Some(rules) = ClientAccessRules::of(Some(acl), &identity) else { return Ok(()) };
         match (action, Topic::new(self.filter.as_str())) {
             (TopicAction::Publish, Ok(topic)) => {
-                rules.check_publish(self.client_id, topic, Actions::publish(self.qos, self.retain))
+                rules.check_publish(self.client_id, topic, TopicActionSet::publish(self.qos, self.retain))
             }
             (TopicAction::Receive, Ok(topic)) => {
                 rules.check_delivery(self.client_id, topic, self.filter, self.qos)
@@ -94,12 +94,12 @@ impl AccessAttempt<'_> {
     }
 }
 
-impl RuleSource<'_> {
+impl AccessRuleSource<'_> {
     /// The end of the reason for an action that a service is asked about.
     pub const BUT_SERVICE: &'static str = "; the service at acl_url may deny it";
 
     /// Returns whether the rules allow an action, and why.
-    pub fn explain(&self, attempt: &AccessAttempt<'_>, action: TopicAction) -> Explanation {
+    pub fn explain(&self, attempt: &AccessAttempt<'_>, action: TopicAction) -> AccessExplanation {
         let checked = attempt.check(self.acl, action);
         let line_if = |ignores_conditions| {
             Acl::allowing_line(self.text?, ignores_conditions, |acl| attempt.check(acl, action).is_ok())
@@ -111,27 +111,29 @@ impl RuleSource<'_> {
                 None => (None, "the rules of the ACL file allow it together".to_owned()),
             },
             Err(
-                refusal @ (Refusal::Denied(line) | Refusal::FilterDenied(line) | Refusal::Disconnected(line)),
+                refusal @ (AclRefusal::Denied(line)
+                | AclRefusal::FilterDenied(line)
+                | AclRefusal::Disconnected(line)),
             ) => (usize::try_from(line).ok(), refusal.to_string()),
             Err(refusal) => (None, refusal.to_string()),
         };
-        if checked == Err(Refusal::NotAllowed)
+        if checked == Err(AclRefusal::NotAllowed)
             && let Some(line) = line_if(true)
         {
             reason += &format!("; line {line} would, if its conditions were met");
         }
         let mut allowed = checked.is_ok();
         let is_filtered = action == TopicAction::Subscribe && !self.refuses_wide;
-        if !allowed && is_filtered && !checked.is_err_and(Refusal::refuses_subscription) {
+        if !allowed && is_filtered && !checked.is_err_and(AclRefusal::refuses_subscription) {
             allowed = true;
             reason = format!("only what it may receive is delivered, for {reason}");
         }
         if allowed && action != TopicAction::Receive && self.asks_service {
-            reason += RuleSource::BUT_SERVICE;
+            reason += AccessRuleSource::BUT_SERVICE;
         }
         let text = |line: usize| {
             self.text.and_then(|text| text.lines().nth(line - 1)).unwrap_or_default().trim().to_owned()
         };
-        Explanation { allowed, reason, line: line.map(|line| (line, text(line))) }
+        AccessExplanation { allowed, reason, line: line.map(|line| (line, text(line))) }
     }
 }

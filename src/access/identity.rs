@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::acl::Acl;
-use super::origin::ClientOrigin;
-use super::pattern::Subject;
+use super::origin::ClientConnectionInfo;
+use super::pattern::AclSubject;
 use super::rule_set::AccessRuleSet;
-use super::token_rules::TokenRules;
+use super::token_rules::AclClaimRules;
 
 /// The identity of a connection's client. An anonymous client has no name, whatever its CONNECT says. Two identities
 /// are equal if they are of the same user with the same mountpoint, whatever their grants are.
@@ -19,11 +19,11 @@ pub struct Identity {
     username: Option<Arc<str>>,
     is_node: bool,
     /// The permission of the client's token. `None` for clients without a token.
-    grant: Option<Arc<Grant>>,
+    grant: Option<Arc<GrantedPermissions>>,
     /// The listener of the client. `None` if it always has the users and rules of the node.
     scope: Option<Arc<ListenerScope>>,
     /// `None` if the ACL file has no rules with conditions.
-    conditional: Option<Arc<MetConditions>>,
+    conditional: Option<Arc<ApplicableConditionalRules>>,
 }
 
 /// The roles of a user in the access rules.
@@ -40,23 +40,23 @@ pub struct ListenerScope {
 
 /// The rules with conditions that apply to a client. They are found when it connects, and not for each message.
 #[derive(Debug)]
-struct MetConditions {
+struct ApplicableConditionalRules {
     acl: Arc<Acl>,
     roles: Roles,
     /// The client's connection, or its last one. `None` if neither is known.
-    origin: Option<ClientOrigin>,
+    origin: Option<ClientConnectionInfo>,
     rules: Box<[AccessRuleSet]>,
 }
 
 /// The permission that a token gives.
 #[derive(Debug, Default)]
-pub struct Grant {
+pub struct GrantedPermissions {
     /// When the connection has to end. `None` if the token does not expire.
     pub ends_at: Option<SystemTime>,
     /// Whether the client may do everything.
     pub is_superuser: bool,
     /// The rules of the client's token, in addition to the rules of the ACL file.
-    pub rules: Option<TokenRules>,
+    pub rules: Option<AclClaimRules>,
 }
 
 impl Identity {
@@ -73,7 +73,7 @@ impl Identity {
     }
 
     /// Creates the identity of a client with a token.
-    pub fn with_grant(username: Option<Arc<str>>, grant: Grant) -> Identity {
+    pub fn with_grant(username: Option<Arc<str>>, grant: GrantedPermissions) -> Identity {
         Identity { username, grant: Some(Arc::new(grant)), ..Identity::ANONYMOUS }
     }
 
@@ -108,7 +108,7 @@ impl Identity {
     }
 
     /// Returns the rules in the client's token.
-    pub fn rules(&self) -> Option<&TokenRules> {
+    pub fn rules(&self) -> Option<&AclClaimRules> {
         self.grant.as_ref()?.rules.as_ref()
     }
 
@@ -134,7 +134,7 @@ impl Identity {
         acl: Option<&Arc<Acl>>,
         client_id: &str,
         roles: impl FnOnce(Option<&str>) -> Roles,
-        origin: impl FnOnce() -> Option<ClientOrigin>,
+        origin: impl FnOnce() -> Option<ClientConnectionInfo>,
     ) {
         let acl = acl.filter(|acl| acl.has_conditions());
         let (former, roles) = (self.conditional.as_ref(), acl.map(|_| roles(self.username())));
@@ -143,9 +143,9 @@ impl Identity {
         }
         let origin = former.and_then(|met| met.origin.clone()).or_else(origin);
         self.conditional = acl.zip(roles).map(|(acl, roles)| {
-            let subject = Subject { username: self.username(), client_id, conditional: &[] };
+            let subject = AclSubject { username: self.username(), client_id, conditional: &[] };
             let rules = acl.conditional(subject, &roles, origin.as_ref());
-            Arc::new(MetConditions { acl: acl.clone(), roles, origin, rules })
+            Arc::new(ApplicableConditionalRules { acl: acl.clone(), roles, origin, rules })
         });
     }
 

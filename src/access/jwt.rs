@@ -21,7 +21,7 @@ use serde::Deserialize;
 use tokio::time::timeout;
 
 use super::method::{AuthExchange, AuthMethod, AuthStep};
-use super::{AccessVerdict, ClientCredentials, Denial, Identity};
+use super::{AccessVerdict, ClientCredentials, ConnectDenial, Identity};
 use claims::JwtClaims;
 
 use keys::{JwtKey, TRIED_MAX};
@@ -29,7 +29,7 @@ use keys::{JwtKey, TRIED_MAX};
 use crate::machine::clock;
 pub use claims::ClaimedGroups;
 pub use keys::{JwtKeyError, JwtKeys};
-pub use remote_keys::RemoteKeys;
+pub use remote_keys::RemoteJwtKeys;
 
 /// From this number on, `exp` is in milliseconds. In seconds it would be after the year 33,000, and never come.
 const MILLISECONDS_FROM: f64 = 1e12;
@@ -46,7 +46,7 @@ pub struct JwtConfig {
     /// The keys that tokens may be signed with.
     pub keys: Option<Arc<JwtKeys>>,
     /// More such keys, which are fetched from the issuer.
-    pub remote: Option<Arc<RemoteKeys>>,
+    pub remote: Option<Arc<RemoteJwtKeys>>,
     /// The issuer that a token must name. `None` if the issuer does not matter.
     pub issuer: Option<String>,
     /// The audience that a token must name. `None` if tokens must not name any.
@@ -57,7 +57,7 @@ pub struct JwtConfig {
 
 /// The reason why a token is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TokenFault {
+pub enum JwtRejection {
     /// It is not a token at all.
     Malformed,
     /// No key has the Key ID that it names.
@@ -90,7 +90,7 @@ pub enum TokenFault {
 #[derive(Clone)]
 pub struct JwtCheck {
     keys: Option<Arc<JwtKeys>>,
-    remote: Option<Arc<RemoteKeys>>,
+    remote: Option<Arc<RemoteJwtKeys>>,
     /// The requirements for all tokens. The algorithms depend on the key.
     validation: Arc<Validation>,
     username_claim: Option<Arc<str>>,
@@ -98,9 +98,9 @@ pub struct JwtCheck {
 
 /// The result of the first check of a token.
 enum JwtDecision<T> {
-    Final(Result<T, Denial>),
+    Final(Result<T, ConnectDenial>),
     /// The token has to be checked again when these keys have been fetched.
-    AfterFetch(Arc<RemoteKeys>),
+    AfterFetch(Arc<RemoteJwtKeys>),
 }
 
 /// The part of a token's header that says how to check it.
@@ -160,15 +160,15 @@ impl JwtCheck {
         &self,
         token: &str,
         groups_claim: Option<&str>,
-    ) -> Option<Result<NameAndGroups, Denial>> {
+    ) -> Option<Result<NameAndGroups, ConnectDenial>> {
         let header = header(token.as_bytes())?;
         let read = self.valid_claims(token.as_bytes(), &header).and_then(|(claims, _)| {
-            let name = claims.username(self.username_claim.as_deref())?.ok_or(TokenFault::NoName)?;
+            let name = claims.username(self.username_claim.as_deref())?.ok_or(JwtRejection::NoName)?;
             Ok((name, groups_claim.map(|claim| claims.groups(claim))))
         });
         Some(match self.decide(read, &header) {
             JwtDecision::Final(result) => result,
-            JwtDecision::AfterFetch(_) => Err(Denial::NoKeys),
+            JwtDecision::AfterFetch(_) => Err(ConnectDenial::NoKeys),
         })
     }
 
@@ -181,7 +181,7 @@ impl JwtCheck {
 
     /// Decides about a token that was checked with the keys that are there. If it may be signed with a new key of the
     /// issuer, the keys are requested.
-    fn decide<T>(&self, checked: Result<T, TokenFault>, header: &JwtHeader) -> JwtDecision<T> {
+    fn decide<T>(&self, checked: Result<T, JwtRejection>, header: &JwtHeader) -> JwtDecision<T> {
         let fault = match checked {
             Ok(content) => return JwtDecision::Final(Ok(content)),
             Err(fault) => fault,
@@ -194,9 +194,10 @@ impl JwtCheck {
 
     /// Returns the keys of the issuer if the token is refused for want of a key that the issuer may have. A key without
     /// a Key ID is tried for every token, so the fault alone does not tell.
-    fn issuer_of_missing_key(&self, fault: TokenFault, header: &JwtHeader) -> Option<&Arc<RemoteKeys>> {
+    fn issuer_of_missing_key(&self, fault: JwtRejection, header: &JwtHeader) -> Option<&Arc<RemoteJwtKeys>> {
         let remote = self.remote.as_ref()?;
-        let is_unverified = matches!(fault, TokenFault::Key | TokenFault::Algorithm | TokenFault::Signature);
+        let is_unverified =
+            matches!(fault, JwtRejection::Key | JwtRejection::Algorithm | JwtRejection::Signature);
         let has_key =
             |keys: &Arc<JwtKeys>| keys.keys.iter().any(|key| key.id.is_some() && key.id == header.kid);
         let is_known = || self.keys.iter().chain(&remote.current()).any(has_key);
@@ -204,15 +205,15 @@ impl JwtCheck {
     }
 
     /// Returns the reason for refusing a client. It is not to blame while the node cannot get the key of its token.
-    fn denial(&self, fault: TokenFault, header: &JwtHeader) -> Denial {
+    fn denial(&self, fault: JwtRejection, header: &JwtHeader) -> ConnectDenial {
         match self.issuer_of_missing_key(fault, header) {
-            Some(remote) if remote.are_unavailable() => Denial::NoKeys,
-            _ => Denial::Token(fault),
+            Some(remote) if remote.are_unavailable() => ConnectDenial::NoKeys,
+            _ => ConnectDenial::Token(fault),
         }
     }
 
     /// Returns the identity that a token gives to the client with this identifier.
-    fn identity(&self, token: &[u8], header: &JwtHeader, client_id: &str) -> Result<Identity, TokenFault> {
+    fn identity(&self, token: &[u8], header: &JwtHeader, client_id: &str) -> Result<Identity, JwtRejection> {
         let (claims, ends_at) = self.valid_claims(token, header)?;
         claims.identity(client_id, self.username_claim.as_deref(), ends_at)
     }
@@ -222,27 +223,27 @@ impl JwtCheck {
         &self,
         token: &[u8],
         header: &JwtHeader,
-    ) -> Result<(JwtClaims, Option<SystemTime>), TokenFault> {
+    ) -> Result<(JwtClaims, Option<SystemTime>), JwtRejection> {
         let claims = self.verify(token, header)?;
         // The library accepts a token for a while after it has expired. The connection would end at once.
         let exp = claims.exp.map(|exp| if exp >= MILLISECONDS_FROM { exp / 1000.0 } else { exp });
         let ends_at = exp.map(|exp| UNIX_EPOCH.checked_add(Duration::try_from_secs_f64(exp).ok()?));
         let ends_at = ends_at.flatten();
         if ends_at.is_some_and(|ends_at| ends_at <= clock::wall()) {
-            return Err(TokenFault::Expired);
+            return Err(JwtRejection::Expired);
         }
         Ok((claims, ends_at))
     }
 
     /// Returns the claims of a token that is signed with one of the keys.
-    fn verify(&self, token: &[u8], header: &JwtHeader) -> Result<JwtClaims, TokenFault> {
-        let algorithm: Algorithm = header.alg.parse().map_err(|_| TokenFault::Algorithm)?;
+    fn verify(&self, token: &[u8], header: &JwtHeader) -> Result<JwtClaims, JwtRejection> {
+        let algorithm: Algorithm = header.alg.parse().map_err(|_| JwtRejection::Algorithm)?;
         let is_named = |key: &&JwtKey| key.id.is_none() || header.kid.is_none() || key.id == header.kid;
         let remote = self.remote.as_ref().and_then(|remote| remote.current());
         let sources =
             || [&self.keys, &remote].into_iter().flatten().map(|keys| keys.keys.iter().filter(is_named));
         let mut fault =
-            if sources().flatten().next().is_some() { TokenFault::Algorithm } else { TokenFault::Key };
+            if sources().flatten().next().is_some() { JwtRejection::Algorithm } else { JwtRejection::Key };
         let fits = |key: &&JwtKey| key.algorithms.contains(&algorithm);
         let tried = sources().flat_map(|keys| {
             // The key with the token's Key ID comes before those without one.
@@ -256,7 +257,7 @@ impl JwtCheck {
                 Ok(token) => return Ok(token.claims),
                 Err(error) => fault = self::fault(&error),
             }
-            if fault != TokenFault::Signature {
+            if fault != JwtRejection::Signature {
                 break;
             }
         }
@@ -279,18 +280,18 @@ fn header(text: &[u8]) -> Option<JwtHeader> {
     serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(header).ok()?).ok()
 }
 
-fn fault(error: &Error) -> TokenFault {
+fn fault(error: &Error) -> JwtRejection {
     match error.kind() {
-        ErrorKind::InvalidSignature => TokenFault::Signature,
-        ErrorKind::ExpiredSignature => TokenFault::Expired,
-        ErrorKind::ImmatureSignature => TokenFault::NotYet,
-        ErrorKind::InvalidIssuer => TokenFault::Issuer,
-        ErrorKind::InvalidAudience => TokenFault::Audience,
-        ErrorKind::MissingRequiredClaim(claim) if claim == "iss" => TokenFault::Issuer,
-        ErrorKind::MissingRequiredClaim(claim) if claim == "aud" => TokenFault::Audience,
-        ErrorKind::InvalidAlgorithm | ErrorKind::UnsupportedAlgorithm => TokenFault::Algorithm,
-        ErrorKind::InvalidClaimFormat(_) | ErrorKind::Json(_) => TokenFault::Claims,
-        _ => TokenFault::Malformed,
+        ErrorKind::InvalidSignature => JwtRejection::Signature,
+        ErrorKind::ExpiredSignature => JwtRejection::Expired,
+        ErrorKind::ImmatureSignature => JwtRejection::NotYet,
+        ErrorKind::InvalidIssuer => JwtRejection::Issuer,
+        ErrorKind::InvalidAudience => JwtRejection::Audience,
+        ErrorKind::MissingRequiredClaim(claim) if claim == "iss" => JwtRejection::Issuer,
+        ErrorKind::MissingRequiredClaim(claim) if claim == "aud" => JwtRejection::Audience,
+        ErrorKind::InvalidAlgorithm | ErrorKind::UnsupportedAlgorithm => JwtRejection::Algorithm,
+        ErrorKind::InvalidClaimFormat(_) | ErrorKind::Json(_) => JwtRejection::Claims,
+        _ => JwtRejection::Malformed,
     }
 }
 
@@ -315,63 +316,65 @@ impl AuthExchange for JwtExchange {
     fn step(&mut self, data: Option<&[u8]>) -> AuthStep {
         let token = data.unwrap_or_default();
         let Some(header) = header(token) else {
-            return AuthStep::Refused(Denial::Token(TokenFault::Malformed));
+            return AuthStep::Refused(ConnectDenial::Token(JwtRejection::Malformed));
         };
         match self.check.decide(self.check.identity(token, &header, &self.client_id), &header) {
             JwtDecision::Final(Ok(identity)) => AuthStep::Done(identity, Vec::new()),
             JwtDecision::Final(Err(denial)) => AuthStep::Refused(denial),
             // An exchange cannot wait. The client finds the key when it tries again.
-            JwtDecision::AfterFetch(_) => AuthStep::Refused(Denial::NoKeys),
+            JwtDecision::AfterFetch(_) => AuthStep::Refused(ConnectDenial::NoKeys),
         }
     }
 }
 
-impl TokenFault {
+impl JwtRejection {
     /// Returns whether the token is genuine and valid, but not for this client or this cluster.
     pub fn is_for_others(self) -> bool {
-        matches!(self, TokenFault::Issuer | TokenFault::Audience | TokenFault::ClientId)
+        matches!(self, JwtRejection::Issuer | JwtRejection::Audience | JwtRejection::ClientId)
     }
 
     /// Returns advice for the operator.
     pub(super) fn advice(self) -> &'static str {
         match self {
-            TokenFault::Malformed => "have it send the JWT unchanged, as its issuer made it",
-            TokenFault::Key => "add the issuer's key to jwt_key_file, or check jwt_key_url",
-            TokenFault::Algorithm => "have JWTs signed with an algorithm of the issuer's key",
-            TokenFault::Signature => "check that jwt_key_file or jwt_key_url has the key of the issuer",
-            TokenFault::Expired => "have it get a new JWT before it connects",
-            TokenFault::NotYet => "check the clocks of the issuer and of this node",
-            TokenFault::Issuer => "have it get one from the issuer in jwt_issuer",
-            TokenFault::Audience => "set jwt_audience to the audience of the JWTs for this cluster",
-            TokenFault::ClientId => "have it connect with the client identifier in the JWT's claim clientid",
-            TokenFault::Claims => {
+            JwtRejection::Malformed => "have it send the JWT unchanged, as its issuer made it",
+            JwtRejection::Key => "add the issuer's key to jwt_key_file, or check jwt_key_url",
+            JwtRejection::Algorithm => "have JWTs signed with an algorithm of the issuer's key",
+            JwtRejection::Signature => "check that jwt_key_file or jwt_key_url has the key of the issuer",
+            JwtRejection::Expired => "have it get a new JWT before it connects",
+            JwtRejection::NotYet => "check the clocks of the issuer and of this node",
+            JwtRejection::Issuer => "have it get one from the issuer in jwt_issuer",
+            JwtRejection::Audience => "set jwt_audience to the audience of the JWTs for this cluster",
+            JwtRejection::ClientId => {
+                "have it connect with the client identifier in the JWT's claim clientid"
+            }
+            JwtRejection::Claims => {
                 "have the issuer write the claims as the documentation of JWTs describes them"
             }
-            TokenFault::UnverifiedEmail => "have the address verified at the issuer",
-            TokenFault::NoName => "have the issuer write that claim, or change jwt_username_claim",
-            TokenFault::Rules => {
+            JwtRejection::UnverifiedEmail => "have the address verified at the issuer",
+            JwtRejection::NoName => "have the issuer write that claim, or change jwt_username_claim",
+            JwtRejection::Rules => {
                 "have the issuer write the claim acl as the documentation of JWTs describes it"
             }
         }
     }
 }
 
-impl fmt::Display for TokenFault {
+impl fmt::Display for JwtRejection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            TokenFault::Malformed => "its JWT is malformed",
-            TokenFault::Key => "its JWT names a key that this node does not have",
-            TokenFault::Algorithm => "its JWT is not signed with an algorithm of the key",
-            TokenFault::Signature => "the signature of its JWT is wrong",
-            TokenFault::Expired => "its JWT has expired",
-            TokenFault::NotYet => "its JWT is not valid yet",
-            TokenFault::Issuer => "its JWT is from another issuer",
-            TokenFault::Audience => "its JWT is for another audience",
-            TokenFault::ClientId => "its JWT is for another client identifier",
-            TokenFault::Claims => "a claim of its JWT is not valid",
-            TokenFault::UnverifiedEmail => "the e-mail address in its JWT is not verified",
-            TokenFault::NoName => "its JWT lacks the claim in jwt_username_claim",
-            TokenFault::Rules => "the access rules in its JWT cannot be used",
+            JwtRejection::Malformed => "its JWT is malformed",
+            JwtRejection::Key => "its JWT names a key that this node does not have",
+            JwtRejection::Algorithm => "its JWT is not signed with an algorithm of the key",
+            JwtRejection::Signature => "the signature of its JWT is wrong",
+            JwtRejection::Expired => "its JWT has expired",
+            JwtRejection::NotYet => "its JWT is not valid yet",
+            JwtRejection::Issuer => "its JWT is from another issuer",
+            JwtRejection::Audience => "its JWT is for another audience",
+            JwtRejection::ClientId => "its JWT is for another client identifier",
+            JwtRejection::Claims => "a claim of its JWT is not valid",
+            JwtRejection::UnverifiedEmail => "the e-mail address in its JWT is not verified",
+            JwtRejection::NoName => "its JWT lacks the claim in jwt_username_claim",
+            JwtRejection::Rules => "the access rules in its JWT cannot be used",
         })
     }
 }

@@ -10,7 +10,7 @@ const URGENT_MAX: usize = 100;
 
 /// One of the two lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum EdgeLane {
+pub enum EdgePriorityLane {
     /// The lane of all topics that are not urgent.
     #[default]
     Ordinary,
@@ -20,34 +20,34 @@ pub enum EdgeLane {
 
 /// The topics of one lane. By default these are all.
 #[derive(Clone, Debug, Default)]
-pub struct LaneTopics {
+pub struct PriorityLaneTopics {
     /// The lane.
-    pub lane: EdgeLane,
+    pub lane: EdgePriorityLane,
     /// The urgent filters, as the node of the bridge names them.
     pub urgent: Vec<TopicFilter>,
 }
 
-impl EdgeLane {
+impl EdgePriorityLane {
     /// Both lanes.
-    pub const BOTH: [EdgeLane; 2] = [EdgeLane::Ordinary, EdgeLane::Urgent];
+    pub const BOTH: [EdgePriorityLane; 2] = [EdgePriorityLane::Ordinary, EdgePriorityLane::Urgent];
 
     /// Returns the client identifier of this lane's session, from that of the ordinary one.
     pub fn session(self, ordinary: &str) -> String {
-        format!("{ordinary}{}", if self == EdgeLane::Urgent { URGENT_SUFFIX } else { "" })
+        format!("{ordinary}{}", if self == EdgePriorityLane::Urgent { URGENT_SUFFIX } else { "" })
     }
 
     /// Returns the lane of a session, and the client identifier of the ordinary one.
-    pub fn of_session(client_id: &str) -> (EdgeLane, &str) {
+    pub fn of_session(client_id: &str) -> (EdgePriorityLane, &str) {
         client_id
             .strip_suffix(URGENT_SUFFIX)
-            .map_or((EdgeLane::Ordinary, client_id), |rest| (EdgeLane::Urgent, rest))
+            .map_or((EdgePriorityLane::Ordinary, client_id), |rest| (EdgePriorityLane::Urgent, rest))
     }
 }
 
-impl LaneTopics {
+impl PriorityLaneTopics {
     /// Returns whether new messages of a topic take this lane.
     pub fn has(&self, topic: Topic<'_>) -> bool {
-        self.urgent.iter().any(|filter| filter.matches(topic)) == (self.lane == EdgeLane::Urgent)
+        self.urgent.iter().any(|filter| filter.matches(topic)) == (self.lane == EdgePriorityLane::Urgent)
     }
 }
 

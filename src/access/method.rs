@@ -1,7 +1,7 @@
 //! Methods of enhanced authentication (4.12). Client and server exchange data until the server knows the client's
 //! identity.
 
-use super::{Denial, Identity};
+use super::{ConnectDenial, Identity};
 
 /// A method of enhanced authentication.
 pub trait AuthMethod: Send + Sync {
@@ -26,5 +26,5 @@ pub enum AuthStep {
     /// The client has proved this identity. Send the data with the acceptance.
     Done(Identity, Vec<u8>),
     /// The client is refused, and the exchange is over.
-    Refused(Denial),
+    Refused(ConnectDenial),
 }

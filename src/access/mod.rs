@@ -40,26 +40,26 @@ use ring::rand::SystemRandom;
 
 use acl::Acl;
 pub use authenticator::Authenticator;
-use callout::Callout;
-use callout::actions::ActionService;
-pub use denial::{Denial, DenialLog};
+use callout::AuthnCallout;
+use callout::actions::AuthzCalloutService;
+pub use denial::{ConnectDenial, DenialLogThrottle};
 pub use identity::{Identity, ListenerScope, Roles};
 use jwt::{JwtCheck, JwtConfig};
 use method::AuthMethod;
 use mountpoint::Mountpoint;
 pub use network::{network_of, parse_network};
 use password::check::PasswordCheck;
-use password::file::{PasswordFile, User};
-use password::hashing::Hashing;
+use password::file::{PasswordFile, UserVerifiers};
+use password::hashing::PasswordHashingQueue;
 use password::scram_exchange::Scram;
-use pattern::Subject;
+use pattern::AclSubject;
 use rules::ClientAccessRules;
 
 /// Decides which clients may connect and what they may do.
-pub struct Access {
+pub struct AccessControl {
     config: AccessConfig,
     /// The users that were added while the node runs.
-    added: AddedUsers,
+    added: RuntimeAddedUsers,
     /// The order in which the authenticators are asked.
     authenticators: Vec<Authenticator>,
     /// The users; `None` if there is no password file.
@@ -67,7 +67,7 @@ pub struct Access {
     /// The check of tokens; `None` if no token is accepted.
     jwt: Option<JwtCheck>,
     /// The service to ask about clients; `None` if there is none.
-    callout: Option<Arc<Callout>>,
+    callout: Option<Arc<AuthnCallout>>,
     waiting_max: usize,
     certificate_as_username: bool,
     methods: Vec<Box<dyn AuthMethod>>,
@@ -75,18 +75,18 @@ pub struct Access {
     /// The access rules; `None` if clients may do everything.
     acl: Option<Arc<Acl>>,
     refuse_wide_subscriptions: bool,
-    hashing: Hashing,
+    hashing: PasswordHashingQueue,
     /// The key for digests of passwords that were right; `None` if the machine provides no random numbers.
     key: Option<hmac::Key>,
     /// The access control of the listeners that may have users or rules of their own, by name.
-    listeners: HashMap<Arc<str>, Arc<Access>>,
+    listeners: HashMap<Arc<str>, Arc<AccessControl>>,
 }
 
 /// The users that operators have added while the nodes run.
 #[derive(Clone, Debug, Default)]
-pub struct AddedUsers {
+pub struct RuntimeAddedUsers {
     /// The users by name.
-    pub users: Arc<HashMap<Arc<str>, Arc<User>>>,
+    pub users: Arc<HashMap<Arc<str>, Arc<UserVerifiers>>>,
     /// The number of changes.
     pub version: u64,
 }
@@ -101,11 +101,11 @@ pub struct AccessConfig {
     /// The tokens that are accepted in place of a password, if any.
     pub jwt: Option<JwtConfig>,
     /// The service that is asked about clients, if any.
-    pub callout: Option<Arc<Callout>>,
+    pub callout: Option<Arc<AuthnCallout>>,
     /// The access rules. With `None` clients may do everything.
     pub acl: Option<Arc<Acl>>,
     /// The service that is asked about publishes and subscriptions, if any.
-    pub actions: Option<Arc<ActionService>>,
+    pub actions: Option<Arc<AuthzCalloutService>>,
     /// Whether to refuse a subscription that matches more than the client may read. Otherwise the client gets the
     /// subscription, and only the messages that it may read.
     pub refuse_wide_subscriptions: bool,
@@ -185,32 +185,32 @@ pub enum AccessVerdict {
     /// The client has this identity.
     Known(Identity),
     /// The client is refused.
-    Denied(Denial),
+    Denied(ConnectDenial),
     /// The password must be hashed first.
     Hashing(password::hashing::Verification),
 }
 
-impl Access {
+impl AccessControl {
     /// Creates the access control for a configuration.
-    pub fn new(config: AccessConfig) -> Access {
+    pub fn new(config: AccessConfig) -> AccessControl {
         let key = hmac::Key::generate(hmac::HMAC_SHA256, &SystemRandom::new()).ok();
-        let hashing = Hashing::new(config.max_pending_authentications);
-        Access::with(config, AddedUsers::default(), key, hashing)
+        let hashing = PasswordHashingQueue::new(config.max_pending_authentications);
+        AccessControl::with(config, RuntimeAddedUsers::default(), key, hashing)
     }
 
     /// Creates the access control for a new configuration. It remembers the passwords that this one has checked and
     /// that are still valid.
-    pub fn successor(&self, config: AccessConfig) -> Access {
+    pub fn successor(&self, config: AccessConfig) -> AccessControl {
         if let (Some(passwords), Some(former)) = (&config.passwords, &self.passwords) {
             passwords.remember(&former.passwords);
         }
         let hashing = self.hashing.with_bounds(config.max_pending_authentications);
-        Access::with(config, self.added.clone(), self.key.clone(), hashing)
+        AccessControl::with(config, self.added.clone(), self.key.clone(), hashing)
     }
 
     /// Creates the access control for the same configuration with other added users.
-    pub fn with_added(&self, added: AddedUsers) -> Access {
-        Access::with(self.config.clone(), added, self.key.clone(), self.hashing.clone())
+    pub fn with_added(&self, added: RuntimeAddedUsers) -> AccessControl {
+        AccessControl::with(self.config.clone(), added, self.key.clone(), self.hashing.clone())
     }
 
     /// Returns whether users can log in with a password.
@@ -223,7 +223,12 @@ impl Access {
         self.config.passwords.as_ref().is_some_and(|file| file.user(user).is_some())
     }
 
-    fn with(config: AccessConfig, added: AddedUsers, key: Option<hmac::Key>, hashing: Hashing) -> Access {
+    fn with(
+        config: AccessConfig,
+        added: RuntimeAddedUsers,
+        key: Option<hmac::Key>,
+        hashing: PasswordHashingQueue,
+    ) -> AccessControl {
         let joined = config.passwords.clone().map(|file| match added.users.is_empty() {
             true => file,
             false => Arc::new(file.joined_by(&added.users, added.version)),
@@ -231,16 +236,16 @@ impl Access {
         let of = |config: &AccessConfig| {
             let passwords = config.passwords.as_ref().and(joined.clone());
             let config = AccessConfig { passwords, listeners: Vec::new(), ..config.clone() };
-            Access::alone(config, key.clone(), hashing.clone())
+            AccessControl::alone(config, key.clone(), hashing.clone())
         };
         let of_listener = |(name, config): &(Arc<str>, AccessConfig)| (name.clone(), Arc::new(of(config)));
         let listeners = config.listeners.iter().map(of_listener).collect();
         let of_node = of(&config);
-        Access { config, added, listeners, ..of_node }
+        AccessControl { config, added, listeners, ..of_node }
     }
 
     /// Creates the access control for a configuration without its listeners.
-    fn alone(config: AccessConfig, key: Option<hmac::Key>, hashing: Hashing) -> Access {
+    fn alone(config: AccessConfig, key: Option<hmac::Key>, hashing: PasswordHashingQueue) -> AccessControl {
         let original = config.clone();
         let AccessConfig { authenticators, passwords, jwt, acl, refuse_wide_subscriptions, .. } = config;
         let AccessConfig { allow_anonymous, certificate_as_username, callout, .. } = config;
@@ -259,9 +264,9 @@ impl Access {
             hashing: hashing.clone(),
             key: key.clone(),
         });
-        Access {
+        AccessControl {
             config: original,
-            added: AddedUsers::default(),
+            added: RuntimeAddedUsers::default(),
             authenticators,
             passwords,
             jwt,
@@ -279,7 +284,7 @@ impl Access {
     }
 
     /// Returns the access control for the clients of this listener, or of a part of this node.
-    pub fn on(self: Arc<Self>, listener: Option<&str>) -> Arc<Access> {
+    pub fn on(self: Arc<Self>, listener: Option<&str>) -> Arc<AccessControl> {
         listener.and_then(|name| self.listeners.get(name).cloned()).unwrap_or(self)
     }
 
@@ -292,13 +297,13 @@ impl Access {
         identity: &Identity,
         client_id: &str,
         listener: Option<&str>,
-    ) -> Result<Identity, Denial> {
+    ) -> Result<Identity, ConnectDenial> {
         let own = listener.and_then(|name| Some((name, self.listeners.get(name)?)));
         let Some((name, own)) = own else { return Ok(identity.clone().within(None)) };
-        let subject = Subject { username: identity.username(), client_id, conditional: &[] };
+        let subject = AclSubject { username: identity.username(), client_id, conditional: &[] };
         let mountpoint = match &own.config.mountpoint {
             None => Box::default(),
-            Some(mountpoint) => mountpoint.fill(subject).ok_or(Denial::Mountpoint)?,
+            Some(mountpoint) => mountpoint.fill(subject).ok_or(ConnectDenial::Mountpoint)?,
         };
         Ok(identity.clone().within(Some(Arc::new(ListenerScope { listener: name.into(), mountpoint }))))
     }
@@ -329,7 +334,7 @@ impl Access {
     }
 
     /// Returns the service that is asked about what a client with this identity does, if there is one.
-    pub fn action_service(&self, identity: &Identity) -> Option<&Arc<ActionService>> {
+    pub fn action_service(&self, identity: &Identity) -> Option<&Arc<AuthzCalloutService>> {
         self.config.actions.as_ref().filter(|_| !ClientAccessRules::allow_all(self.acl.as_deref(), identity))
     }
 
@@ -359,7 +364,7 @@ impl Access {
         self.check_after(None, credentials.without_blanks())
     }
 
-    /// Like [`Access::check`], but asks only the authenticators after this one.
+    /// Like [`AccessControl::check`], but asks only the authenticators after this one.
     fn check_after(
         self: &Arc<Self>,
         after: Option<Authenticator>,
@@ -393,12 +398,12 @@ impl Access {
     fn check_unclaimed(&self, credentials: ClientCredentials<'_>) -> AccessVerdict {
         match (credentials.username, credentials.password) {
             (None, None) if self.allow_anonymous => AccessVerdict::Known(Identity::ANONYMOUS),
-            (None, None) => AccessVerdict::Denied(Denial::Anonymous),
+            (None, None) => AccessVerdict::Denied(ConnectDenial::Anonymous),
             _ => match &self.passwords {
                 Some(passwords) if self.authenticators.contains(&Authenticator::Password) => {
                     passwords.refuse(credentials)
                 }
-                _ => AccessVerdict::Denied(Denial::WrongPassword),
+                _ => AccessVerdict::Denied(ConnectDenial::WrongPassword),
             },
         }
     }

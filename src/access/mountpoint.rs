@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use super::pattern::Subject;
+use super::pattern::AclSubject;
 use crate::topic::{Topic, discouraged_character};
 
 /// A mountpoint, which ends with a slash. In it `%c` and `${clientid}` stand for the client identifier, and `%u` and
@@ -13,7 +13,7 @@ pub struct Mountpoint(Box<str>);
 impl Mountpoint {
     /// Returns the mountpoint for a client, or `None` if the client lacks a name that it needs, or has one that is not
     /// a text within one level.
-    pub fn fill(&self, subject: Subject<'_>) -> Option<Box<str>> {
+    pub fn fill(&self, subject: AclSubject<'_>) -> Option<Box<str>> {
         subject.fill(&self.0).filter(|filled| !filled.starts_with('$')).map(|filled| filled.as_str().into())
     }
 }
@@ -26,7 +26,7 @@ impl FromStr for Mountpoint {
             return Err(format!("{text:?} does not end with a slash: write \"{text}/\""));
         }
         let mountpoint = Mountpoint(text.replace("${clientid}", "%c").replace("${username}", "%u").into());
-        let example = Subject { username: Some("u"), client_id: "c", conditional: &[] };
+        let example = AclSubject { username: Some("u"), client_id: "c", conditional: &[] };
         let example = mountpoint
             .fill(example)
             .ok_or_else(|| format!("{text:?} begins with $, as topics of the broker do"))?;
@@ -45,7 +45,7 @@ mod tests {
     #[test]
     fn names_fill_a_mountpoint() {
         let fill = |text: &str, username, client_id| {
-            text.parse::<Mountpoint>().expect("a mountpoint").fill(Subject {
+            text.parse::<Mountpoint>().expect("a mountpoint").fill(AclSubject {
                 username,
                 client_id,
                 conditional: &[],

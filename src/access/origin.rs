@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 
 /// The connection of a client, as far as rules depend on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ClientOrigin {
+pub struct ClientConnectionInfo {
     /// The client's address.
     pub address: Option<IpAddr>,
     /// The name in the client's certificate.
@@ -16,13 +16,13 @@ pub struct ClientOrigin {
 
 /// The connections that a rule applies to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in crate::access) enum Connections {
+pub(in crate::access) enum ConnectionCondition {
     /// Those from this network, and with this name in the client's certificate. `None` if that does not matter.
     With { from: Option<IpNet>, certificate: Option<SmolStr> },
     /// The next connection of a client that is away, because it may be one that the rule applies to.
     Next,
 }
 
-impl Connections {
-    pub const ALL: Connections = Connections::With { from: None, certificate: None };
+impl ConnectionCondition {
+    pub const ALL: ConnectionCondition = ConnectionCondition::With { from: None, certificate: None };
 }

@@ -7,7 +7,7 @@ use crate::topic::TopicFilter;
 
 /// The client that a rule is checked for.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Subject<'a> {
+pub struct AclSubject<'a> {
     /// The proved user name.
     pub username: Option<&'a str>,
     /// The client identifier.
@@ -17,7 +17,7 @@ pub struct Subject<'a> {
     pub conditional: &'a [AccessRuleSet],
 }
 
-impl Subject<'_> {
+impl AclSubject<'_> {
     /// Fills in the placeholders in a level of a pattern: `%c` stands for the client identifier and `%u` for the user
     /// name. Returns `None` if the client does not have the name, or if the name is not a text within one level. So a
     /// client gains nothing by calling itself `#`.
@@ -32,8 +32,8 @@ impl Subject<'_> {
         }
     }
 
-    /// Returns whether the client has a name that [`Subject::fill`] does not put into every level of a pattern. The
-    /// denials for such a client need [`Subject::fill_denial`].
+    /// Returns whether the client has a name that [`AclSubject::fill`] does not put into every level of a pattern. The
+    /// denials for such a client need [`AclSubject::fill_denial`].
     pub(super) fn has_unusual_name(&self) -> bool {
         let is_unusual = |name: &str| !is_level(name) || name.starts_with('$');
         is_unusual(self.client_id) || self.username.is_some_and(is_unusual)
@@ -103,8 +103,9 @@ mod tests {
 
     #[test]
     fn names_are_text_and_nothing_else() {
-        let fill =
-            |level: &str, username, client_id| Subject { username, client_id, conditional: &[] }.fill(level);
+        let fill = |level: &str, username, client_id| {
+            AclSubject { username, client_id, conditional: &[] }.fill(level)
+        };
         assert_eq!(fill("%c", Some("u"), "c").as_deref(), Some("c"));
         assert_eq!(fill("%u", Some("u"), "c").as_deref(), Some("u"));
         assert_eq!(fill("%c-%u%%c%", Some("u"), "c").as_deref(), Some("c-u%c%"), "%% is no escape");

@@ -6,14 +6,14 @@ use crate::topic::{Topic, TopicFilter};
 
 /// The topics that a rule is about.
 #[derive(Clone, Debug, PartialEq)]
-pub struct RuleFilter {
+pub struct AccessRuleFilter {
     /// The filter.
     pub filter: TopicFilter,
     /// Whether a wildcard at the beginning also matches topics that begin with `$`, as in the rules of EMQX.
     pub includes_system: bool,
 }
 
-impl RuleFilter {
+impl AccessRuleFilter {
     /// Returns whether the rule is about this topic.
     pub fn matches(&self, topic: Topic<'_>) -> bool {
         match self.without_dollar(topic.as_str()) {

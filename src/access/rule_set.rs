@@ -1,11 +1,11 @@
 //! References to rules with common conditions.
 
-use super::actions::Actions;
+use super::actions::TopicActionSet;
 use crate::topic::NodeId;
 
 /// The roots in the index of the rules for a client or a group of clients; `None` if there are no such rules.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Roots {
+pub(super) struct AclIndexRoots {
     pub allows: Option<NodeId>,
     pub denies: Option<NodeId>,
 }
@@ -14,10 +14,10 @@ pub(super) struct Roots {
 #[derive(Clone, Copy, Debug)]
 pub struct AccessRuleSet {
     /// The actions that the rules are about.
-    pub(super) actions: Actions,
+    pub(super) actions: TopicActionSet,
     /// Whether a client that does what the rules deny is disconnected.
     pub(super) disconnects: bool,
-    pub(super) roots: Roots,
+    pub(super) roots: AclIndexRoots,
 }
 
 impl AccessRuleSet {

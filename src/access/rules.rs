@@ -1,11 +1,11 @@
 //! The rules that apply to a client: those of the ACL file, and those in its token.
 
 use super::Identity;
-use super::acl::{Acl, Refusal};
-use super::actions::Actions;
-use super::pattern::Subject;
+use super::acl::{Acl, AclRefusal};
+use super::actions::TopicActionSet;
+use super::pattern::AclSubject;
 use super::rule_set::AccessRuleSet;
-use super::token_rules::TokenRules;
+use super::token_rules::AclClaimRules;
 use crate::topic::{Topic, TopicFilter};
 
 /// All rules for a client. Topics that the ACL file denies stay denied. Otherwise the token decides, and then the ACL
@@ -13,9 +13,9 @@ use crate::topic::{Topic, TopicFilter};
 #[derive(Clone, Copy)]
 pub struct ClientAccessRules<'a> {
     file: Option<&'a Acl>,
-    token: Option<&'a TokenRules>,
+    token: Option<&'a AclClaimRules>,
     /// The client, without its identifier.
-    subject: Subject<'a>,
+    subject: AclSubject<'a>,
 }
 
 impl<'a> ClientAccessRules<'a> {
@@ -31,7 +31,7 @@ impl<'a> ClientAccessRules<'a> {
         are_any.then_some(ClientAccessRules {
             file,
             token,
-            subject: Subject { username, client_id: "", conditional },
+            subject: AclSubject { username, client_id: "", conditional },
         })
     }
 
@@ -42,18 +42,25 @@ impl<'a> ClientAccessRules<'a> {
     }
 
     /// Checks whether the client may publish to the topic in this way.
-    pub fn check_publish(self, client_id: &str, topic: Topic<'_>, publish: Actions) -> Result<(), Refusal> {
+    pub fn check_publish(
+        self,
+        client_id: &str,
+        topic: Topic<'_>,
+        publish: TopicActionSet,
+    ) -> Result<(), AclRefusal> {
         self.check(client_id, publish, topic, None)
     }
 
     /// Returns the ways in which the client may publish to the topic.
-    pub fn publishes(self, client_id: &str, topic: Topic<'_>) -> Actions {
-        let is_allowed = |publish: &Actions| self.check_publish(client_id, topic, *publish).is_ok();
+    pub fn publishes(self, client_id: &str, topic: Topic<'_>) -> TopicActionSet {
+        let is_allowed = |publish: &TopicActionSet| self.check_publish(client_id, topic, *publish).is_ok();
         let in_sets = self.subject.conditional.iter().any(AccessRuleSet::depends_on_publish);
-        if in_sets || self.token.is_some_and(TokenRules::depend_on_publish) {
-            return Actions::each_publish().filter(is_allowed).fold(Actions::NONE, Actions::or);
+        if in_sets || self.token.is_some_and(AclClaimRules::depend_on_publish) {
+            return TopicActionSet::each_publish()
+                .filter(is_allowed)
+                .fold(TopicActionSet::NONE, TopicActionSet::or);
         }
-        Some(Actions::PUBLISH).filter(is_allowed).unwrap_or(Actions::NONE)
+        Some(TopicActionSet::PUBLISH).filter(is_allowed).unwrap_or(TopicActionSet::NONE)
     }
 
     /// Returns whether rules depend on the filter or the QoS of the subscription that brings a message. Then a delivery
@@ -61,12 +68,12 @@ impl<'a> ClientAccessRules<'a> {
     pub fn depend_on_subscription(self) -> bool {
         self.file.is_some_and(Acl::has_exact_rules)
             || self.subject.conditional.iter().any(AccessRuleSet::depends_on_subscription)
-            || self.token.is_some_and(TokenRules::depend_on_subscription)
+            || self.token.is_some_and(AclClaimRules::depend_on_subscription)
     }
 
     /// Checks whether a message of the topic may be delivered to the client; see [`Acl::check_read`].
-    pub fn check_read(self, client_id: &str, topic: Topic<'_>) -> Result<(), Refusal> {
-        self.check(client_id, Actions::READ, topic, None)
+    pub fn check_read(self, client_id: &str, topic: Topic<'_>) -> Result<(), AclRefusal> {
+        self.check(client_id, TopicActionSet::READ, topic, None)
     }
 
     /// Checks whether a subscription with this filter and QoS may bring the client a message of the topic.
@@ -76,8 +83,8 @@ impl<'a> ClientAccessRules<'a> {
         topic: Topic<'_>,
         filter: &TopicFilter,
         qos: u8,
-    ) -> Result<(), Refusal> {
-        self.check(client_id, Actions::read(qos), topic, Some(filter))
+    ) -> Result<(), AclRefusal> {
+        self.check(client_id, TopicActionSet::read(qos), topic, Some(filter))
     }
 
     /// Checks whether the client may read everything that a subscription brings; see [`Acl::check_subscribe`].
@@ -87,10 +94,10 @@ impl<'a> ClientAccessRules<'a> {
         filter: &TopicFilter,
         qos: u8,
         looks_max: usize,
-    ) -> Result<(), Refusal> {
-        let subject = Subject { client_id, ..self.subject };
+    ) -> Result<(), AclRefusal> {
+        let subject = AclSubject { client_id, ..self.subject };
         let of_file = || {
-            self.file.map_or(Err(Refusal::NotAllowed), |file| {
+            self.file.map_or(Err(AclRefusal::NotAllowed), |file| {
                 file.check_subscribe(subject, filter, qos, looks_max)
             })
         };
@@ -100,25 +107,25 @@ impl<'a> ClientAccessRules<'a> {
             (Err(refusal), _) | (_, Some(Err(refusal))) if refusal.refuses_subscription() => Err(refusal),
             (Err(refusal), _) => Err(refusal),
             (Ok(()), Some(of_token)) => of_token,
-            (Ok(()), None) => of_file().map_err(|_| Refusal::NotInToken),
+            (Ok(()), None) => of_file().map_err(|_| AclRefusal::NotInToken),
         }
     }
 
     fn check(
         self,
         client_id: &str,
-        action: Actions,
+        action: TopicActionSet,
         topic: Topic<'_>,
         subscription: Option<&TopicFilter>,
-    ) -> Result<(), Refusal> {
-        let subject = Subject { client_id, ..self.subject };
+    ) -> Result<(), AclRefusal> {
+        let subject = AclSubject { client_id, ..self.subject };
         let of_file = self
             .file
-            .map_or(Err(Refusal::NotAllowed), |file| file.check(subject, action, topic, subscription));
+            .map_or(Err(AclRefusal::NotAllowed), |file| file.check(subject, action, topic, subscription));
         match (of_file, self.token) {
-            (Ok(()) | Err(Refusal::NotAllowed), Some(token)) => {
-                token.check(action, topic, subscription).unwrap_or(of_file.map_err(|_| Refusal::NotInToken))
-            }
+            (Ok(()) | Err(AclRefusal::NotAllowed), Some(token)) => token
+                .check(action, topic, subscription)
+                .unwrap_or(of_file.map_err(|_| AclRefusal::NotInToken)),
             _ => of_file,
         }
     }

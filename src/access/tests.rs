@@ -24,7 +24,7 @@ fn config(authenticators: &[Authenticator]) -> AccessConfig {
 
 /// Returns who the client is, why it is refused, or that its password is hashed.
 fn answer(config: AccessConfig, credentials: ClientCredentials<'_>) -> String {
-    match Arc::new(Access::new(config)).check(credentials) {
+    match Arc::new(AccessControl::new(config)).check(credentials) {
         AccessVerdict::Known(identity) => format!("known as {:?}", identity.username()),
         AccessVerdict::Denied(denial) => denial.label().to_owned(),
         AccessVerdict::Hashing(_) => "hashing".to_owned(),
@@ -91,7 +91,7 @@ fn an_empty_name_with_an_empty_password_is_anonymous() {
 
 #[test]
 fn scram_is_offered_only_if_it_is_listed() {
-    let offers = |order: &[_]| Access::new(config(order)).method(Scram::NAME).is_some();
+    let offers = |order: &[_]| AccessControl::new(config(order)).method(Scram::NAME).is_some();
     assert!(offers(&Authenticator::ALL));
     assert!(!offers(&[Authenticator::Certificate, Authenticator::Password]));
 }

@@ -6,10 +6,10 @@ mod tests;
 
 use serde_json::Value;
 
-use super::acl::Refusal;
-use super::actions::Actions;
-use super::pattern::Subject;
-use super::rule_filter::RuleFilter;
+use super::acl::AclRefusal;
+use super::actions::TopicActionSet;
+use super::pattern::AclSubject;
+use super::rule_filter::AccessRuleFilter;
 use crate::topic::{Topic, TopicFilter};
 
 /// The rules in the claim `acl` of a token. The first rule that concerns an action decides. The claim has one of these
@@ -24,24 +24,24 @@ use crate::topic::{Topic, TopicFilter};
 /// The first form has the rules of an ACL file, where `deny` beats all others. The other two are those of EMQX. The
 /// rules are for the connection that the token opens, so they have no conditions about connections.
 #[derive(Debug, PartialEq)]
-pub struct TokenRules {
-    rules: Vec<TokenRule>,
+pub struct AclClaimRules {
+    rules: Vec<AclClaimRule>,
     /// Whether everything is denied that no rule allows. Otherwise the ACL file decides about it.
     is_complete: bool,
 }
 
 #[derive(Debug, PartialEq)]
-struct TokenRule {
+struct AclClaimRule {
     allows: bool,
-    actions: Actions,
-    topics: RuleFilter,
+    actions: TopicActionSet,
+    topics: AccessRuleFilter,
     /// Whether the rule is only about subscriptions with this very filter.
     is_exact: bool,
 }
 
-impl TokenRules {
+impl AclClaimRules {
     /// Reads the claim of a token for this client. Returns `None` if any part of it cannot be used.
-    pub(super) fn parse(claim: Value, subject: Subject<'_>) -> Option<TokenRules> {
+    pub(super) fn parse(claim: Value, subject: AclSubject<'_>) -> Option<AclClaimRules> {
         claim::read(claim, subject)
     }
 
@@ -49,10 +49,10 @@ impl TokenRules {
     /// if the token leaves that open.
     pub(super) fn check(
         &self,
-        action: Actions,
+        action: TopicActionSet,
         topic: Topic<'_>,
         subscription: Option<&TopicFilter>,
-    ) -> Option<Result<(), Refusal>> {
+    ) -> Option<Result<(), AclRefusal>> {
         self.verdict(self.about(action).find(|rule| match rule.is_exact {
             true => subscription == Some(&rule.topics.filter),
             false => rule.topics.matches(topic),
@@ -61,9 +61,9 @@ impl TokenRules {
 
     /// Checks whether the client may get everything that a subscription matches. Returns `None` if the token denies no
     /// part of it, and leaves some part open.
-    pub(super) fn check_subscribe(&self, wanted: &TopicFilter, qos: u8) -> Option<Result<(), Refusal>> {
+    pub(super) fn check_subscribe(&self, wanted: &TopicFilter, qos: u8) -> Option<Result<(), AclRefusal>> {
         let mut denial = None;
-        for rule in self.about(Actions::read(qos)) {
+        for rule in self.about(TopicActionSet::read(qos)) {
             match (rule.allows, rule.is_exact) {
                 (_, true) if rule.topics.filter != *wanted => {}
                 (false, true) => return self.verdict(Some(rule)),
@@ -85,17 +85,17 @@ impl TokenRules {
         self.rules.iter().any(|rule| rule.is_exact || rule.actions.depends_on_subscription())
     }
 
-    fn about(&self, action: Actions) -> impl Iterator<Item = &TokenRule> {
+    fn about(&self, action: TopicActionSet) -> impl Iterator<Item = &AclClaimRule> {
         self.rules.iter().filter(move |rule| rule.actions.overlaps(action))
     }
 
     /// Returns the result if this rule decides, or none does.
-    fn verdict(&self, rule: Option<&TokenRule>) -> Option<Result<(), Refusal>> {
+    fn verdict(&self, rule: Option<&AclClaimRule>) -> Option<Result<(), AclRefusal>> {
         match rule {
-            Some(TokenRule { allows: true, .. }) => Some(Ok(())),
-            Some(TokenRule { is_exact: true, .. }) => Some(Err(Refusal::FilterDeniedByToken)),
-            Some(_) => Some(Err(Refusal::DeniedByToken)),
-            None => self.is_complete.then_some(Err(Refusal::NotListed)),
+            Some(AclClaimRule { allows: true, .. }) => Some(Ok(())),
+            Some(AclClaimRule { is_exact: true, .. }) => Some(Err(AclRefusal::FilterDeniedByToken)),
+            Some(_) => Some(Err(AclRefusal::DeniedByToken)),
+            None => self.is_complete.then_some(Err(AclRefusal::NotListed)),
         }
     }
 }

@@ -31,7 +31,7 @@ use super::parameters::{
     TopTopicsParameters, TopicParameter,
 };
 use super::refusal::ApiError;
-use super::shared::{ApiView, HandlerState, Watchers};
+use super::shared::{ApiView, EventWatcherPermits, HandlerState};
 use super::view::{
     AccessView, AppliedView, ApplyRequest, ConfigView, DiagnosisView, HistoriesView, HistoryView, MeshView,
     MessagesView, OverviewView, RecordsPage, RightsView, RuleTestRequest, RuleTestView, SearchView,
@@ -71,7 +71,7 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
     let shared = HandlerState {
         view,
         guard,
-        watchers: Watchers::default(),
+        watchers: EventWatcherPermits::default(),
         logins: Arc::default(),
         requests: Arc::new(AtomicU64::new(getrandom::u64().unwrap_or_default() >> 1)),
         revising: Arc::default(),

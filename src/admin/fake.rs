@@ -20,10 +20,10 @@ use super::{
 };
 use super::{MemberPageError, MemberPageRequest};
 use crate::access::bans::Bans;
-use crate::access::password::file::User;
+use crate::access::password::file::UserVerifiers;
 use crate::broker::{Kick, Published, Unpublished};
 use crate::cluster::observe::Newest;
-use crate::cluster::requests::Dispatcher;
+use crate::cluster::requests::PeerRequestDispatcher;
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull, TopTopics};
 use crate::observation::trace::{Happening, Order, TraceEvent, TracePart, Tracer, TracerFull};
@@ -259,7 +259,7 @@ impl NodeView for FakeNode {
     }
 
     fn add_user(&self, name: &str, verifiers: Vec<String>) -> Result<(), UserRefused> {
-        User::parse(name, &verifiers)?;
+        UserVerifiers::parse(name, &verifiers)?;
         if name == "late" { Err(UserRefused::Full(1)) } else { Ok(()) }
     }
 
@@ -350,8 +350,8 @@ impl NodeView for FakeNode {
         Box::pin(async move {
             let mut answers = Answers::new();
             for other in others {
-                let (dispatcher, other): (Dispatcher, std::sync::Arc<dyn NodeView>) =
-                    (Dispatcher::default(), other);
+                let (dispatcher, other): (PeerRequestDispatcher, std::sync::Arc<dyn NodeView>) =
+                    (PeerRequestDispatcher::default(), other);
                 super::serve_questions(&dispatcher, &other);
                 let (_, handler) =
                     dispatcher.find(crate::cluster::wire::kind::QUESTION, &question).expect("a question");

@@ -17,16 +17,16 @@ use super::view::{
 use super::{Later, NodeView, PageRange};
 use crate::access::Roles;
 use crate::access::explanation::AccessAttempt;
-use crate::broker::{EdgeRefused, Revision, UserEdit, UsersRefused};
+use crate::broker::{AddEdgeError, ClusterConfigRevision, UserEdit, UserEditError};
 use crate::config::JsonTable;
-use crate::sensitive::Audience;
-use crate::team::{AuditEntry, Team, TeamEntry};
+use crate::sensitive::RedactionAudience;
+use crate::team::{AuditEntry, OperatorsAndAuditLog, TeamEntry};
 use crate::topic::{Topic, TopicFilter};
 
 /// The part of a [`NodeView`] that only a real node has. Methods that return their result at once may take a while.
 pub trait Inspection: Send + Sync + 'static {
     /// Returns the state of the cluster. With `wait`, answers that take longer are replaced by earlier ones.
-    fn overview(self: Arc<Self>, wait: Option<Duration>, audience: Audience) -> Later<OverviewView>;
+    fn overview(self: Arc<Self>, wait: Option<Duration>, audience: RedactionAudience) -> Later<OverviewView>;
     /// Returns the node's paths, and the links of all nodes.
     fn mesh(self: Arc<Self>) -> Later<MeshView>;
     /// Returns the node's samples after this time, in seconds since 1970.
@@ -65,13 +65,13 @@ pub trait Inspection: Send + Sync + 'static {
     fn deletions(&self, text: &str) -> Vec<String>;
 
     /// Replaces the cluster's configuration at once. The result resolves when it is in force on this node.
-    fn revise(self: Arc<Self>, draft: Revision) -> Later<()>;
+    fn revise(self: Arc<Self>, draft: ClusterConfigRevision) -> Later<()>;
     /// Returns the revisions that are kept, the latest first.
-    fn revisions(&self) -> Vec<Arc<Revision>>;
+    fn revisions(&self) -> Vec<Arc<ClusterConfigRevision>>;
     /// Returns whether a user was added, or is in the password file.
     fn has_password(&self, user: &str) -> bool;
     /// Returns the operators and the audit log.
-    fn team(&self) -> &Team;
+    fn team(&self) -> &OperatorsAndAuditLog;
     /// Writes entries for operators or for the audit log on all nodes.
     fn write_team(&self, entries: Vec<TeamEntry>);
     /// Adds a request that has been answered to the audit log, and to the node's own log.
@@ -89,7 +89,7 @@ pub trait Inspection: Send + Sync + 'static {
     /// Returns a user that was added or has rights.
     fn user(&self, name: &str) -> Option<UserDetailsView>;
     /// Changes users on all nodes, all of them or none. Returns the roles among the changes that no access rule names.
-    fn change_users(&self, changes: Vec<UserEdit>) -> Result<Vec<String>, UsersRefused>;
+    fn change_users(&self, changes: Vec<UserEdit>) -> Result<Vec<String>, UserEditError>;
     /// Returns the queues, the SQL rules and the histories that take a publish to this topic on this node.
     fn consumers(&self, topic: Topic<'_>) -> [Vec<ConsumerView>; 3];
     /// Returns the histories of the cluster.
@@ -109,7 +109,7 @@ pub trait Inspection: Send + Sync + 'static {
     /// Returns the edges of the cluster.
     fn edges(self: Arc<Self>) -> Later<EdgesView>;
     /// Adds an edge on all nodes, and returns its token.
-    fn add_edge(&self, request: &EdgeRequest) -> Result<String, EdgeRefused>;
+    fn add_edge(&self, request: &EdgeRequest) -> Result<String, AddEdgeError>;
     /// Revokes an edge on all nodes. Returns false if there is none.
     fn revoke_edge(&self, name: &str) -> bool;
     /// Returns the invitations.

@@ -53,7 +53,7 @@ pub use page::{FirstEntries, next_page};
 pub(crate) use question::serve_questions;
 #[doc(hidden)]
 pub use server::HttpServer;
-pub(crate) use server::RunningServer;
+pub(crate) use server::RunningHttpServer;
 pub use view::{DrainStage, DrainView, ForgetRefused, LeaveRefused, LeaveRequest};
 
 use std::future::Future;
@@ -64,7 +64,7 @@ use tokio::sync::watch;
 pub use crate::access::bans::{Ban, BanTarget};
 pub use crate::broker::UserRefused;
 pub use crate::broker::{BansFull, Kick};
-use crate::broker::{NotPublished, Published, Unpublished};
+use crate::broker::{DetailedPublishError, Published, Unpublished};
 use crate::cluster::AccessWatermark;
 pub use crate::cluster::observe::Newest;
 use crate::message::Message;
@@ -207,7 +207,7 @@ pub trait NodeView: Send + Sync + 'static {
     fn publish(&self, message: Message) -> Later<Result<Published, Unpublished>>;
     /// Like [`NodeView::publish`], with the exact reason for a refusal.
     #[doc(hidden)]
-    fn publish_for_api(&self, message: Message) -> Later<Result<Published, NotPublished>> {
+    fn publish_for_api(&self, message: Message) -> Later<Result<Published, DetailedPublishError>> {
         let published = self.publish(message);
         Box::pin(async move { Ok(published.await?) })
     }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::cursor::PageCursor;
 use super::page::{ClientsQuery, SlowQuery, SubscriptionsQuery};
 use super::parameters::Scope;
-use super::topic_count::CountedReply;
+use super::topic_count::TopicCountReply;
 use super::trace_question::{TraceQuestion, TraceReply};
 use super::view::{
     ClientView, ClientsPage, DeniedPublishView, DiagnosisView, MessageView, Missing, NodeStats, Sample,
@@ -17,13 +17,13 @@ use super::view::{
 use super::{Answers, Kick, NodeView};
 use crate::cluster::AccessWatermark;
 use crate::cluster::requests::{
-    Dispatcher, InterNodeRequest, RequestFormat, Unanswered, decode_response, encode_request,
+    InterNodeRequest, NoResponseReason, PeerRequestDispatcher, RequestFormat, decode_response, encode_request,
 };
 use crate::machine::spawn_blocking;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// A request that every node answers from its view.
-pub(super) trait Question: InterNodeRequest {
+pub(super) trait NodeViewQuestion: InterNodeRequest {
     /// Returns the answer, or `None` if the node has no such function. It may take a while.
     fn answer(&self, view: &dyn NodeView) -> Option<Self::Response>;
 }
@@ -52,7 +52,7 @@ macro_rules! questions {
                 )?
             }
 
-            impl Question for $name {
+            impl NodeViewQuestion for $name {
                 fn answer(&self, $view: &dyn NodeView) -> Option<$response> {
                     let $it = self;
                     Some($answer)
@@ -61,8 +61,8 @@ macro_rules! questions {
         )*
 
         /// Has a view answer the questions of other nodes.
-        pub(crate) fn serve_questions(dispatcher: &Dispatcher, view: &Arc<dyn NodeView>) {
-            $(dispatcher.serve(view, |it: &$name, view| Question::answer(it, view));)*
+        pub(crate) fn serve_questions(dispatcher: &PeerRequestDispatcher, view: &Arc<dyn NodeView>) {
+            $(dispatcher.serve(view, |it: &$name, view| NodeViewQuestion::answer(it, view));)*
         }
     };
 }
@@ -83,7 +83,7 @@ questions! {
     /// The response is the reason why the node does not count.
     CountTopics { count: String, seconds: u64 } as ["count_topics"] => Option<String> as "counting",
         |it, view| view.count_topics(&it.count, it.seconds).err().map(|full| full.to_string());
-    GetTopTopics { count: String } as ["top_topics"] => Option<CountedReply> as "top_topics",
+    GetTopTopics { count: String } as ["top_topics"] => Option<TopicCountReply> as "top_topics",
         |it, view| view.counted_topics(&it.count).map(Into::into);
     TraceQuestion as ["trace"] => TraceReply as "trace", halves bytes,
         |it, view| it.events(view);
@@ -116,7 +116,7 @@ questions! {
 }
 
 /// The answers to a question, of this node and of others.
-pub(super) struct Replies<T> {
+pub(super) struct NodeReplies<T> {
     /// The answers with the names of the nodes, this one's first.
     pub(super) replies: Vec<(String, T)>,
     /// The nodes that have not answered, sorted.
@@ -124,26 +124,26 @@ pub(super) struct Replies<T> {
 }
 
 /// Asks the nodes in the scope.
-pub(super) async fn ask<Q: Question>(
+pub(super) async fn ask<Q: NodeViewQuestion>(
     view: &Arc<dyn NodeView>,
     question: Q,
     scope: Scope,
-) -> Replies<Q::Response> {
+) -> NodeReplies<Q::Response> {
     let (others, own) =
         ((scope == Scope::Cluster).then(|| view.ask_members(encode_request(&question))), view.clone());
     let own = spawn_blocking(move || question.answer(&*own));
     let mut all = read_answers::<Q>(if let Some(others) = others { others.await } else { Vec::new() });
     match own.await {
         Ok(Some(reply)) => all.replies.insert(0, (view.name(), reply)),
-        _ => all.missing.push(Missing { node: view.name(), reason: Unanswered::Busy.to_string() }),
+        _ => all.missing.push(Missing { node: view.name(), reason: NoResponseReason::Busy.to_string() }),
     }
     all.missing.thin_sort();
     all
 }
 
 /// Decodes the answers of other nodes.
-pub(super) fn read_answers<Q: Question>(answers: Answers) -> Replies<Q::Response> {
-    let mut all = Replies { replies: Vec::new(), missing: Vec::new() };
+pub(super) fn read_answers<Q: NodeViewQuestion>(answers: Answers) -> NodeReplies<Q::Response> {
+    let mut all = NodeReplies { replies: Vec::new(), missing: Vec::new() };
     for (node, answer) in answers {
         match answer.and_then(|bytes| decode_response::<Q>(&bytes).map_err(|why| why.to_string())) {
             Ok(reply) => all.replies.push((node, reply)),
@@ -153,7 +153,7 @@ pub(super) fn read_answers<Q: Question>(answers: Answers) -> Replies<Q::Response
     all
 }
 
-impl Replies<NodeStats> {
+impl NodeReplies<NodeStats> {
     /// Returns the statistics of all nodes.
     pub(super) fn into_stats(self) -> StatsView {
         let mut nodes: Vec<NodeStats> = self.replies.into_iter().map(|(_, stats)| stats).collect();
@@ -162,7 +162,7 @@ impl Replies<NodeStats> {
     }
 }
 
-impl Replies<ClientsPage> {
+impl NodeReplies<ClientsPage> {
     /// Returns the clients of all nodes: the first `limit`, and those with the same identifier as the last one.
     pub(super) fn into_clients(self, limit: usize) -> ClientsPage {
         let pages = self.replies.into_iter().map(|(_, page)| (page.clients, page.next));
@@ -171,7 +171,7 @@ impl Replies<ClientsPage> {
     }
 }
 
-impl Replies<SubscriptionsPage> {
+impl NodeReplies<SubscriptionsPage> {
     /// Returns the first `limit` subscriptions of all nodes.
     pub(super) fn into_subscriptions(self, limit: usize) -> SubscriptionsPage {
         let pages = self.replies.into_iter().map(|(_, page)| (page.subscriptions, page.next));
@@ -181,7 +181,7 @@ impl Replies<SubscriptionsPage> {
     }
 }
 
-impl Replies<SlowSubscribersPage> {
+impl NodeReplies<SlowSubscribersPage> {
     /// Returns the first `limit` slow subscribers of all nodes.
     pub(super) fn into_slow(self, limit: usize) -> SlowSubscribersPage {
         let pages = self.replies.into_iter().map(|(_, page)| (page.slow_subscribers, page.next));
@@ -190,7 +190,7 @@ impl Replies<SlowSubscribersPage> {
     }
 }
 
-impl Replies<Option<ClientView>> {
+impl NodeReplies<Option<ClientView>> {
     /// Returns a client from the node where it is connected, or was last.
     pub(super) fn into_client(self) -> (Option<ClientView>, Vec<Missing>) {
         let clients = self.replies.into_iter().filter_map(|(_, client)| client);
@@ -201,7 +201,7 @@ impl Replies<Option<ClientView>> {
     }
 }
 
-impl Replies<bool> {
+impl NodeReplies<bool> {
     /// Returns the nodes where a client was kicked, sorted.
     pub(super) fn into_kicked(self) -> (Vec<String>, Vec<Missing>) {
         let mut nodes: Vec<String> =

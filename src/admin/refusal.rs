@@ -6,7 +6,7 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 
 use super::view::ErrorView;
-use crate::broker::{NotPublished, Unpublished};
+use crate::broker::{DetailedPublishError, Unpublished};
 
 /// The reason why a request is not fulfilled.
 #[derive(Debug)]
@@ -49,8 +49,8 @@ impl From<PathRejection> for ApiError {
     }
 }
 
-impl From<NotPublished> for ApiError {
-    fn from(error: NotPublished) -> ApiError {
+impl From<DetailedPublishError> for ApiError {
+    fn from(error: DetailedPublishError) -> ApiError {
         let status = match Unpublished::from(error) {
             Unpublished::QoS(_) | Unpublished::Retain | Unpublished::PayloadFormat | Unpublished::Topic => {
                 StatusCode::BAD_REQUEST

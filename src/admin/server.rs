@@ -15,22 +15,22 @@ use tokio::sync::{Semaphore, watch};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
-use super::authorization::{Caller, Guard};
+use super::authorization::{ApiCallerConnection, Guard};
 use super::{NodeView, router};
 use crate::machine::socket::SocketListener;
 use crate::machine::{spawn, spawn_in};
-use crate::net::tls::Tls;
+use crate::net::tls::ReloadableTlsConfig;
 
 /// A bound address that answers HTTP/1.1 requests.
 pub struct HttpServer {
     listener: SocketListener,
     /// The further address with TLS.
-    secure: Option<(SocketListener, Arc<Tls>)>,
+    secure: Option<(SocketListener, Arc<ReloadableTlsConfig>)>,
 }
 
 /// A server that runs in a task. If it is dropped, its connections end at once.
 #[derive(Debug)]
-pub(crate) struct RunningServer {
+pub(crate) struct RunningHttpServer {
     stop: watch::Sender<()>,
     task: JoinHandle<()>,
 }
@@ -61,7 +61,11 @@ impl HttpServer {
     }
 
     /// Binds a further address, at which clients use TLS. Returns the bound address.
-    pub(crate) fn bind_secure(&mut self, address: SocketAddr, tls: Arc<Tls>) -> io::Result<SocketAddr> {
+    pub(crate) fn bind_secure(
+        &mut self,
+        address: SocketAddr,
+        tls: Arc<ReloadableTlsConfig>,
+    ) -> io::Result<SocketAddr> {
         Ok(self.secure.insert((SocketListener::bind(address)?, tls)).0.address())
     }
 
@@ -77,7 +81,7 @@ impl HttpServer {
     }
 
     /// Answers requests in a new task.
-    pub(crate) fn spawn(self, view: Arc<dyn NodeView>, guard: Guard) -> RunningServer {
+    pub(crate) fn spawn(self, view: Arc<dyn NodeView>, guard: Guard) -> RunningHttpServer {
         let (stop, mut stopping) = watch::channel(());
         let task = spawn(async move {
             let mut connections = Default::default();
@@ -89,7 +93,7 @@ impl HttpServer {
                 while connections.join_next().await.is_some() {}
             }
         });
-        RunningServer { stop, task }
+        RunningHttpServer { stop, task }
     }
 
     async fn accept(
@@ -109,7 +113,7 @@ impl HttpServer {
 
 async fn accept(
     listener: &SocketListener,
-    tls: Option<&Arc<Tls>>,
+    tls: Option<&Arc<ReloadableTlsConfig>>,
     router: &axum::Router,
     stopping: &watch::Receiver<()>,
     connections: &mut JoinSet<()>,
@@ -120,8 +124,11 @@ async fn accept(
         match listener.accept().await {
             Ok((stream, address)) => {
                 let Ok(reached) = stream.local_address() else { continue };
-                let router =
-                    router.clone().layer(Extension(Caller { address, reached, is_encrypted: tls.is_some() }));
+                let router = router.clone().layer(Extension(ApiCallerConnection {
+                    address,
+                    reached,
+                    is_encrypted: tls.is_some(),
+                }));
                 let (stopping, acceptor) = (stopping.clone(), tls.map(|tls| tls.acceptor()));
                 spawn_in(connections, async move {
                     let _permit = permit;
@@ -148,7 +155,7 @@ async fn accept(
     }
 }
 
-impl RunningServer {
+impl RunningHttpServer {
     /// Stops the server when the running answers are written, or after [`STOP_MAX`]. These include the answer to the
     /// request that ends the node, and the last message to watchers of events.
     pub async fn stop(&mut self) {
@@ -157,7 +164,7 @@ impl RunningServer {
     }
 }
 
-impl Drop for RunningServer {
+impl Drop for RunningHttpServer {
     fn drop(&mut self) {
         self.task.abort();
     }

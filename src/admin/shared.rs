@@ -18,7 +18,7 @@ pub(super) const MAX_WATCHERS: usize = 16;
 pub(super) struct HandlerState {
     pub view: Arc<dyn NodeView>,
     pub guard: super::Guard,
-    pub watchers: Watchers,
+    pub watchers: EventWatcherPermits,
     pub logins: Arc<LoginChecks>,
     /// The number of the next request in the audit log. It begins at random, so that nodes have different ones.
     pub requests: Arc<AtomicU64>,
@@ -33,9 +33,9 @@ pub(super) type ApiView = State<HandlerState>;
 
 /// The places for watchers of events.
 #[derive(Clone)]
-pub(super) struct Watchers(Arc<Semaphore>);
+pub(super) struct EventWatcherPermits(Arc<Semaphore>);
 
-impl Watchers {
+impl EventWatcherPermits {
     /// Takes a place until the returned value is dropped.
     ///
     /// # Errors
@@ -45,8 +45,8 @@ impl Watchers {
     }
 }
 
-impl Default for Watchers {
+impl Default for EventWatcherPermits {
     fn default() -> Self {
-        Watchers(Arc::new(Semaphore::new(MAX_WATCHERS)))
+        EventWatcherPermits(Arc::new(Semaphore::new(MAX_WATCHERS)))
     }
 }

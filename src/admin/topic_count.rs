@@ -3,22 +3,22 @@
 use serde::{Deserialize, Serialize};
 
 use super::view::{RankingView, TopTopicView};
-use crate::observation::top_topics::{Counted, Ranking};
+use crate::observation::top_topics::{Counted, TopicRanking};
 
 /// Most bytes of a ranking that is sent between nodes.
 const RANKING_MAX: usize = 400 << 10;
 
 /// The result of a node's count.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(super) struct CountedReply {
+pub(super) struct TopicCountReply {
     pub(super) seconds: f64,
     pub(super) by_messages: RankingView,
     pub(super) by_bytes: RankingView,
 }
 
-impl From<Counted> for CountedReply {
-    fn from(counted: Counted) -> CountedReply {
-        CountedReply {
+impl From<Counted> for TopicCountReply {
+    fn from(counted: Counted) -> TopicCountReply {
+        TopicCountReply {
             seconds: counted.time.as_secs_f64(),
             by_messages: portable(counted.messages),
             by_bytes: portable(counted.bytes),
@@ -27,8 +27,8 @@ impl From<Counted> for CountedReply {
 }
 
 /// Shortens a ranking so that it fits into an answer. Topics that are left out count as unlisted.
-pub(super) fn portable(ranking: Ranking) -> RankingView {
-    let Ranking { topics, total, mut unlisted_max } = ranking;
+pub(super) fn portable(ranking: TopicRanking) -> RankingView {
+    let TopicRanking { topics, total, mut unlisted_max } = ranking;
     let (mut shown, mut bytes) = (Vec::new(), 0);
     for topic in topics {
         // In JSON, a character may take six times its length.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::NodeView;
 use super::view::TraceEvent;
-use crate::observation::trace::{Order, Selector, SelectorError};
+use crate::observation::trace::{Order, TraceSelector, TraceSelectorError};
 
 /// Longest duration of a trace, in seconds.
 pub(super) const SECONDS_MAX: u64 = 86_400;
@@ -38,10 +38,10 @@ pub(super) struct TraceReply {
 }
 
 impl TraceQuestion {
-    fn order(&self) -> Result<Order, SelectorError> {
+    fn order(&self) -> Result<Order, TraceSelectorError> {
         Ok(Order {
             id: self.trace.clone(),
-            selector: Selector::new(self.client.as_deref(), self.topic.as_deref())?,
+            selector: TraceSelector::new(self.client.as_deref(), self.topic.as_deref())?,
             payload_max: self.payload.min(PAYLOAD_MAX),
             time: Duration::from_secs(self.seconds.min(SECONDS_MAX)) + GRACE,
         })

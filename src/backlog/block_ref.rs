@@ -8,11 +8,11 @@ use parking_lot::Mutex;
 
 /// A counted reference to a block of message bodies. While one exists, the node keeps the block, or fetches it.
 #[derive(Debug)]
-pub struct BlockRef(Arc<Block>);
+pub struct BlockRef(Arc<RefCountedBlock>);
 
 /// A block with the number of its references.
 #[derive(Debug)]
-pub(super) struct Block {
+pub(super) struct RefCountedBlock {
     name: u64,
     size: usize,
     references: AtomicUsize,
@@ -23,9 +23,9 @@ pub(super) struct Block {
 /// is taken while this one is held.
 pub(super) type Released = Arc<Mutex<Vec<u64>>>;
 
-impl Block {
-    pub fn new(name: u64, size: usize, released: Released) -> Arc<Block> {
-        Arc::new(Block { name, size, references: AtomicUsize::new(0), released })
+impl RefCountedBlock {
+    pub fn new(name: u64, size: usize, released: Released) -> Arc<RefCountedBlock> {
+        Arc::new(RefCountedBlock { name, size, references: AtomicUsize::new(0), released })
     }
 
     pub fn refer(self: &Arc<Self>) -> BlockRef {

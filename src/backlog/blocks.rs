@@ -8,8 +8,8 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::block_ref::{Block, BlockRef, Released};
-use super::{BacklogBudget, Losses, Usage};
+use super::block_ref::{BlockRef, RefCountedBlock, Released};
+use super::{BacklogBudget, BacklogUsage, Losses};
 use crate::message::BLOCK_NAME_BITS;
 use crate::store::{StateFile, StoreChanges};
 
@@ -26,20 +26,20 @@ pub struct UnusedBlock {
 /// All blocks of message bodies on a node, and the memory and disk budgets of its backlogs. No other lock is taken
 /// while the table's lock is held.
 #[derive(Debug, Default)]
-pub struct Blocks {
+pub struct BlockStore {
     table: Mutex<BlockTable>,
     budget: OnceLock<BacklogBudget>,
     /// The budget for the disk, if the volume has got more room since the start.
     raised_disk: AtomicUsize,
     /// The limits of histories and queues that were just replaced.
-    pub former_limits: super::FormerLimits,
+    pub former_limits: super::FormerRetentionLimits,
     pub(super) disk: OnceLock<Weak<StateFile>>,
     pub(super) loose: AtomicUsize,
     /// Whether a budget was used up at the last check.
     is_full: AtomicBool,
-    pub(super) reads: super::reading::ReadPermits,
+    pub(super) reads: super::reading::BlockReadPermits,
     /// Counts the clients that are loading their backlogs from the disk.
-    pub fetchers: super::Fetchers,
+    pub fetchers: super::BacklogLoaderCount,
     /// Wakes the readers when a missing block has arrived or is given up.
     pub(super) settled: Notify,
     /// Wakes the task that fetches missing blocks.
@@ -47,7 +47,7 @@ pub struct Blocks {
     /// The acknowledged messages that were lost.
     pub losses: Losses,
     /// Detects jumps of the wall clock, which must not make stored messages older.
-    pub clock: super::ClockWatch,
+    pub clock: super::ClockStepDetector,
 }
 
 #[derive(Debug, Default)]
@@ -73,7 +73,7 @@ struct BlockTable {
 
 #[derive(Debug)]
 struct BlockSlot {
-    block: Arc<Block>,
+    block: Arc<RefCountedBlock>,
     place: BlockLocation,
     bytes: Option<Bytes>,
     /// Whether the block's bytes stay in memory until they are sent to the keeper, with the first messages that use
@@ -142,7 +142,7 @@ impl BlockTable {
     /// Returns a reference to a block. An unknown block is entered as missing.
     fn refer(&mut self, name: u64, size: usize) -> BlockRef {
         let new = || BlockSlot {
-            block: Block::new(name, size, self.released.clone()),
+            block: RefCountedBlock::new(name, size, self.released.clone()),
             place: BlockLocation::Missing,
             bytes: None,
             awaits_keeper: false,
@@ -167,7 +167,7 @@ impl BlockTable {
     }
 }
 
-impl Blocks {
+impl BlockStore {
     // The node.
 
     /// Sets the budgets. Until then there are none.
@@ -208,11 +208,11 @@ impl Blocks {
         self.table.lock().slots.values_mut().for_each(|slot| slot.is_lent = !slot.is_used());
     }
 
-    /// Returns the bytes that backlogs take. An unreferenced block still counts until [`Blocks::unused`] has found it.
-    pub fn usage(&self) -> Usage {
+    /// Returns the bytes that backlogs take. An unreferenced block still counts until [`BlockStore::unused`] has found it.
+    pub fn usage(&self) -> BacklogUsage {
         let (table, loose) = (self.table.lock(), self.loose.load(Ordering::Relaxed));
         let disk = if self.has_disk() { table.total.saturating_sub(table.unused.0) } else { 0 };
-        Usage { loose, memory: loose + table.in_memory.saturating_sub(table.unused.1), disk }
+        BacklogUsage { loose, memory: loose + table.in_memory.saturating_sub(table.unused.1), disk }
     }
 
     /// Returns the bytes of the messages that all backlogs hold individually in memory, outside of blocks.
@@ -373,7 +373,7 @@ impl Blocks {
         self.wanted.notify_one();
     }
 
-    /// Takes the next block to fetch. Unless it arrives, pass it to [`Blocks::put_off`] or [`Blocks::give_up`].
+    /// Takes the next block to fetch. Unless it arrives, pass it to [`BlockStore::put_off`] or [`BlockStore::give_up`].
     pub fn next_missing(&self) -> Option<u64> {
         let mut table = self.table.lock();
         while let Some(name) = table.missing.pop_front() {

@@ -1,7 +1,7 @@
 //! The memory and the disk that all backlogs of a node may take.
 
 use super::{Backlog, BacklogEntry};
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 pub use crate::unit::UNLIMITED;
 /// The size in bytes of a run: a group of backlog messages that leaves memory together. A small budget lowers it.
 const RUN_BYTES: usize = 256 << 10;
@@ -40,7 +40,7 @@ pub enum Overflow {
 
 /// The bytes that the backlogs of a node take.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Usage {
+pub struct BacklogUsage {
     /// The bytes of messages held individually in memory. A message counts once for each backlog that has it.
     pub loose: usize,
     /// The bytes in memory: individually held messages, and blocks of message bodies.
@@ -61,7 +61,7 @@ pub struct BacklogSize {
 }
 
 impl<T: BacklogEntry> Backlog<T> {
-    pub fn size(&self, clocks: Clocks) -> BacklogSize {
+    pub fn size(&self, clocks: InstantWallConverter) -> BacklogSize {
         let of_run = || Some(clocks.to_past_instant(self.runs().next()?.times().oldest_ms));
         let since = self.loaded_from(0).next().and_then(|oldest| oldest.describe().2).or_else(of_run);
         let since = since.or_else(|| self.loose().front()?.describe().2).unwrap_or(clocks.now);
@@ -106,36 +106,36 @@ impl BacklogBudget {
     }
 
     /// Returns whether publishes that would have to wait are refused.
-    pub fn refuses(&self, usage: Usage) -> bool {
+    pub fn refuses(&self, usage: BacklogUsage) -> bool {
         self.overflow == Overflow::Refuse && self.excess(usage, REFUSE_AT) > 0
     }
 
     /// Returns how many bytes have to be dropped. A node that refuses publishes leaves room for those that other nodes
     /// have acknowledged before they knew of that.
-    pub fn to_drop(&self, usage: Usage) -> usize {
+    pub fn to_drop(&self, usage: BacklogUsage) -> usize {
         let (memory, disk) =
             (usage.memory.saturating_sub(UNDER_WAY / 4), usage.disk.saturating_sub(UNDER_WAY));
         match self.overflow {
             Overflow::DropOldest => self.excess(usage, 100),
-            Overflow::Refuse => self.excess(Usage { memory, disk, ..usage }, 150),
+            Overflow::Refuse => self.excess(BacklogUsage { memory, disk, ..usage }, 150),
         }
     }
 
     /// Returns the budget that limits blocks, and the part of it that is used.
-    pub fn of_blocks(&self, usage: Usage) -> (usize, usize) {
+    pub fn of_blocks(&self, usage: BacklogUsage) -> (usize, usize) {
         self.disk.map_or((self.memory, usage.memory), |disk| (disk, usage.disk))
     }
 
     /// Returns a usage without this many bytes of blocks.
-    pub fn without_blocks(&self, usage: Usage, bytes: usize) -> Usage {
+    pub fn without_blocks(&self, usage: BacklogUsage, bytes: usize) -> BacklogUsage {
         match self.disk {
-            Some(_) => Usage { disk: usage.disk.saturating_sub(bytes), ..usage },
-            None => Usage { memory: usage.memory.saturating_sub(bytes), ..usage },
+            Some(_) => BacklogUsage { disk: usage.disk.saturating_sub(bytes), ..usage },
+            None => BacklogUsage { memory: usage.memory.saturating_sub(bytes), ..usage },
         }
     }
 
     /// Returns by how many bytes `usage` exceeds `percent` percent of the memory or the disk budget, whichever is more.
-    pub fn excess(&self, usage: Usage, percent: usize) -> usize {
+    pub fn excess(&self, usage: BacklogUsage, percent: usize) -> usize {
         let beyond = |used: usize, budget: usize| used.saturating_sub((budget / 100).saturating_mul(percent));
         beyond(usage.memory, self.memory).max(self.disk.map_or(0, |disk| beyond(usage.disk, disk)))
     }

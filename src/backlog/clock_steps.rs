@@ -5,8 +5,8 @@
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-use super::Run;
-use crate::machine::clock::Clocks;
+use super::MessageRun;
+use crate::machine::clock::InstantWallConverter;
 
 /// A jump of the wall clock by less than this is ignored.
 const STEP_MIN_MS: u64 = 30_000;
@@ -19,18 +19,18 @@ pub struct ClockSteps(Vec<(u64, u64)>);
 
 /// Detects jumps of a node's wall clock. No other lock is taken while its lock is held.
 #[derive(Debug, Default)]
-pub struct ClockWatch(Mutex<ClockWatchState>);
+pub struct ClockStepDetector(Mutex<ClockStepDetectorState>);
 
 #[derive(Debug, Default)]
-struct ClockWatchState {
+struct ClockStepDetectorState {
     steps: ClockSteps,
-    last: Option<Clocks>,
+    last: Option<InstantWallConverter>,
     is_unsaved: bool,
 }
 
 impl ClockSteps {
     /// Returns the milliseconds that the clock has jumped forward since the oldest message of `run` was queued.
-    pub fn skipped(&self, run: &Run) -> u64 {
+    pub fn skipped(&self, run: &MessageRun) -> u64 {
         self.skipped_since(run.times().oldest_ms)
     }
 
@@ -69,12 +69,12 @@ impl ClockSteps {
     }
 }
 
-impl ClockWatch {
+impl ClockStepDetector {
     /// Checks for a new jump of the wall clock, and returns all jumps so far. Read the time to be corrected before this
     /// call.
     pub fn steps(&self) -> ClockSteps {
-        let ClockWatchState { steps, last, is_unsaved } = &mut *self.0.lock();
-        let clocks = Clocks::read();
+        let ClockStepDetectorState { steps, last, is_unsaved } = &mut *self.0.lock();
+        let clocks = InstantWallConverter::read();
         let expected = last.replace(clocks).map_or(clocks.wall_ms, |last| last.to_wall_ms(clocks.now));
         if expected.abs_diff(clocks.wall_ms) >= STEP_MIN_MS {
             steps.handle_step(expected, clocks.wall_ms);
@@ -84,7 +84,7 @@ impl ClockWatch {
     }
 
     /// Sets the baseline for detecting clock jumps to the clock readings with which the node restored its state.
-    pub fn begin_at(&self, clocks: Clocks) {
+    pub fn begin_at(&self, clocks: InstantWallConverter) {
         self.0.lock().last = Some(clocks);
     }
 

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
-use super::{BlockRef, Blocks, EncodedDelivery, MessageStub, Run};
-use crate::machine::clock::Clocks;
+use super::{BlockRef, BlockStore, EncodedDelivery, MessageRun, MessageStub};
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, PublishId};
 
 /// A message as one kind of backlog has it in memory.
@@ -34,7 +34,7 @@ pub trait BacklogEntry: Sized {
 
     /// Rebuilds an entry from its metadata (`stub`) and the message read from a block. Returns `None` if the stub is
     /// malformed.
-    fn load(stub: &MessageStub, message: Message, clocks: Clocks) -> Option<Self>;
+    fn load(stub: &MessageStub, message: Message, clocks: InstantWallConverter) -> Option<Self>;
 }
 
 /// A message of a backlog, in memory or not.
@@ -54,7 +54,7 @@ pub struct Backlog<T> {
     pub(super) loose_bytes: usize,
     /// The bytes that were appended since entries were last moved into blocks.
     pub(super) fresh_bytes: usize,
-    slots: VecDeque<RunSlot>,
+    slots: VecDeque<MessageRunSlot>,
     /// The count and the bytes of the messages that are only in blocks, and not loaded into memory.
     unloaded: (usize, usize),
     /// Messages with lower numbers were already removed, even if a loaded run (a stored group of messages) still lists
@@ -66,13 +66,13 @@ pub struct Backlog<T> {
 }
 
 #[derive(Debug)]
-struct RunSlot {
-    run: Run,
-    state: SlotState,
+struct MessageRunSlot {
+    run: MessageRun,
+    state: RunLoadState,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum SlotState {
+enum RunLoadState {
     Unloaded,
     Requested,
     Loaded,
@@ -80,10 +80,10 @@ enum SlotState {
 
 /// The bytes of one backlog's in-memory entries that count against the node's budget. Dropping it releases them.
 #[derive(Debug)]
-pub(super) struct BacklogCharge(Arc<Blocks>, usize);
+pub(super) struct BacklogCharge(Arc<BlockStore>, usize);
 
 impl BacklogCharge {
-    pub fn new(blocks: &Arc<Blocks>) -> BacklogCharge {
+    pub fn new(blocks: &Arc<BlockStore>) -> BacklogCharge {
         BacklogCharge(blocks.clone(), 0)
     }
 
@@ -187,7 +187,7 @@ impl<T: BacklogEntry> Backlog<T> {
     #[inline]
     pub fn loaded_from(&self, number: u64) -> impl Iterator<Item = &T> {
         let end = if self.has_runs() {
-            self.unloaded_from(number).next().map_or(u64::MAX, Run::first)
+            self.unloaded_from(number).next().map_or(u64::MAX, MessageRun::first)
         } else {
             u64::MAX
         };
@@ -207,44 +207,45 @@ impl<T: BacklogEntry> Backlog<T> {
     pub fn size_before(&self, number: u64) -> (usize, usize) {
         let loose = self.loose.range(..self.index_of(number)).map(|entry| (1, entry.size()));
         let runs = self.slots.iter().take_while(|slot| slot.run.first() < number);
-        let runs = runs.filter(|slot| slot.state != SlotState::Loaded).map(|RunSlot { run, .. }| {
-            let count = if run.last() < number {
-                run.count()
-            } else {
-                run.count().min((number - run.first()) as usize)
-            };
-            (count, (run.bytes() as u64 * count as u64 / run.count() as u64) as usize)
-        });
+        let runs =
+            runs.filter(|slot| slot.state != RunLoadState::Loaded).map(|MessageRunSlot { run, .. }| {
+                let count = if run.last() < number {
+                    run.count()
+                } else {
+                    run.count().min((number - run.first()) as usize)
+                };
+                (count, (run.bytes() as u64 * count as u64 / run.count() as u64) as usize)
+            });
         loose.chain(runs).fold((0, 0), |sum, (count, bytes)| (sum.0 + count, sum.1 + bytes))
     }
 
     /// Returns whether there is a message with this number.
     pub fn contains(&self, number: u64) -> bool {
         let has_it =
-            |run: &Run| run.first() <= number && run.stubs().iter().any(|stub| stub.number == number);
+            |run: &MessageRun| run.first() <= number && run.stubs().iter().any(|stub| stub.number == number);
         self.loose.get(self.index_of(number)).is_some_and(|entry| entry.number() == number)
             || self.unloaded_from(number).next().is_some_and(has_it)
     }
 
     /// Returns all runs (groups of messages whose bodies are in blocks), whether loaded into memory or not.
-    pub fn runs(&self) -> impl DoubleEndedIterator<Item = &Run> {
+    pub fn runs(&self) -> impl DoubleEndedIterator<Item = &MessageRun> {
         self.slots.iter().map(|slot| &slot.run)
     }
 
     /// Returns the runs (stored groups of messages) that are not loaded into memory, and reach at least this number.
-    pub fn unloaded_from(&self, number: u64) -> impl Iterator<Item = &Run> {
+    pub fn unloaded_from(&self, number: u64) -> impl Iterator<Item = &MessageRun> {
         let slots = self.slots.range(self.slots.partition_point(|slot| slot.run.last() < number)..);
-        slots.filter(|slot| slot.state != SlotState::Loaded).map(|slot| &slot.run)
+        slots.filter(|slot| slot.state != RunLoadState::Loaded).map(|slot| &slot.run)
     }
 
     /// Returns the first run (stored group of messages) that has a message with at least this number.
-    pub fn run_from(&self, number: u64) -> Option<&Run> {
+    pub fn run_from(&self, number: u64) -> Option<&MessageRun> {
         self.slots.get(self.slots.partition_point(|slot| slot.run.last() < number)).map(|slot| &slot.run)
     }
 
     /// Returns the first run (stored group of messages) for which `is_reached` is true. The search is binary, so the
     /// predicate must be true for all later runs.
-    pub fn first_run(&self, is_reached: impl Fn(&Run) -> bool) -> Option<&Run> {
+    pub fn first_run(&self, is_reached: impl Fn(&MessageRun) -> bool) -> Option<&MessageRun> {
         self.slots.get(self.slots.partition_point(|slot| !is_reached(&slot.run))).map(|slot| &slot.run)
     }
 
@@ -286,18 +287,18 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Adds messages whose bodies are already in blocks. Their numbers must rise, and must not overlap an existing run.
     pub fn push_stubs(&mut self, stubs: impl IntoIterator<Item = MessageStub>) {
-        Run::of(stubs).into_iter().for_each(|run| self.insert_run(run));
+        MessageRun::of(stubs).into_iter().for_each(|run| self.insert_run(run));
     }
 
     /// Adds a run (stored group of messages). Its range of numbers must not overlap that of another run.
-    pub fn insert_run(&mut self, run: Run) {
+    pub fn insert_run(&mut self, run: MessageRun) {
         let at = self.slots.partition_point(|slot| slot.run.first() < run.first());
-        self.insert_slot(at, RunSlot { run, state: SlotState::Unloaded });
+        self.insert_slot(at, MessageRunSlot { run, state: RunLoadState::Unloaded });
     }
 
     /// Adds those messages of a run (stored group of messages) that the backlog lacks. Messages whose numbers fall
     /// within one of the backlog's own runs are left out.
-    pub fn merge_run(&mut self, run: Run) {
+    pub fn merge_run(&mut self, run: MessageRun) {
         let is_free = |from: u64, to: u64| self.run_from(from).is_none_or(|other| other.first() > to);
         if is_free(run.first(), run.last())
             && self.next_number(run.first()).is_none_or(|next| next > run.last())
@@ -320,7 +321,11 @@ impl<T: BacklogEntry> Backlog<T> {
                 return None;
             }
             self.floor = number.saturating_add(1);
-            if self.slots.front().is_some_and(|it| it.state == SlotState::Loaded && it.run.last() <= number) {
+            if self
+                .slots
+                .front()
+                .is_some_and(|it| it.state == RunLoadState::Loaded && it.run.last() <= number)
+            {
                 self.remove_slot(0);
             }
         }
@@ -348,7 +353,7 @@ impl<T: BacklogEntry> Backlog<T> {
             let Some(slot) = self.slots.front().filter(|slot| slot.run.first() <= number) else { return };
             match slot.state {
                 _ if slot.run.last() <= number => drop(self.remove_slot(0)),
-                SlotState::Loaded => return,
+                RunLoadState::Loaded => return,
                 _ => drop(self.sift(0, &mut |stub| stub.number > number)),
             }
         }
@@ -363,7 +368,7 @@ impl<T: BacklogEntry> Backlog<T> {
         self.refund();
         let loaded: Vec<u64> = taken.iter().filter(|it| it.is_loaded()).map(T::number).collect();
         if let Some((first, last)) = loaded.first().zip(loaded.last()) {
-            let is_hit = |run: &Run| run.first() <= *last && *first <= run.last();
+            let is_hit = |run: &MessageRun| run.first() <= *last && *first <= run.last();
             self.retain_stubs(is_hit, |stub| loaded.binary_search(&stub.number).is_err());
         }
         taken
@@ -374,7 +379,7 @@ impl<T: BacklogEntry> Backlog<T> {
     /// removed.
     pub fn retain_stubs(
         &mut self,
-        mut is_concerned: impl FnMut(&Run) -> bool,
+        mut is_concerned: impl FnMut(&MessageRun) -> bool,
         mut stays: impl FnMut(&mut MessageStub) -> bool,
     ) -> usize {
         let (before, mut at) = (self.len(), 0);
@@ -401,15 +406,15 @@ impl<T: BacklogEntry> Backlog<T> {
         let loose = self.loose.split_off(self.index_of(number));
         self.loose_bytes -= loose.iter().map(T::size).sum::<usize>();
         self.refund();
-        let runs = Run::of(split).into_iter().chain(runs.into_iter().rev()).collect();
+        let runs = MessageRun::of(split).into_iter().chain(runs.into_iter().rev()).collect();
         interleave(loose.into_iter().filter(|entry| !entry.is_loaded()), runs)
     }
 
     /// Rebuilds the run (stored group of messages) at this index with only the messages that `stays` accepts. Returns
     /// how many runs replace it.
     fn sift(&mut self, at: usize, stays: &mut impl FnMut(&mut MessageStub) -> bool) -> usize {
-        let RunSlot { run, state } = &self.slots[at];
-        let (is_loaded, was_doubtful) = (*state == SlotState::Loaded, run.is_doubtful());
+        let MessageRunSlot { run, state } = &self.slots[at];
+        let (is_loaded, was_doubtful) = (*state == RunLoadState::Loaded, run.is_doubtful());
         let (mut stubs, mut gone, floor) = (run.stubs(), Vec::new(), if is_loaded { self.floor } else { 0 });
         stubs.retain_mut(|stub| {
             let is_removed = stub.number >= floor && !stays(stub);
@@ -423,9 +428,10 @@ impl<T: BacklogEntry> Backlog<T> {
         if is_loaded {
             self.drop_loaded(|number| gone.binary_search(&number).is_ok());
         }
-        let (runs, state) = (Run::of(stubs), if is_loaded { SlotState::Loaded } else { SlotState::Unloaded });
+        let (runs, state) =
+            (MessageRun::of(stubs), if is_loaded { RunLoadState::Loaded } else { RunLoadState::Unloaded });
         let count = runs.len();
-        (at..).zip(runs).for_each(|(at, run)| self.insert_slot(at, RunSlot { run, state }));
+        (at..).zip(runs).for_each(|(at, run)| self.insert_slot(at, MessageRunSlot { run, state }));
         count
     }
 
@@ -449,17 +455,17 @@ impl<T: BacklogEntry> Backlog<T> {
         }
     }
 
-    fn insert_slot(&mut self, at: usize, slot: RunSlot) {
-        if slot.state != SlotState::Loaded {
+    fn insert_slot(&mut self, at: usize, slot: MessageRunSlot) {
+        if slot.state != RunLoadState::Loaded {
             self.unloaded = (self.unloaded.0 + slot.run.count(), self.unloaded.1 + slot.run.bytes());
         }
         self.slots.insert(at, slot);
         self.revision += 1;
     }
 
-    fn remove_slot(&mut self, at: usize) -> Option<RunSlot> {
+    fn remove_slot(&mut self, at: usize) -> Option<MessageRunSlot> {
         let slot = self.slots.remove(at)?;
-        if slot.state != SlotState::Loaded {
+        if slot.state != RunLoadState::Loaded {
             self.unloaded = (self.unloaded.0 - slot.run.count(), self.unloaded.1 - slot.run.bytes());
         }
         if self.slots.is_empty() {
@@ -476,10 +482,10 @@ impl<T: BacklogEntry> Backlog<T> {
     /// `None` if the run is already requested, or about `window` bytes before it are still in memory.
     fn wanted(&self, from: u64, window: usize) -> Option<usize> {
         let first = self.slots.partition_point(|slot| slot.run.last() < from);
-        let at = (first..self.slots.len()).find(|at| self.slots[*at].state != SlotState::Loaded)?;
-        let RunSlot { run, state } = &self.slots[at];
+        let at = (first..self.slots.len()).find(|at| self.slots[*at].state != RunLoadState::Loaded)?;
+        let MessageRunSlot { run, state } = &self.slots[at];
         let before = self.index_of(run.first()).saturating_sub(self.index_of(from));
-        (*state == SlotState::Unloaded && before * (self.loose_bytes / self.loose.len().max(1)) < window)
+        (*state == RunLoadState::Unloaded && before * (self.loose_bytes / self.loose.len().max(1)) < window)
             .then_some(at)
     }
 
@@ -490,21 +496,22 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Returns the next run (stored group of messages) to load for a receiver at message `from`, if fewer than `window`
     /// bytes are in memory ahead of the receiver. Each run is returned once.
-    pub fn poll_load(&mut self, from: u64, window: usize) -> Option<Run> {
+    pub fn poll_load(&mut self, from: u64, window: usize) -> Option<MessageRun> {
         let at = self.wanted(from, window)?;
-        self.slots[at].state = SlotState::Requested;
+        self.slots[at].state = RunLoadState::Requested;
         Some(self.slots[at].run.clone())
     }
 
     /// Inserts the `entries` that were read from blocks for `run`. Messages of the run that are not among them are
     /// removed. Returns `false` if the run has been replaced or removed meanwhile.
-    pub fn handle_loaded(&mut self, run: &Run, entries: Vec<T>) -> bool {
+    pub fn handle_loaded(&mut self, run: &MessageRun, entries: Vec<T>) -> bool {
         let at = self.slots.partition_point(|slot| slot.run.first() < run.first());
-        let Some(slot) = self.slots.get_mut(at).filter(|it| it.run.is(run) && it.state != SlotState::Loaded)
+        let Some(slot) =
+            self.slots.get_mut(at).filter(|it| it.run.is(run) && it.state != RunLoadState::Loaded)
         else {
             return false;
         };
-        slot.state = SlotState::Loaded;
+        slot.state = RunLoadState::Loaded;
         self.unloaded = (self.unloaded.0 - run.count(), self.unloaded.1 - run.bytes());
         self.floor = self.floor.min(run.first());
         let numbers: Vec<u64> = entries.iter().map(T::number).collect();
@@ -532,12 +539,12 @@ impl<T: BacklogEntry> Backlog<T> {
     }
 
     /// Frees the memory of the loaded runs (stored groups of messages) that `goes` selects. They can be loaded again.
-    pub fn unload(&mut self, goes: impl Fn(&Run) -> bool) {
-        let is_meant = |slot: &RunSlot| slot.state == SlotState::Loaded && goes(&slot.run);
+    pub fn unload(&mut self, goes: impl Fn(&MessageRun) -> bool) {
+        let is_meant = |slot: &MessageRunSlot| slot.state == RunLoadState::Loaded && goes(&slot.run);
         while let Some(at) = self.slots.iter().position(is_meant) {
-            let RunSlot { run, state } = &mut self.slots[at];
+            let MessageRunSlot { run, state } = &mut self.slots[at];
             let (numbers, floor) = (run.first()..=run.last(), self.floor);
-            *state = SlotState::Unloaded;
+            *state = RunLoadState::Unloaded;
             self.unloaded = (self.unloaded.0 + run.count(), self.unloaded.1 + run.bytes());
             self.drop_loaded(|number| numbers.contains(&number));
             if *numbers.start() < floor {
@@ -548,14 +555,14 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Tells the node's budget how many bytes this backlog's in-memory entries take.
     #[inline]
-    pub fn charge(&mut self, blocks: &Arc<Blocks>) {
+    pub fn charge(&mut self, blocks: &Arc<BlockStore>) {
         self.was_refunded = false;
         self.charge.get_or_insert_with(|| BacklogCharge::new(blocks)).set(self.loose_bytes);
     }
 
     /// Returns whether none of the messages in blocks is loaded into memory, or requested for loading.
     pub(super) fn is_unloaded(&self) -> bool {
-        self.slots.iter().all(|slot| slot.state == SlotState::Unloaded)
+        self.slots.iter().all(|slot| slot.state == RunLoadState::Unloaded)
     }
 
     /// Merges the last two runs (stored groups of messages) if together they have less than `run_bytes`, and no message
@@ -565,9 +572,9 @@ impl<T: BacklogEntry> Backlog<T> {
         let last = || self.slots.range(at..).map(|slot| &slot.run);
         if self.loose.is_empty()
             && self.is_unloaded()
-            && last().map(Run::bytes).sum::<usize>() < run_bytes
+            && last().map(MessageRun::bytes).sum::<usize>() < run_bytes
             && last().all(|run| !run.is_doubtful())
-            && let [joined] = &*Run::of(last().flat_map(Run::stubs))
+            && let [joined] = &*MessageRun::of(last().flat_map(MessageRun::stubs))
         {
             self.remove_slot(at + 1);
             self.remove_slot(at);
@@ -601,7 +608,7 @@ impl MessageStub {
 /// Merges in-memory entries with the stored messages of `runs`, in the order of their numbers.
 pub fn interleave<T: BacklogEntry, I: Iterator<Item = T>>(
     loose: I,
-    runs: Vec<Run>,
+    runs: Vec<MessageRun>,
 ) -> impl Iterator<Item = BacklogItem<T>> + use<T, I> {
     let (mut loose, mut stubs) = (loose.peekable(), runs.into_iter().flat_map(|run| run.stubs()).peekable());
     std::iter::from_fn(move || {

@@ -12,7 +12,7 @@ use std::fmt;
 
 use tracing::Level;
 
-use super::{Blocks, LossReason, Publishes};
+use super::{BlockStore, CountedPublishIds, LossReason};
 use crate::message::PublishId;
 use crate::topic::SubscriptionFilter;
 
@@ -20,11 +20,11 @@ const TARGET: &str = "rumormq::custody";
 
 /// The reason why acknowledged messages are removed from a backlog or buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Exit {
+pub enum BacklogRemovalReason {
     /// The receiver, or the node that holds the messages next, has confirmed them.
     Receipt,
     /// The receiver no longer wants the messages, or cannot have them. This is not a loss.
-    End(EndReason),
+    End(NoLongerOwedReason),
     /// The messages will never arrive.
     Loss(LossReason),
     /// This node will not deliver the messages. It cannot know whether any receiver needed them, or got them elsewhere.
@@ -33,7 +33,7 @@ pub enum Exit {
 
 /// The reason why messages are not owed to a receiver any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum EndReason {
+pub enum NoLongerOwedReason {
     /// The Message Expiry Interval has passed.
     Expired,
     /// The session has ended: by a clean start, with its connection, or after its expiry interval.
@@ -65,17 +65,17 @@ pub enum BacklogReceiver<'a> {
     Unknown,
 }
 
-impl Blocks {
+impl BlockStore {
     /// Notes that this node has removed messages that it kept for a receiver. A loss is counted and reported. For other
     /// exits, `publishes` is called only if the log level is trace. The caller may hold any lock.
     #[inline(always)]
     pub fn note_exit(
         &self,
-        exit: Exit,
+        exit: BacklogRemovalReason,
         receiver: BacklogReceiver<'_>,
-        publishes: impl FnOnce() -> Publishes,
+        publishes: impl FnOnce() -> CountedPublishIds,
     ) {
-        if matches!(exit, Exit::Loss(_) | Exit::PossibleLoss(_))
+        if matches!(exit, BacklogRemovalReason::Loss(_) | BacklogRemovalReason::PossibleLoss(_))
             || tracing::enabled!(target: TARGET, Level::TRACE)
         {
             std::hint::cold_path();
@@ -84,14 +84,19 @@ impl Blocks {
     }
 
     #[cold]
-    fn report_exit(&self, exit: Exit, receiver: BacklogReceiver<'_>, publishes: &Publishes) {
+    fn report_exit(
+        &self,
+        exit: BacklogRemovalReason,
+        receiver: BacklogReceiver<'_>,
+        publishes: &CountedPublishIds,
+    ) {
         let (kind, messages) = (receiver.kind(), publishes.count());
         let (exit, reason) = match exit {
             _ if messages == 0 => return,
-            Exit::Receipt => ("receipt", None),
-            Exit::End(reason) => ("end", Some(reason.label())),
-            Exit::Loss(reason) | Exit::PossibleLoss(reason) => {
-                let certain = matches!(exit, Exit::Loss(_));
+            BacklogRemovalReason::Receipt => ("receipt", None),
+            BacklogRemovalReason::End(reason) => ("end", Some(reason.label())),
+            BacklogRemovalReason::Loss(reason) | BacklogRemovalReason::PossibleLoss(reason) => {
+                let certain = matches!(exit, BacklogRemovalReason::Loss(_));
                 self.losses.add((reason, certain), receiver.to_string(), publishes);
                 let (exit, reason) = ("loss", reason.label());
                 return tracing::debug!(target: TARGET, exit, reason, certain, kind, %receiver, messages, %publishes);
@@ -115,14 +120,14 @@ pub fn trace_name(publish: PublishId, topic: &str, payload: &[u8]) {
     }
 }
 
-impl EndReason {
+impl NoLongerOwedReason {
     fn label(self) -> &'static str {
         match self {
-            EndReason::Expired => "expired",
-            EndReason::SessionEnded => "session_ended",
-            EndReason::Unwanted => "unwanted",
-            EndReason::TooLarge => "too_large",
-            EndReason::Discarded => "discarded",
+            NoLongerOwedReason::Expired => "expired",
+            NoLongerOwedReason::SessionEnded => "session_ended",
+            NoLongerOwedReason::Unwanted => "unwanted",
+            NoLongerOwedReason::TooLarge => "too_large",
+            NoLongerOwedReason::Discarded => "discarded",
         }
     }
 }
@@ -162,14 +167,14 @@ mod tests {
 
     #[test]
     fn only_a_loss_is_announced_and_it_names_its_receiver_and_publishes() {
-        let blocks = Blocks::default();
-        let of = |numbers: &[u64]| -> Publishes {
+        let blocks = BlockStore::default();
+        let of = |numbers: &[u64]| -> CountedPublishIds {
             numbers.iter().map(|&number| Some(PublishId { origin: 10, number })).collect()
         };
-        let (lost, client) = (Exit::Loss(LossReason::Budget), BacklogReceiver::Client("c"));
-        blocks.note_exit(Exit::Receipt, client, || of(&[1]));
-        blocks.note_exit(Exit::End(EndReason::Expired), client, || of(&[2]));
-        blocks.note_exit(lost, BacklogReceiver::Node("n"), Publishes::default);
+        let (lost, client) = (BacklogRemovalReason::Loss(LossReason::Budget), BacklogReceiver::Client("c"));
+        blocks.note_exit(BacklogRemovalReason::Receipt, client, || of(&[1]));
+        blocks.note_exit(BacklogRemovalReason::End(NoLongerOwedReason::Expired), client, || of(&[2]));
+        blocks.note_exit(lost, BacklogReceiver::Node("n"), CountedPublishIds::default);
         assert_eq!((blocks.losses.take_new().len(), blocks.losses.unshared().unseen.messages), (0, 0));
         blocks.note_exit(lost, client, || of(&[3, 4]));
         blocks.note_exit(lost, client, || of(&[5, 9]));

@@ -12,20 +12,20 @@ const PARTS_MAX: usize = 8;
 
 /// Counts the clients of a node that are loading their backlogs from disk.
 #[derive(Debug, Default)]
-pub struct Fetchers(Arc<()>);
+pub struct BacklogLoaderCount(Arc<()>);
 
 /// A guard that counts one client as loading its backlog from disk, until it is dropped.
 #[derive(Debug)]
-pub struct Fetcher(Arc<()>);
+pub struct BacklogLoadShare(Arc<()>);
 
-impl Fetchers {
+impl BacklogLoaderCount {
     /// Counts one more client as loading its backlog from disk, until the returned guard is dropped.
-    pub fn join(&self) -> Fetcher {
-        Fetcher(self.0.clone())
+    pub fn join(&self) -> BacklogLoadShare {
+        BacklogLoadShare(self.0.clone())
     }
 }
 
-impl Fetcher {
+impl BacklogLoadShare {
     /// Returns this client's share of `window` (bytes or messages). It shrinks as more clients load backlogs from disk.
     pub fn part_of(&self, window: usize) -> usize {
         let fetchers = Arc::strong_count(&self.0) - 1;
@@ -39,7 +39,7 @@ mod tests {
 
     #[test]
     fn a_window_shrinks_while_others_fetch_and_never_closes() {
-        let fetchers = Fetchers::default();
+        let fetchers = BacklogLoaderCount::default();
         let first = fetchers.join();
         let with_others = |others, window| {
             let _others = Vec::from_iter((0..others).map(|_| fetchers.join()));

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use serde::{Deserialize, Deserializer, Serialize};
 
-use super::Publishes;
-use crate::machine::clock::Clocks;
+use super::CountedPublishIds;
+use crate::machine::clock::InstantWallConverter;
 
 /// The most receivers that are named at a time. The losses of others are counted without a name.
 const NAMED_MAX: usize = 16;
@@ -51,16 +51,16 @@ pub enum LossReason {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReceiverLoss {
     pub reason: LossReason,
-    /// Whether the messages are certainly lost, and not only [possibly](super::Exit::PossibleLoss).
+    /// Whether the messages are certainly lost, and not only [possibly](super::BacklogRemovalReason::PossibleLoss).
     pub is_certain: bool,
     /// The client or node that the messages were for. `None` sums up the receivers that are too many to list.
     pub receiver: Option<String>,
-    pub publishes: Publishes,
+    pub publishes: CountedPublishIds,
 }
 
 /// The losses that no operator has confirmed to have seen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UnseenLosses {
+pub struct UnclearedLosses {
     /// The number of messages.
     pub messages: u64,
     /// The time of the last loss, in milliseconds since 1970.
@@ -76,14 +76,14 @@ pub struct LossReport {
     /// The node that has made the report.
     pub node: String,
     /// The total of lost messages, and the time of the last loss.
-    pub unseen: UnseenLosses,
+    pub unseen: UnclearedLosses,
     /// The losses by receiver and reason, for the first `NAMED_MAX` of them.
-    pub named: Vec<NamedLoss>,
+    pub named: Vec<LossReportEntry>,
 }
 
 /// The part of a report about one receiver and one reason.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NamedLoss {
+pub struct LossReportEntry {
     /// The [label](LossReason::label) of the reason.
     pub reason: String,
     /// The beginning of the receiver's name.
@@ -130,7 +130,7 @@ pub struct Losses(Mutex<LossLedger>);
 
 #[derive(Debug, Default)]
 struct LossLedger {
-    new: BTreeMap<((LossReason, bool), Option<String>), Publishes>,
+    new: BTreeMap<((LossReason, bool), Option<String>), CountedPublishIds>,
     /// The losses that are not in the replicated set yet, and whether their sums have still to be stored.
     unshared: LossReport,
     is_unsaved: bool,
@@ -215,23 +215,23 @@ impl LossReason {
 }
 
 impl Losses {
-    /// Counts a loss, with whether it is certain. Only [`Blocks::note_exit`](super::Blocks::note_exit) calls this.
+    /// Counts a loss, with whether it is certain. Only [`Blocks::note_exit`](super::BlockStore::note_exit) calls this.
     pub(super) fn add(
         &self,
         reason @ (_, is_certain): (LossReason, bool),
         receiver: String,
-        publishes: &Publishes,
+        publishes: &CountedPublishIds,
     ) {
         let (LossLedger { new, unshared, is_unsaved, .. }, messages) =
             (&mut *self.0.lock(), publishes.count());
         let name = receiver[..receiver.floor_char_boundary(NAME_LEN_MAX)].to_owned();
         unshared.add(LossReport {
-            unseen: UnseenLosses {
+            unseen: UnclearedLosses {
                 messages,
-                last_ms: Clocks::read().wall_ms,
+                last_ms: InstantWallConverter::read().wall_ms,
                 possible: if is_certain { 0 } else { messages },
             },
-            named: vec![NamedLoss { reason: reason.0.label().to_owned(), receiver: name, messages }],
+            named: vec![LossReportEntry { reason: reason.0.label().to_owned(), receiver: name, messages }],
             ..LossReport::default()
         });
         // The count of lost messages is saved in the same batch that deletes the messages.
@@ -266,7 +266,7 @@ impl Losses {
     }
 
     /// Adds losses that were reported by an earlier incarnation, or by a leaving node with cluster protocol 7.
-    pub fn inherit(&self, unseen: UnseenLosses) {
+    pub fn inherit(&self, unseen: UnclearedLosses) {
         let mut ledger = self.0.lock();
         ledger.unshared.add(LossReport { unseen, ..LossReport::default() });
         ledger.is_unsaved = true;
@@ -299,7 +299,7 @@ impl Losses {
     }
 
     /// Returns the sums of the [unshared](Losses::unshared) losses if they have changed since the last call.
-    pub fn take_unsaved(&self) -> Option<UnseenLosses> {
+    pub fn take_unsaved(&self) -> Option<UnclearedLosses> {
         let mut ledger = self.0.lock();
         std::mem::take(&mut ledger.is_unsaved).then_some(ledger.unshared.unseen)
     }
@@ -311,8 +311,11 @@ mod tests {
 
     #[test]
     fn unseen_losses_are_read_from_and_by_the_release_before() {
-        assert_eq!(postcard::from_bytes(&[5, 9]), Ok(UnseenLosses { messages: 5, last_ms: 9, possible: 0 }));
-        let written = postcard::to_stdvec(&UnseenLosses { messages: 5, last_ms: 9, possible: 2 }).unwrap();
+        assert_eq!(
+            postcard::from_bytes(&[5, 9]),
+            Ok(UnclearedLosses { messages: 5, last_ms: 9, possible: 0 })
+        );
+        let written = postcard::to_stdvec(&UnclearedLosses { messages: 5, last_ms: 9, possible: 2 }).unwrap();
         assert_eq!(postcard::from_bytes(&written), Ok((5_u64, 9_u64)));
     }
 }

@@ -8,10 +8,10 @@
 //! |---|---|
 //! | [`Backlog`] | the messages for one session, shared subscription or node, in the order of their numbers |
 //! | loose entry | a message of a backlog that is in memory: the next ones to be sent, and the newest |
-//! | [`Run`] | some hundred further messages. It says in which block each of them is, and has no bodies |
+//! | [`MessageRun`] | some hundred further messages. It says in which block each of them is, and has no bodies |
 //! | block | the bodies of messages, with a name that is the same on all nodes. It never changes |
-//! | [`Blocks`] | all blocks of a node, in its data directory or else in memory, and the node's budgets |
-//! | [`Exit`] | why messages are removed: a receipt, an end or a loss. [`Blocks::note_exit`] takes it |
+//! | [`BlockStore`] | all blocks of a node, in its data directory or else in memory, and the node's budgets |
+//! | [`BacklogRemovalReason`] | why messages are removed: a receipt, an end or a loss. [`BlockStore::note_exit`] takes it |
 //!
 //! Runs are small, so they are stored, replicated and moved with their session. Blocks travel separately: a node that
 //! has a run and lacks one of its blocks fetches the block from any node that has it. This module knows nothing of
@@ -39,19 +39,21 @@ mod tests;
 mod volume;
 
 pub use block_ref::BlockRef;
-pub use blocks::{Blocks, UnusedBlock};
-pub use budget::{BacklogBudget, BacklogSize, Overflow, UNLIMITED, Usage};
-pub use clock_steps::{ClockSteps, ClockWatch};
+pub use blocks::{BlockStore, UnusedBlock};
+pub use budget::{BacklogBudget, BacklogSize, BacklogUsage, Overflow, UNLIMITED};
+pub use clock_steps::{ClockStepDetector, ClockSteps};
 pub use entries::{Backlog, BacklogEntry, BacklogItem, interleave};
-pub use exit::{BacklogReceiver, EndReason, Exit, trace_name};
-pub use fetchers::{Fetcher, Fetchers};
-pub use losses::{LossReason, LossReport, Losses, NamedLoss, ReceiverLoss, UnseenLosses, default_at_end};
+pub use exit::{BacklogReceiver, BacklogRemovalReason, NoLongerOwedReason, trace_name};
+pub use fetchers::{BacklogLoadShare, BacklogLoaderCount};
+pub use losses::{
+    LossReason, LossReport, LossReportEntry, Losses, ReceiverLoss, UnclearedLosses, default_at_end,
+};
 pub use packed::PackedBacklog;
 pub use publish_set::PublishSet;
-pub use publishes::Publishes;
-pub use reading::LoadedRun;
-pub use retention::{FormerLimits, KeptBy, Retention};
-pub use run::{EncodedDelivery, MessageStub, Run};
-pub use saved_runs::{RunChanges, SavedRuns};
-pub use sealing::SharedBlock;
-pub use volume::Volume;
+pub use publishes::CountedPublishIds;
+pub use reading::LoadedMessageRun;
+pub use retention::{FormerRetentionLimits, Retention, RetentionConfigTable};
+pub use run::{EncodedDelivery, MessageRun, MessageStub};
+pub use saved_runs::{MessageRunChanges, SavedMessageRuns};
+pub use sealing::SharedBlockBuilder;
+pub use volume::DiskSpace;

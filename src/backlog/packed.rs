@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::entries::BacklogCharge;
-use super::{Backlog, BacklogEntry, BlockRef, Blocks, Run};
-use crate::machine::clock::Clocks;
+use super::{Backlog, BacklogEntry, BlockRef, BlockStore, MessageRun};
+use crate::machine::clock::InstantWallConverter;
 
 /// The most in-memory entries (and, below, runs) with which a backlog is packed into compact form. Each costs packing
 /// time.
@@ -34,13 +34,13 @@ impl<T: BacklogEntry> Backlog<T> {
 
 impl<T: BacklogEntry> PackedBacklog<T> {
     /// Packs a backlog for which [`Backlog::may_pack`] holds.
-    pub fn new(mut backlog: Backlog<T>, blocks: &Arc<Blocks>) -> PackedBacklog<T> {
+    pub fn new(mut backlog: Backlog<T>, blocks: &Arc<BlockStore>) -> PackedBacklog<T> {
         assert!(backlog.may_pack(), "a backlog in use is packed");
         let encode = |bytes, run| postcard::to_io(run, bytes).expect("a run can be encoded");
         let mut packed = PackedBacklog {
             loose: Vec::with_capacity(backlog.loose.len()),
             runs: backlog.runs().fold(Vec::with_capacity(256), encode).as_slice().into(),
-            links: backlog.runs().flat_map(Run::blocks).cloned().collect(),
+            links: backlog.runs().flat_map(MessageRun::blocks).cloned().collect(),
             len: backlog.len() - backlog.loose.len(),
             bytes: backlog.bytes() - backlog.loose_bytes,
             expires_ms: backlog.runs().filter_map(|run| run.times().expired_ms).min().unwrap_or(u64::MAX),
@@ -70,7 +70,7 @@ impl<T: BacklogEntry> PackedBacklog<T> {
     /// into blocks at once.
     pub fn push(&mut self, entry: T, holders: usize) {
         if let Some(at) = entry.sealable().and_then(|message| message.expires_at) {
-            self.expires_ms = self.expires_ms.min(Clocks::read().to_wall_ms(at));
+            self.expires_ms = self.expires_ms.min(InstantWallConverter::read().to_wall_ms(at));
         }
         (self.len, self.bytes) = (self.len + 1, self.bytes + entry.size());
         self.charge.set(self.loose_bytes() + (entry.size() / holders + size_of::<T>()).min(entry.size()));
@@ -92,7 +92,7 @@ impl<T: BacklogEntry> PackedBacklog<T> {
             .skip(first_unnumbered(&self.loose))
             .filter_map(|(at, name)| Some((at, name?)));
         new.any(|(at, name)| {
-            let has_it = |run: Run| {
+            let has_it = |run: MessageRun| {
                 run.publishes()
                     .any(|(_, origin, numbers)| origin == name.origin && numbers.contains(&name.number))
             };
@@ -138,7 +138,7 @@ fn first_unnumbered(loose: &[impl BacklogEntry]) -> usize {
     loose.partition_point(|entry| entry.number() < u64::MAX)
 }
 
-fn decode(mut runs: &[u8]) -> impl Iterator<Item = Run> {
+fn decode(mut runs: &[u8]) -> impl Iterator<Item = MessageRun> {
     std::iter::from_fn(move || {
         (!runs.is_empty()).then(|| {
             let run;

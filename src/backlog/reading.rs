@@ -9,8 +9,8 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use super::blocks::BlockLocation;
-use super::{BacklogEntry, Blocks, MessageStub, Publishes, Run};
-use crate::machine::clock::Clocks;
+use super::{BacklogEntry, BlockStore, CountedPublishIds, MessageRun, MessageStub};
+use crate::machine::clock::InstantWallConverter;
 use crate::machine::spawn_blocking;
 use crate::message::PortableMessageRef;
 use crate::store::StoreError;
@@ -23,26 +23,26 @@ const READS_MAX: usize = 4;
 
 /// The permits to read a block from the disk.
 #[derive(Debug)]
-pub(super) struct ReadPermits(Semaphore);
+pub(super) struct BlockReadPermits(Semaphore);
 
-impl Default for ReadPermits {
-    fn default() -> ReadPermits {
-        ReadPermits(Semaphore::new(READS_MAX))
+impl Default for BlockReadPermits {
+    fn default() -> BlockReadPermits {
+        BlockReadPermits(Semaphore::new(READS_MAX))
     }
 }
 
 /// A run (stored group of backlog messages) with the bytes of the blocks that hold its bodies. A lost block is `None`.
 #[derive(Debug)]
-pub struct LoadedRun {
-    pub run: Run,
+pub struct LoadedMessageRun {
+    pub run: MessageRun,
     blocks: Vec<Option<Bytes>>,
     /// The milliseconds that the wall clock has jumped forward since the run's oldest message was queued.
     skipped_ms: u64,
 }
 
-impl Blocks {
+impl BlockStore {
     /// Reads the blocks of a run. Waits for those that have to be fetched from other nodes.
-    pub async fn load(self: &Arc<Self>, run: Run) -> LoadedRun {
+    pub async fn load(self: &Arc<Self>, run: MessageRun) -> LoadedMessageRun {
         // Read all blocks under one permit. With a permit for each block, every waiting load would hold its first
         // blocks in memory.
         if run.blocks().len() > 1
@@ -57,18 +57,22 @@ impl Blocks {
         for block in run.blocks() {
             blocks.push(self.read(block.name()).await);
         }
-        LoadedRun { skipped_ms: self.clock.steps().skipped(&run), run, blocks }
+        LoadedMessageRun { skipped_ms: self.clock.steps().skipped(&run), run, blocks }
     }
 
-    /// Like [`Blocks::load`], but blocks the thread. Returns `None` if a block has still to be fetched.
-    pub fn load_now(&self, run: &Run) -> Option<LoadedRun> {
+    /// Like [`BlockStore::load`], but blocks the thread. Returns `None` if a block has still to be fetched.
+    pub fn load_now(&self, run: &MessageRun) -> Option<LoadedMessageRun> {
         let read = |name| {
             self.read_now(name)
                 .map(Some)
                 .or_else(|| (self.place(name).0 == BlockLocation::Lost).then_some(None))
         };
         let blocks: Option<_> = run.blocks().iter().map(|block| read(block.name())).collect();
-        Some(LoadedRun { run: run.clone(), blocks: blocks?, skipped_ms: self.clock.steps().skipped(run) })
+        Some(LoadedMessageRun {
+            run: run.clone(),
+            blocks: blocks?,
+            skipped_ms: self.clock.steps().skipped(run),
+        })
     }
 
     async fn read(self: &Arc<Self>, name: u64) -> Option<Bytes> {
@@ -149,7 +153,7 @@ impl Blocks {
     }
 }
 
-impl LoadedRun {
+impl LoadedMessageRun {
     /// Returns the payload of the first message without a copy, unless that cannot be read.
     pub fn first_payload(&self) -> Option<Bytes> {
         let (block, stub) = (self.blocks.first()?.as_ref()?, self.run.stubs().into_iter().next()?);
@@ -158,8 +162,9 @@ impl LoadedRun {
     }
 
     /// Decodes the messages from their blocks. Returns their backlog entries, and the publishes that could not be read.
-    pub fn entries<T: BacklogEntry>(&self, clocks: Clocks) -> (Vec<T>, Publishes) {
-        let clocks = Clocks { wall_ms: clocks.wall_ms.saturating_sub(self.skipped_ms), ..clocks };
+    pub fn entries<T: BacklogEntry>(&self, clocks: InstantWallConverter) -> (Vec<T>, CountedPublishIds) {
+        let clocks =
+            InstantWallConverter { wall_ms: clocks.wall_ms.saturating_sub(self.skipped_ms), ..clocks };
         // Decode without copying, because most messages in a shared block belong to other backlogs.
         let mut blocks: Vec<Option<(u64, Vec<Option<PortableMessageRef<'_>>>)>> =
             self.blocks.iter().map(|bytes| postcard::from_bytes(bytes.as_ref()?).ok()).collect();
@@ -173,7 +178,7 @@ impl LoadedRun {
             message.taken_at = Some(clocks.to_past_instant(stub.times.oldest_ms));
             T::load(stub, message, clocks)
         };
-        let (mut entries, mut lost) = (Vec::new(), Publishes::default());
+        let (mut entries, mut lost) = (Vec::new(), CountedPublishIds::default());
         for stub in self.run.stubs() {
             match entry(&stub) {
                 Some(entry) => entries.push(entry),

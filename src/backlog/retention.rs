@@ -11,7 +11,7 @@ use crate::history::HistoryConfig;
 
 /// A table of the configuration that keeps data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum KeptBy {
+pub enum RetentionConfigTable {
     /// A `[[history]]`.
     History,
     /// A `[[queue]]`.
@@ -30,11 +30,11 @@ pub struct Retention {
 /// The retention limits that were replaced in the last hour, by the name of the history or queue. No other lock is
 /// taken while its lock is held.
 #[derive(Debug, Default)]
-pub struct FormerLimits(RwLock<BTreeMap<String, Vec<FormerLimit>>>);
+pub struct FormerRetentionLimits(RwLock<BTreeMap<String, Vec<FormerRetentionLimit>>>);
 
 #[derive(Debug)]
-struct FormerLimit {
-    table: KeptBy,
+struct FormerRetentionLimit {
+    table: RetentionConfigTable,
     retention: Retention,
     until: Instant,
 }
@@ -56,12 +56,18 @@ impl Retention {
     }
 }
 
-impl FormerLimits {
+impl FormerRetentionLimits {
     /// Notes limits that were replaced this long ago.
-    pub fn add(&self, (table, name): (KeptBy, &str), retention: Retention, ago: Duration, now: Instant) {
+    pub fn add(
+        &self,
+        (table, name): (RetentionConfigTable, &str),
+        retention: Retention,
+        ago: Duration,
+        now: Instant,
+    ) {
         let mut all = self.0.write();
         let until = now + Retention::UNDO_WITHIN.saturating_sub(ago);
-        all.entry(name.to_owned()).or_default().push(FormerLimit { table, retention, until });
+        all.entry(name.to_owned()).or_default().push(FormerRetentionLimit { table, retention, until });
         all.retain(|_, limits| {
             limits.retain(|it| now < it.until);
             !limits.is_empty()
@@ -70,18 +76,23 @@ impl FormerLimits {
 
     /// Returns the limits in force for a history or queue: the loosest of `present` and those replaced in the last
     /// hour.
-    pub fn relax(&self, (table, name): (KeptBy, &str), present: Retention, now: Instant) -> Retention {
+    pub fn relax(
+        &self,
+        (table, name): (RetentionConfigTable, &str),
+        present: Retention,
+        now: Instant,
+    ) -> Retention {
         let all = self.0.read();
         let former = all.get(name).into_iter().flatten().filter(|it| it.table == table && now < it.until);
         former.map(|it| it.retention).fold(present, Retention::or)
     }
 }
 
-impl fmt::Display for KeptBy {
+impl fmt::Display for RetentionConfigTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            KeptBy::History => "the records of the history",
-            KeptBy::Queue => "the jobs of the queue",
+            RetentionConfigTable::History => "the records of the history",
+            RetentionConfigTable::Queue => "the jobs of the queue",
         })
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use smallvec::SmallVec;
 
-use super::{BlockRef, Blocks};
+use super::{BlockRef, BlockStore};
 use crate::message::{BLOCK_MESSAGES_MAX, PublishId};
 
 /// The most blocks of message bodies that one run (stored group of messages) refers to. Loading the run reads them all.
@@ -16,34 +16,34 @@ const BLOCKS_MAX: usize = 4;
 pub type EncodedDelivery = SmallVec<[u8; 16]>;
 
 /// A group of backlog messages without their bodies, which are in blocks. A run never changes, and a clone is cheap. A
-/// deserialized run has to be [linked](Run::link) to its blocks.
+/// deserialized run has to be [linked](MessageRun::link) to its blocks.
 #[derive(Clone, Debug)]
-pub struct Run {
-    head: Arc<RunHead>,
+pub struct MessageRun {
+    head: Arc<MessageRunHeader>,
     links: Arc<[BlockRef]>,
 }
 
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct RunHead {
+struct MessageRunHeader {
     first: u64,
     last: u64,
     count: u32,
     /// The memory that the entries would take.
     bytes: u32,
-    times: RunTimes,
+    times: MessageRunTimes,
     is_doubtful: bool,
     /// The name and the size of each block.
     blocks: Vec<(u64, u32)>,
     hows: Vec<Vec<u8>>,
     origins: Vec<u64>,
-    /// The run's messages, as a sequence of encoded [`RunSpan`]s.
+    /// The run's messages, as a sequence of encoded [`ConsecutiveMessages`]s.
     #[serde(with = "serde_bytes")]
     spans: Vec<u8>,
 }
 
 /// The times of a run's messages, in milliseconds since 1970.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RunTimes {
+pub struct MessageRunTimes {
     /// When the oldest message was queued.
     pub oldest_ms: u64,
     /// When the newest message was queued.
@@ -54,7 +54,7 @@ pub struct RunTimes {
 
 /// Messages that follow each other in the backlog, in their block, and among the publishes of their origin.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-struct RunSpan {
+struct ConsecutiveMessages {
     /// The backlog number of the span's first message, minus that of the run's first message.
     offset: u64,
     count: u32,
@@ -76,7 +76,7 @@ pub struct MessageStub {
     /// Whether the message still has to be checked against the receiver's subscriptions and access rules.
     pub is_doubtful: bool,
     /// The queueing and expiry times of the whole group (run) that the message is stored in.
-    pub times: RunTimes,
+    pub times: MessageRunTimes,
     pub(super) block: BlockRef,
     pub(super) index: u32,
     /// The message's size in memory, estimated as the average of the group (run) that it is stored in.
@@ -90,15 +90,15 @@ impl MessageStub {
     }
 }
 
-impl Run {
+impl MessageRun {
     /// Returns what is left of the run without the messages whose numbers `goes` accepts.
-    pub fn without(&self, goes: impl Fn(u64) -> bool) -> Vec<Run> {
-        Run::of(self.stubs().into_iter().filter(|stub| !goes(stub.number)))
+    pub fn without(&self, goes: impl Fn(u64) -> bool) -> Vec<MessageRun> {
+        MessageRun::of(self.stubs().into_iter().filter(|stub| !goes(stub.number)))
     }
 
     /// Groups the metadata of stored messages into runs. The stubs must be sorted by number.
-    pub(super) fn of(stubs: impl IntoIterator<Item = MessageStub>) -> Vec<Run> {
-        let (mut runs, mut builder) = (Vec::new(), Builder::default());
+    pub(super) fn of(stubs: impl IntoIterator<Item = MessageStub>) -> Vec<MessageRun> {
+        let (mut runs, mut builder) = (Vec::new(), MessageRunBuilder::default());
         for stub in stubs {
             if !builder.has_room(&stub) {
                 runs.extend(std::mem::take(&mut builder).finish());
@@ -111,21 +111,22 @@ impl Run {
 
     /// Returns the run with references to the blocks that hold its message bodies. Missing blocks are fetched. Returns
     /// `None` if the run is malformed.
-    pub fn link(&self, blocks: &Blocks) -> Option<Run> {
+    pub fn link(&self, blocks: &BlockStore) -> Option<MessageRun> {
         let link = |(name, size): &(u64, u32)| blocks.link(*name, *size as usize);
-        self.head
-            .is_valid()
-            .then(|| Run { head: self.head.clone(), links: self.head.blocks.iter().map(link).collect() })
+        self.head.is_valid().then(|| MessageRun {
+            head: self.head.clone(),
+            links: self.head.blocks.iter().map(link).collect(),
+        })
     }
 
     /// Gives a decoded run its former block references back, taking as many from `links` as it has blocks.
-    pub(super) fn with_links(self, links: &mut impl Iterator<Item = BlockRef>) -> Run {
-        Run { links: links.take(self.head.blocks.len()).collect(), head: self.head }
+    pub(super) fn with_links(self, links: &mut impl Iterator<Item = BlockRef>) -> MessageRun {
+        MessageRun { links: links.take(self.head.blocks.len()).collect(), head: self.head }
     }
 
     /// Returns the run without references to its blocks.
-    pub fn unlinked(&self) -> Run {
-        Run { head: self.head.clone(), links: Arc::new([]) }
+    pub fn unlinked(&self) -> MessageRun {
+        MessageRun { head: self.head.clone(), links: Arc::new([]) }
     }
 
     /// Returns the total size of the blocks with the run's message bodies, even if the run holds no references to them.
@@ -159,7 +160,7 @@ impl Run {
     }
 
     /// Returns when the run's messages were queued, and when they expire.
-    pub fn times(&self) -> RunTimes {
+    pub fn times(&self) -> MessageRunTimes {
         self.head.times
     }
 
@@ -181,7 +182,7 @@ impl Run {
     }
 
     /// Returns whether one is a clone of the other.
-    pub fn is(&self, other: &Run) -> bool {
+    pub fn is(&self, other: &MessageRun) -> bool {
         Arc::ptr_eq(&self.head, &other.head)
     }
 
@@ -198,7 +199,7 @@ impl Run {
     /// Returns the metadata of each message in the run.
     pub fn stubs(&self) -> Vec<MessageStub> {
         let head = &*self.head;
-        let stub = |span: RunSpan, at: u32| {
+        let stub = |span: ConsecutiveMessages, at: u32| {
             let publish = |(origin, number): (u32, u64)| {
                 Some(PublishId {
                     origin: *head.origins.get(origin as usize)?,
@@ -220,8 +221,8 @@ impl Run {
     }
 }
 
-impl RunHead {
-    fn spans(&self) -> impl Iterator<Item = RunSpan> {
+impl MessageRunHeader {
+    fn spans(&self) -> impl Iterator<Item = ConsecutiveMessages> {
         let mut rest = &self.spans[..];
         std::iter::from_fn(move || {
             let span;
@@ -232,7 +233,7 @@ impl RunHead {
 
     fn is_valid(&self) -> bool {
         let (max, mut next, mut count) = (BLOCK_MESSAGES_MAX as u32, 0, 0);
-        let is_valid = |span: RunSpan| {
+        let is_valid = |span: ConsecutiveMessages| {
             let fits = |(origin, number)| (origin as usize) < self.origins.len() && number < u64::MAX / 2;
             let is_valid = (1..=max).contains(&span.count)
                 && span.index < max
@@ -253,13 +254,13 @@ impl RunHead {
 }
 
 #[derive(Default)]
-struct Builder {
-    head: RunHead,
+struct MessageRunBuilder {
+    head: MessageRunHeader,
     links: Vec<BlockRef>,
-    open: Option<RunSpan>,
+    open: Option<ConsecutiveMessages>,
 }
 
-impl Builder {
+impl MessageRunBuilder {
     fn has_room(&self, stub: &MessageStub) -> bool {
         let has_block = || self.links.iter().any(|block| block.name() == stub.block.name());
         (self.head.count as usize) < BLOCK_MESSAGES_MAX && (self.links.len() < BLOCKS_MAX || has_block())
@@ -277,7 +278,7 @@ impl Builder {
         let origin = |publish: PublishId| {
             (index_in(&mut head.origins, |it| *it == publish.origin, || publish.origin), publish.number)
         };
-        let next = RunSpan {
+        let next = ConsecutiveMessages {
             offset: stub.number - head.first,
             count: 1,
             publish: stub.publish.map(origin),
@@ -291,7 +292,7 @@ impl Builder {
         }
     }
 
-    fn begin(&mut self, next: Option<RunSpan>) {
+    fn begin(&mut self, next: Option<ConsecutiveMessages>) {
         if let Some(span) = std::mem::replace(&mut self.open, next) {
             // Writing to memory what serde can express does not fail.
             self.head.spans = postcard::to_extend(&span, std::mem::take(&mut self.head.spans))
@@ -299,11 +300,11 @@ impl Builder {
         }
     }
 
-    fn finish(mut self) -> Option<Run> {
+    fn finish(mut self) -> Option<MessageRun> {
         self.begin(None);
         self.head.blocks = self.links.iter().map(|block| (block.name(), block.size() as u32)).collect();
         self.head.spans.shrink_to_fit();
-        (self.head.count > 0).then(|| Run { head: Arc::new(self.head), links: self.links.into() })
+        (self.head.count > 0).then(|| MessageRun { head: Arc::new(self.head), links: self.links.into() })
     }
 }
 
@@ -316,8 +317,8 @@ fn index_in<T>(all: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce() 
     at as u32
 }
 
-impl RunSpan {
-    fn goes_on_with(&self, next: &RunSpan) -> bool {
+impl ConsecutiveMessages {
+    fn goes_on_with(&self, next: &ConsecutiveMessages) -> bool {
         let (count, publish) =
             (self.count, self.publish.map(|(origin, from)| (origin, from + u64::from(self.count))));
         (self.offset + u64::from(count), self.block, self.index + count, self.how, publish)
@@ -325,9 +326,9 @@ impl RunSpan {
     }
 }
 
-impl RunTimes {
-    fn with(self, other: RunTimes) -> RunTimes {
-        RunTimes {
+impl MessageRunTimes {
+    fn with(self, other: MessageRunTimes) -> MessageRunTimes {
+        MessageRunTimes {
             oldest_ms: self.oldest_ms.min(other.oldest_ms),
             newest_ms: self.newest_ms.max(other.newest_ms),
             expired_ms: self.expired_ms.zip(other.expired_ms).map(|(one, other)| one.max(other)),
@@ -335,22 +336,22 @@ impl RunTimes {
     }
 }
 
-impl PartialEq for Run {
-    fn eq(&self, other: &Run) -> bool {
+impl PartialEq for MessageRun {
+    fn eq(&self, other: &MessageRun) -> bool {
         self.head == other.head
     }
 }
 
-impl Eq for Run {}
+impl Eq for MessageRun {}
 
-impl Serialize for Run {
+impl Serialize for MessageRun {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        RunHead::serialize(&self.head, to)
+        MessageRunHeader::serialize(&self.head, to)
     }
 }
 
-impl<'de> Deserialize<'de> for Run {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Run, D::Error> {
-        Ok(Run { head: Arc::new(RunHead::deserialize(from)?), links: Arc::new([]) })
+impl<'de> Deserialize<'de> for MessageRun {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<MessageRun, D::Error> {
+        Ok(MessageRun { head: Arc::new(MessageRunHeader::deserialize(from)?), links: Arc::new([]) })
     }
 }

@@ -3,39 +3,42 @@
 
 use std::collections::BTreeMap;
 
-use super::{Backlog, BacklogEntry, Run};
+use super::{Backlog, BacklogEntry, MessageRun};
 
 /// The runs (groups of messages) of a backlog as last saved, by first message number. Each keeps its blocks of message
 /// bodies alive until it is removed here.
 #[derive(Debug, Default)]
-pub struct SavedRuns {
-    runs: BTreeMap<u64, Run>,
+pub struct SavedMessageRuns {
+    runs: BTreeMap<u64, MessageRun>,
     /// The revision of the backlog at the last comparison.
     revision: Option<u64>,
 }
 
 /// The changes that bring the stored runs up to date. The removals come first.
 #[derive(Debug, Default)]
-pub struct RunChanges {
+pub struct MessageRunChanges {
     /// The runs to remove.
-    pub removed: Vec<Run>,
+    pub removed: Vec<MessageRun>,
     /// The runs to write.
-    pub added: Vec<Run>,
+    pub added: Vec<MessageRun>,
 }
 
-impl SavedRuns {
+impl SavedMessageRuns {
     /// Describes runs that were read from the disk.
-    pub fn of<'a>(runs: impl IntoIterator<Item = &'a Run>) -> SavedRuns {
-        SavedRuns { runs: runs.into_iter().map(|run| (run.first(), run.clone())).collect(), revision: None }
+    pub fn of<'a>(runs: impl IntoIterator<Item = &'a MessageRun>) -> SavedMessageRuns {
+        SavedMessageRuns {
+            runs: runs.into_iter().map(|run| (run.first(), run.clone())).collect(),
+            revision: None,
+        }
     }
 
     /// Returns the stored runs.
-    pub fn iter(&self) -> impl Iterator<Item = &Run> {
+    pub fn iter(&self) -> impl Iterator<Item = &MessageRun> {
         self.runs.values()
     }
 
     /// Notes a further run that is stored.
-    pub fn insert(&mut self, run: Run) {
+    pub fn insert(&mut self, run: MessageRun) {
         self.runs.insert(run.first(), run);
         self.begin_anew();
     }
@@ -52,10 +55,10 @@ impl SavedRuns {
     }
 
     /// Compares a backlog with the stored runs. Returns the difference, and treats it as written.
-    pub fn update<T: BacklogEntry>(&mut self, backlog: &Backlog<T>) -> RunChanges {
+    pub fn update<T: BacklogEntry>(&mut self, backlog: &Backlog<T>) -> MessageRunChanges {
         let steps = self.revision.replace(backlog.revision()).map(|it| backlog.revision().wrapping_sub(it));
         if steps == Some(0) {
-            return RunChanges::default();
+            return MessageRunChanges::default();
         }
         // Each revision has added or removed one run. If the changes at both ends explain all revisions, the rest is
         // unchanged.
@@ -69,17 +72,17 @@ impl SavedRuns {
     }
 
     /// Returns the stored runs before the backlog's first one, and the backlog's runs after the last stored one.
-    fn compare_ends<T: BacklogEntry>(&self, backlog: &Backlog<T>) -> RunChanges {
+    fn compare_ends<T: BacklogEntry>(&self, backlog: &Backlog<T>) -> MessageRunChanges {
         let (first, last) =
-            (backlog.runs().next().map_or(u64::MAX, Run::first), self.runs.keys().next_back());
+            (backlog.runs().next().map_or(u64::MAX, MessageRun::first), self.runs.keys().next_back());
         let mut added: Vec<_> =
             backlog.runs().rev().take_while(|run| Some(&run.first()) > last).cloned().collect();
         added.reverse();
-        RunChanges { removed: self.runs.range(..first).map(|(_, run)| run.clone()).collect(), added }
+        MessageRunChanges { removed: self.runs.range(..first).map(|(_, run)| run.clone()).collect(), added }
     }
 
-    fn compare_all<T: BacklogEntry>(&self, backlog: &Backlog<T>) -> RunChanges {
-        let mut changes = RunChanges::default();
+    fn compare_all<T: BacklogEntry>(&self, backlog: &Backlog<T>) -> MessageRunChanges {
+        let mut changes = MessageRunChanges::default();
         let mut saved = self.runs.values().peekable();
         for run in backlog.runs() {
             while let Some(gone) = saved.next_if(|it| it.first() <= run.first() && !it.is(run)) {

@@ -6,29 +6,29 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::packed::LOOSE_MAX;
-use super::run::RunTimes;
-use super::{Backlog, BacklogEntry, BlockRef, Blocks, MessageStub, Run};
-use crate::machine::clock::Clocks;
+use super::run::MessageRunTimes;
+use super::{Backlog, BacklogEntry, BlockRef, BlockStore, MessageRun, MessageStub};
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{BLOCK_MESSAGES_MAX, Message, PortableMessage};
 
 /// A backlog reuses another backlog's block only if its messages make up at least 1/`SHARED_PART` of the block.
 /// Otherwise a few old messages would keep many blocks alive.
 const SHARED_PART: usize = 4;
 
-/// The bytes after which a [`SharedBlock`] is full. One message may keep all of it on the disk.
+/// The bytes after which a [`SharedBlockBuilder`] is full. One message may keep all of it on the disk.
 const SHARED_BYTES: usize = 16 << 10;
 
 /// Collects the message bodies of several short backlogs into one block. The backlogs refer to that block when they
 /// move their messages out of memory next.
-pub struct SharedBlock<'a> {
-    blocks: &'a Blocks,
+pub struct SharedBlockBuilder<'a> {
+    blocks: &'a BlockStore,
     messages: Vec<Arc<Message>>,
     bytes: usize,
 }
 
-impl<'a> SharedBlock<'a> {
-    pub fn new(blocks: &'a Blocks) -> SharedBlock<'a> {
-        SharedBlock { blocks, messages: Vec::new(), bytes: 0 }
+impl<'a> SharedBlockBuilder<'a> {
+    pub fn new(blocks: &'a BlockStore) -> SharedBlockBuilder<'a> {
+        SharedBlockBuilder { blocks, messages: Vec::new(), bytes: 0 }
     }
 
     /// Adds the bodies of a backlog's entries, unless these are worth a block of their own.
@@ -53,7 +53,7 @@ impl<'a> SharedBlock<'a> {
     }
 
     /// Creates the block. Keep the returned reference until the backlogs refer to the block themselves, by `seal`.
-    pub fn finish(self, clocks: Clocks) -> Option<BlockRef> {
+    pub fn finish(self, clocks: InstantWallConverter) -> Option<BlockRef> {
         let bodies: Vec<_> =
             self.messages.iter().map(|it| Some(PortableMessage::borrowed(it, clocks.now))).collect();
         let block = create_block(&bodies, self.blocks, true, clocks)?;
@@ -62,12 +62,12 @@ impl<'a> SharedBlock<'a> {
     }
 }
 
-fn shared_bytes(blocks: &Blocks) -> usize {
+fn shared_bytes(blocks: &BlockStore) -> usize {
     SHARED_BYTES.min(blocks.budget().run_bytes() / 2)
 }
 
 /// Returns whether a short backlog may refer to a block for a single message.
-fn is_small(block: &BlockRef, blocks: &Blocks) -> bool {
+fn is_small(block: &BlockRef, blocks: &BlockStore) -> bool {
     block.size() <= 2 * shared_bytes(blocks)
 }
 
@@ -78,9 +78,9 @@ fn body_bytes(message: &Message) -> usize {
 
 fn create_block(
     bodies: &[Option<impl Serialize>],
-    blocks: &Blocks,
+    blocks: &BlockStore,
     is_shared: bool,
-    clocks: Clocks,
+    clocks: InstantWallConverter,
 ) -> Option<BlockRef> {
     let encode = || postcard::to_stdvec(&(clocks.wall_ms, bodies)).expect("bodies can be encoded");
     (!bodies.is_empty()).then(|| blocks.create(encode().into_boxed_slice().into(), is_shared))
@@ -99,9 +99,9 @@ impl<T: BacklogEntry> Backlog<T> {
     pub fn seal(
         &mut self,
         (from, window): (u64, usize),
-        blocks: &Blocks,
+        blocks: &BlockStore,
         is_shared: bool,
-        clocks: Clocks,
+        clocks: InstantWallConverter,
     ) -> Vec<T> {
         self.fresh_bytes = 0;
         let (mut left, mut sealed) = (window, Vec::new());
@@ -119,7 +119,7 @@ impl<T: BacklogEntry> Backlog<T> {
         self.refund();
         let (mut rest, run_bytes) = (&sealed[..], blocks.budget().run_bytes());
         while let Some(first) = rest.first() {
-            let (end, mut bytes) = (self.run_from(first.number()).map_or(u64::MAX, Run::first), 0);
+            let (end, mut bytes) = (self.run_from(first.number()).map_or(u64::MAX, MessageRun::first), 0);
             let fits = |entry: &&T| {
                 let fits = bytes < 2 * run_bytes && entry.number() < end;
                 bytes += entry.size();
@@ -138,9 +138,9 @@ impl<T: BacklogEntry> Backlog<T> {
 /// block.
 fn stubs_of<'a, T: BacklogEntry>(
     entries: &'a [T],
-    blocks: &Blocks,
+    blocks: &BlockStore,
     is_shared: bool,
-    clocks: Clocks,
+    clocks: InstantWallConverter,
 ) -> Vec<MessageStub> {
     let messages = || entries.iter().filter_map(|entry| Some((entry, &**entry.sealable()?)));
     let mut used: BTreeMap<u64, usize> = BTreeMap::new();
@@ -172,7 +172,7 @@ fn stubs_of<'a, T: BacklogEntry>(
         let (publish, how, since) = entry.describe();
         let since_ms = clocks.to_past_wall_ms(since.unwrap_or(clocks.now));
         let expired_ms = message.expires_at.map(|at| clocks.to_wall_ms(at));
-        let times = RunTimes { oldest_ms: since_ms, newest_ms: since_ms, expired_ms };
+        let times = MessageRunTimes { oldest_ms: since_ms, newest_ms: since_ms, expired_ms };
         let size = u32::try_from(entry.size()).unwrap_or(u32::MAX);
         Some(MessageStub {
             number: entry.number(),

@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use super::*;
 use crate::codec::packet::QoS;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, PublishId, QueuedMessage};
 use crate::topic::Topic;
 
 /// Returns blocks for runs of a few messages.
-fn blocks() -> Blocks {
-    let blocks = Blocks::default();
+fn blocks() -> BlockStore {
+    let blocks = BlockStore::default();
     blocks.set_budget(BacklogBudget { memory: 1 << 17, ..BacklogBudget::default() });
     blocks
 }
@@ -25,17 +25,17 @@ fn entry(message: Arc<Message>, number: u64) -> QueuedMessage {
     QueuedMessage::new(message, QoS::AtLeastOnce, false, &[]).saved_as(number)
 }
 
-fn sealed(messages: &[Arc<Message>], blocks: &Blocks) -> Backlog<QueuedMessage> {
+fn sealed(messages: &[Arc<Message>], blocks: &BlockStore) -> Backlog<QueuedMessage> {
     let mut backlog = Backlog::new();
     (1..).zip(messages).for_each(|(number, message)| backlog.push(entry(message.clone(), number)));
-    backlog.seal((0, 0), blocks, false, Clocks::read());
+    backlog.seal((0, 0), blocks, false, InstantWallConverter::read());
     backlog
 }
 
 /// Removes the oldest message, which may have to be loaded. Returns the number in its payload.
-fn take(backlog: &mut Backlog<QueuedMessage>, blocks: &Blocks) -> Option<u64> {
+fn take(backlog: &mut Backlog<QueuedMessage>, blocks: &BlockStore) -> Option<u64> {
     if let Some(run) = backlog.poll_load(0, 1) {
-        let (entries, lost) = blocks.load_now(&run).unwrap().entries(Clocks::read());
+        let (entries, lost) = blocks.load_now(&run).unwrap().entries(InstantWallConverter::read());
         assert!(lost.count() == 0 && backlog.handle_loaded(&run, entries));
     }
     let taken = backlog.pop()?;
@@ -54,7 +54,7 @@ fn the_names_of_messages_are_known_in_runs_and_in_memory() {
     let named = backlog.publishes(2..=60);
     assert_eq!((named.count(), named.to_string()), (51, format!("{origin:x}:2-51 {origin:x}:53")));
     assert_eq!(format!("{named:.1}"), format!("{origin:x}:2-51 ..."));
-    let (all, mut removed) = (backlog.publishes(0..=60), Publishes::default());
+    let (all, mut removed) = (backlog.publishes(0..=60), CountedPublishIds::default());
     while !backlog.is_empty() {
         removed.add(&backlog.remove_oldest(drop));
     }
@@ -72,14 +72,19 @@ fn a_backlog_is_a_list() {
             (state >> 33) % below
         };
         let (blocks, mut backlog, mut list, mut last) = (blocks(), Backlog::new(), VecDeque::new(), 0u64);
-        let mut saved = super::SavedRuns::default();
+        let mut saved = super::SavedMessageRuns::default();
         for _ in 0..400 {
             if random(8) == 0 {
                 saved.update(&backlog);
                 assert!(saved.iter().eq(backlog.runs()));
             }
             match random(12) {
-                0 => drop(backlog.seal((0, random(1000) as usize), &blocks, false, Clocks::read())),
+                0 => drop(backlog.seal(
+                    (0, random(1000) as usize),
+                    &blocks,
+                    false,
+                    InstantWallConverter::read(),
+                )),
                 1 => backlog.unload(|_| true),
                 2 | 3 => assert_eq!(take(&mut backlog, &blocks), list.pop_front()),
                 4 => {
@@ -124,10 +129,10 @@ fn a_run_from_another_node_waits_for_its_block() {
     let (there, here) = (blocks(), blocks());
     let backlog = sealed(&[message(1), message(2)], &there);
     let written = postcard::to_stdvec(backlog.runs().next().unwrap()).unwrap();
-    let run = postcard::from_bytes::<Run>(&written).unwrap().link(&here).unwrap();
+    let run = postcard::from_bytes::<MessageRun>(&written).unwrap().link(&here).unwrap();
     assert!(here.load_now(&run).is_none());
     here.give_up(here.next_missing().unwrap());
-    let (entries, lost) = here.load_now(&run).unwrap().entries::<QueuedMessage>(Clocks::read());
+    let (entries, lost) = here.load_now(&run).unwrap().entries::<QueuedMessage>(InstantWallConverter::read());
     assert_eq!((entries.len(), &lost), (0, &backlog.publishes(0..=u64::MAX)));
     assert_eq!(lost.count(), 2);
 
@@ -135,7 +140,7 @@ fn a_run_from_another_node_waits_for_its_block() {
     for (at, byte) in (0..written.len()).flat_map(|at| [0, 1, 0x7f, 0xff].map(|byte| (at, byte))) {
         let mut changed = written.clone();
         changed[at] = byte;
-        if let Some(run) = postcard::from_bytes::<Run>(&changed).ok().and_then(|run| run.link(&here)) {
+        if let Some(run) = postcard::from_bytes::<MessageRun>(&changed).ok().and_then(|run| run.link(&here)) {
             assert_eq!(run.stubs().len(), run.count());
         }
     }

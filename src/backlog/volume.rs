@@ -1,6 +1,6 @@
 //! The room for blocks on the volume of the data directory, which other programs may fill.
 
-use super::Blocks;
+use super::BlockStore;
 
 /// Publishes are refused while the free space is below both this and a quarter of the space available to the node. The
 /// reserve holds the messages that were already acknowledged.
@@ -12,14 +12,14 @@ const NEGLIGIBLE: u64 = 1 << 20;
 
 /// The free and used bytes of the file system with the data directory, at one moment.
 #[derive(Clone, Copy, Debug)]
-pub struct Volume {
+pub struct DiskSpace {
     free: u64,
     /// The bytes of all the node's state files. `blocks` is the part of them that holds message bodies.
     state: u64,
     blocks: u64,
 }
 
-impl Volume {
+impl DiskSpace {
     /// Returns the bytes that would be free without the node's state.
     pub fn capacity(self) -> u64 {
         self.free.saturating_add(self.state)
@@ -48,12 +48,12 @@ impl Volume {
     }
 }
 
-impl Blocks {
+impl BlockStore {
     /// Measures the volume of the data directory. Asks the system for the free bytes unless `free` is given. Returns
     /// `None` without a data directory, or if the system does not tell.
-    pub fn volume(&self, free: Option<u64>) -> Option<Volume> {
+    pub fn volume(&self, free: Option<u64>) -> Option<DiskSpace> {
         let state = self.disk.get()?.upgrade()?;
-        Some(Volume {
+        Some(DiskSpace {
             free: free.or_else(|| state.free_bytes())?,
             state: state.size(),
             blocks: state.size_of_blocks(),

@@ -9,7 +9,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf, split};
 use tokio::time::{Interval, MissedTickBehavior, interval, timeout};
 use tokio_rustls::rustls::pki_types::ServerName;
 
-use super::plan::Plan;
+use super::plan::BenchPlan;
 use crate::codec::packet::{
     Connect, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS,
     ReasonCode, RetainHandling, Subscribe, SubscriptionOptions,
@@ -31,7 +31,7 @@ const KEEP_ALIVE_SECS: u16 = u16::MAX;
 
 /// Why a client stopped early.
 #[derive(Debug, thiserror::Error)]
-pub enum ClientError {
+pub enum BenchClientError {
     /// The client cannot connect.
     #[error("cannot connect to {0}: {1}; is a broker listening there?")]
     Connect(String, io::Error),
@@ -88,23 +88,23 @@ impl BenchConnection {
     /// # Errors
     /// The client cannot connect, or the broker refuses it or does not answer.
     pub async fn open(
-        plan: &Plan,
+        plan: &BenchPlan,
         address: &str,
         client_id: &str,
         idle: bool,
-    ) -> Result<BenchConnection, ClientError> {
+    ) -> Result<BenchConnection, BenchClientError> {
         BenchConnection::open_session(plan, address, client_id, idle, true).await
     }
 
     /// Like [`BenchConnection::open`]. Without `clean_start`, the client goes on with its session.
     pub(super) async fn open_session(
-        plan: &Plan,
+        plan: &BenchPlan,
         address: &str,
         client_id: &str,
         idle: bool,
         clean_start: bool,
-    ) -> Result<BenchConnection, ClientError> {
-        let failed = |error| ClientError::Connect(address.to_owned(), error);
+    ) -> Result<BenchConnection, BenchClientError> {
+        let failed = |error| BenchClientError::Connect(address.to_owned(), error);
         let opening = async {
             let stream = socket::connect_by_name(address).await?;
             let stream: Box<dyn Stream> = match &plan.tls {
@@ -114,7 +114,7 @@ impl BenchConnection {
             Ok(stream)
         };
         let stream =
-            timeout(ANSWER_MAX, opening).await.map_err(|_| ClientError::Silent(address.to_owned()))?;
+            timeout(ANSWER_MAX, opening).await.map_err(|_| BenchClientError::Silent(address.to_owned()))?;
         let (read, write) = split(stream.map_err(failed)?);
         let mut connection = BenchConnection {
             read,
@@ -134,7 +134,12 @@ impl BenchConnection {
         Ok(connection)
     }
 
-    async fn greet(&mut self, plan: &Plan, client_id: &str, clean_start: bool) -> Result<(), ClientError> {
+    async fn greet(
+        &mut self,
+        plan: &BenchPlan,
+        client_id: &str,
+        clean_start: bool,
+    ) -> Result<(), BenchClientError> {
         let connect = Connect {
             version: plan.version,
             clean_start,
@@ -157,10 +162,10 @@ impl BenchConnection {
         let address = self.address.clone();
         self.answer(|packet| {
             let Packet::ConnAck(connack) = packet else {
-                return Err(ClientError::Protocol("its first packet is not a CONNACK"));
+                return Err(BenchClientError::Protocol("its first packet is not a CONNACK"));
             };
             if connack.reason.is_error() {
-                return Err(ClientError::Refused(address.clone(), connack.reason));
+                return Err(BenchClientError::Refused(address.clone(), connack.reason));
             }
             let properties = &connack.properties;
             accepted = Some((
@@ -188,7 +193,7 @@ impl BenchConnection {
     ///
     /// # Errors
     /// The broker refuses the subscription or does not answer.
-    pub async fn subscribe(&mut self, filters: &[String], qos: QoS) -> Result<(), ClientError> {
+    pub async fn subscribe(&mut self, filters: &[String], qos: QoS) -> Result<(), BenchClientError> {
         let options = SubscriptionOptions {
             qos,
             no_local: false,
@@ -203,7 +208,7 @@ impl BenchConnection {
         self.append(&Packet::Subscribe(subscribe))?;
         self.answer(|packet| match packet {
             Packet::SubAck(suback) => match filters.iter().zip(&suback.reasons).find(|it| it.1.is_error()) {
-                Some((filter, reason)) => Err(ClientError::NotSubscribed(filter.clone(), *reason)),
+                Some((filter, reason)) => Err(BenchClientError::NotSubscribed(filter.clone(), *reason)),
                 None => Ok(true),
             },
             // Messages may arrive before SUBACK. They are not counted.
@@ -215,8 +220,8 @@ impl BenchConnection {
     /// Waits for the packet for which `is_answer` returns `true`. Later packets stay in the input.
     pub(super) async fn answer(
         &mut self,
-        mut is_answer: impl FnMut(&Packet<'_>) -> Result<bool, ClientError>,
-    ) -> Result<(), ClientError> {
+        mut is_answer: impl FnMut(&Packet<'_>) -> Result<bool, BenchClientError>,
+    ) -> Result<(), BenchClientError> {
         let waiting = async {
             while !self.handle_until(|packet, _| is_answer(packet))? {
                 self.progress().await?;
@@ -224,7 +229,7 @@ impl BenchConnection {
             Ok(())
         };
         let answered = timeout(ANSWER_MAX, waiting).await;
-        answered.unwrap_or_else(|_| Err(ClientError::Silent(self.address.clone())))
+        answered.unwrap_or_else(|_| Err(BenchClientError::Silent(self.address.clone())))
     }
 
     /// Reads or writes, whichever is possible first. Returns whether it has read. No data is lost if the future is
@@ -232,7 +237,7 @@ impl BenchConnection {
     ///
     /// # Errors
     /// The connection has ended.
-    pub async fn progress(&mut self) -> Result<bool, ClientError> {
+    pub async fn progress(&mut self) -> Result<bool, BenchClientError> {
         let BenchConnection { read, write, input, output, written, unflushed, pings, .. } = self;
         let (writes, flushes) = (!output.is_empty(), *unflushed);
         let writing = async {
@@ -250,7 +255,7 @@ impl BenchConnection {
         input.reserve(self.read_size);
         tokio::select! {
             count = read.read_buf(input) => match count? {
-                0 => Err(ClientError::Lost(io::ErrorKind::UnexpectedEof.into())),
+                0 => Err(BenchClientError::Lost(io::ErrorKind::UnexpectedEof.into())),
                 _ => Ok(true),
             },
             count = writing, if writes || flushes => {
@@ -280,22 +285,24 @@ impl BenchConnection {
     /// The first error. DISCONNECT from the broker is one.
     pub fn handle_input(
         &mut self,
-        mut handle: impl FnMut(&Packet<'_>, &mut Vec<u8>) -> Result<(), ClientError>,
-    ) -> Result<(), ClientError> {
+        mut handle: impl FnMut(&Packet<'_>, &mut Vec<u8>) -> Result<(), BenchClientError>,
+    ) -> Result<(), BenchClientError> {
         self.handle_until(|packet, output| handle(packet, output).map(|()| false)).map(drop)
     }
 
     /// Like [`BenchConnection::handle_input`], until `handle` returns `true`. Returns whether it has.
     fn handle_until(
         &mut self,
-        mut handle: impl FnMut(&Packet<'_>, &mut Vec<u8>) -> Result<bool, ClientError>,
-    ) -> Result<bool, ClientError> {
+        mut handle: impl FnMut(&Packet<'_>, &mut Vec<u8>) -> Result<bool, BenchClientError>,
+    ) -> Result<bool, BenchClientError> {
         let (mut at, mut is_done) = (0, false);
         while !is_done && let Some(length) = codec::frame_len(&self.input[at..], PACKET_MAX)? {
             let Some(frame) = self.input.get(at..at + length) else { break };
             match codec::decode(frame, self.version)? {
                 Packet::PingResp => {}
-                Packet::Disconnect(disconnect) => return Err(ClientError::Disconnected(disconnect.reason)),
+                Packet::Disconnect(disconnect) => {
+                    return Err(BenchClientError::Disconnected(disconnect.reason));
+                }
                 packet => is_done = handle(&packet, &mut self.output)?,
             }
             at += length;
@@ -308,13 +315,13 @@ impl BenchConnection {
     ///
     /// # Errors
     /// The packet cannot be encoded.
-    pub fn append(&mut self, packet: &Packet<'_>) -> Result<(), ClientError> {
+    pub fn append(&mut self, packet: &Packet<'_>) -> Result<(), BenchClientError> {
         Ok(codec::encode(packet, self.version, PACKET_MAX, &mut self.output)?)
     }
 
     /// Sends DISCONNECT, and waits until the broker has closed the connection, which frees this side's port at once. Passes
     /// the messages that still arrive to `late`.
-    pub(super) async fn leave(mut self, mut late: impl FnMut(&Publish<'_>)) -> Result<(), ClientError> {
+    pub(super) async fn leave(mut self, mut late: impl FnMut(&Publish<'_>)) -> Result<(), BenchClientError> {
         self.append(&Packet::Disconnect(Disconnect {
             reason: ReasonCode::Success,
             properties: Properties::NONE,
@@ -326,7 +333,7 @@ impl BenchConnection {
             Ok(false)
         });
         match closed.await {
-            Err(ClientError::Lost(_)) if self.output.is_empty() => Ok(()),
+            Err(BenchClientError::Lost(_)) if self.output.is_empty() => Ok(()),
             other => other,
         }
     }

@@ -11,9 +11,9 @@ use serde::Serialize;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-use super::connection::{BenchConnection, ClientError};
+use super::connection::{BenchClientError, BenchConnection};
 use super::histogram::Histogram;
-use super::plan::Plan;
+use super::plan::BenchPlan;
 use super::report::LatencyPercentiles;
 use crate::codec::packet::{Ack, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode};
 use crate::machine::spawn_in;
@@ -25,7 +25,7 @@ const ATTEMPTS: u32 = 10;
 /// A step of a fleet's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
-pub enum FleetStep {
+pub enum FleetBenchStep {
     /// Each device connects, subscribes and disconnects
     Enroll,
     /// Each device is sent its commands
@@ -36,11 +36,11 @@ pub enum FleetStep {
     Return,
 }
 
-/// The settings of a fleet, beside those of its [`Plan`].
+/// The settings of a fleet, beside those of its [`BenchPlan`].
 #[derive(Clone)]
-pub struct Fleet {
+pub struct FleetBench {
     /// The brokers, the number of devices, and how they connect.
-    pub plan: Plan,
+    pub plan: BenchPlan,
     /// The messages for each device alone.
     pub commands: u32,
     /// The messages for all devices. With any, each device has a second subscription.
@@ -49,9 +49,9 @@ pub struct Fleet {
 
 /// The result of a step.
 #[derive(Clone, Debug, Serialize)]
-pub struct StepReport {
+pub struct FleetStepReport {
     /// The step.
-    pub step: FleetStep,
+    pub step: FleetBenchStep,
     /// The devices or the publishes.
     pub count: u64,
     /// The time for all of them.
@@ -60,12 +60,12 @@ pub struct StepReport {
     pub times_us: LatencyPercentiles,
     /// The broken promises.
     #[serde(flatten)]
-    pub faults: Faults,
+    pub faults: GuaranteeViolations,
 }
 
 /// The broken promises of a step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Faults {
+pub struct GuaranteeViolations {
     /// Devices that were told that they have no session.
     pub sessions_missing: u64,
     /// Publishes that the broker has refused.
@@ -82,10 +82,10 @@ pub struct Faults {
 
 /// The work of one task.
 #[derive(Default)]
-struct TaskOutcome {
+struct FleetTaskOutcome {
     count: u64,
     times: Histogram,
-    faults: Faults,
+    faults: GuaranteeViolations,
 }
 
 /// The messages that one device has got.
@@ -94,31 +94,33 @@ struct DeviceInbox {
     commands: usize,
     /// Whether each command has arrived, and then each broadcast.
     has: Vec<bool>,
-    faults: Faults,
+    faults: GuaranteeViolations,
 }
 
-impl Fleet {
+impl FleetBench {
     /// Does a step for all devices.
     ///
     /// # Errors
     /// A client cannot connect or subscribe, or loses its connection.
-    pub async fn run(self: &Arc<Self>, step: FleetStep) -> Result<StepReport, ClientError> {
+    pub async fn run(self: &Arc<Self>, step: FleetBenchStep) -> Result<FleetStepReport, BenchClientError> {
         let (began, next, mut tasks) = (Instant::now(), Arc::new(AtomicUsize::new(0)), JoinSet::new());
         let count = match step {
-            FleetStep::Enroll | FleetStep::Return => self.plan.connecting,
-            FleetStep::Command => self.plan.publish_at.len(),
-            FleetStep::Broadcast => 1,
+            FleetBenchStep::Enroll | FleetBenchStep::Return => self.plan.connecting,
+            FleetBenchStep::Command => self.plan.publish_at.len(),
+            FleetBenchStep::Broadcast => 1,
         };
         for task in 0..count {
             let (fleet, next) = (self.clone(), next.clone());
             spawn_in(&mut tasks, async move {
                 match step {
-                    FleetStep::Enroll | FleetStep::Return => fleet.visit_all(step, &next).await,
-                    FleetStep::Command | FleetStep::Broadcast => fleet.publish_all(step, task).await,
+                    FleetBenchStep::Enroll | FleetBenchStep::Return => fleet.visit_all(step, &next).await,
+                    FleetBenchStep::Command | FleetBenchStep::Broadcast => {
+                        fleet.publish_all(step, task).await
+                    }
                 }
             });
         }
-        let mut all = TaskOutcome::default();
+        let mut all = FleetTaskOutcome::default();
         while let Some(joined) = tasks.join_next().await {
             let part = joined.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))?;
             all.count += part.count;
@@ -126,17 +128,21 @@ impl Fleet {
             all.faults.add(part.faults);
         }
         let (seconds, times_us) = (began.elapsed().as_secs_f64(), LatencyPercentiles::from(&all.times));
-        Ok(StepReport { step, count: all.count, seconds, times_us, faults: all.faults })
+        Ok(FleetStepReport { step, count: all.count, seconds, times_us, faults: all.faults })
     }
 
-    async fn visit_all(&self, step: FleetStep, next: &AtomicUsize) -> Result<TaskOutcome, ClientError> {
-        let mut part = TaskOutcome::default();
+    async fn visit_all(
+        &self,
+        step: FleetBenchStep,
+        next: &AtomicUsize,
+    ) -> Result<FleetTaskOutcome, BenchClientError> {
+        let mut part = FleetTaskOutcome::default();
         while let device = next.fetch_add(1, Ordering::Relaxed)
             && device < self.plan.publishers
         {
             let began = Instant::now();
             match step {
-                FleetStep::Enroll => self.enroll(device).await?,
+                FleetBenchStep::Enroll => self.enroll(device).await?,
                 _ => part.faults.add(self.come_back(device).await?),
             }
             part.times.record(began.elapsed());
@@ -151,14 +157,14 @@ impl Fleet {
         device: usize,
         broker: usize,
         is_new: bool,
-    ) -> Result<BenchConnection, ClientError> {
+    ) -> Result<BenchConnection, BenchClientError> {
         let (plan, id) = (&self.plan, format!("{}-{device}", self.plan.topic));
         let address = &plan.subscribe_at[broker % plan.subscribe_at.len()];
         // In 3.1.1, a session that starts clean does not last.
         let clean_start = is_new && plan.version == ProtocolVersion::V500;
         for attempt in 1..ATTEMPTS {
             match BenchConnection::open_session(plan, address, &id, true, clean_start).await {
-                Err(ClientError::Refused(_, ReasonCode::ServerBusy | ReasonCode::ServerUnavailable)) => {
+                Err(BenchClientError::Refused(_, ReasonCode::ServerBusy | ReasonCode::ServerUnavailable)) => {
                     tokio::time::sleep(attempt * Duration::from_millis(200)).await;
                 }
                 opened => return opened,
@@ -167,17 +173,18 @@ impl Fleet {
         BenchConnection::open_session(plan, address, &id, true, clean_start).await
     }
 
-    async fn enroll(&self, device: usize) -> Result<(), ClientError> {
+    async fn enroll(&self, device: usize) -> Result<(), BenchClientError> {
         let mut connection = self.connect(device, device, true).await?;
         let filters = [Some(device), None].map(|to| self.topic_of(to));
         connection.subscribe(&filters[..1 + usize::from(self.broadcasts > 0)], QoS::AtLeastOnce).await?;
         connection.leave(|_| {}).await
     }
 
-    async fn come_back(&self, device: usize) -> Result<Faults, ClientError> {
+    async fn come_back(&self, device: usize) -> Result<GuaranteeViolations, BenchClientError> {
         let mut connection = self.connect(device, device + 1, false).await?;
         let (commands, all) = (self.commands as usize, (self.commands + self.broadcasts) as usize);
-        let mut inbox = DeviceInbox { device, commands, has: vec![false; all], faults: Faults::default() };
+        let mut inbox =
+            DeviceInbox { device, commands, has: vec![false; all], faults: GuaranteeViolations::default() };
         inbox.faults.sessions_missing = u64::from(!connection.had_session);
         loop {
             let mut received = Vec::new();
@@ -199,24 +206,28 @@ impl Fleet {
             progress?;
         }
         connection.leave(|publish| inbox.take(publish.payload)).await?;
-        Ok(Faults { lost: inbox.has.iter().filter(|has| !**has).count() as u64, ..inbox.faults })
+        Ok(GuaranteeViolations { lost: inbox.has.iter().filter(|has| !**has).count() as u64, ..inbox.faults })
     }
 
     /// Publishes at the broker with this number: the broadcasts, or the commands for the devices of the next broker.
-    async fn publish_all(&self, step: FleetStep, broker: usize) -> Result<TaskOutcome, ClientError> {
+    async fn publish_all(
+        &self,
+        step: FleetBenchStep,
+        broker: usize,
+    ) -> Result<FleetTaskOutcome, BenchClientError> {
         let (plan, brokers) = (&self.plan, self.plan.publish_at.len());
         let id = plan.client_id("fleet", broker);
-        let transient = Plan { session_expiry: None, ..plan.clone() };
+        let transient = BenchPlan { session_expiry: None, ..plan.clone() };
         let mut connection = BenchConnection::open(&transient, &plan.publish_at[broker], &id, false).await?;
         let devices = ((broker + 1) % brokers..plan.publishers).step_by(brokers);
         let commands =
             (0..self.commands).flat_map(|number| devices.clone().map(move |it| (Some(it), number)));
         let mut messages: Box<dyn Iterator<Item = _> + Send> = match step {
-            FleetStep::Command => Box::new(commands),
+            FleetBenchStep::Command => Box::new(commands),
             _ => Box::new((0..self.broadcasts).map(|number| (None, number))),
         };
         let window = plan.window.min(connection.receive_maximum.into());
-        let mut part = TaskOutcome::default();
+        let mut part = FleetTaskOutcome::default();
         loop {
             let (began, mut open) = (Instant::now(), 0);
             for ((to, number), id) in messages.by_ref().take(window).zip((1..).map_while(NonZeroU16::new)) {
@@ -245,7 +256,7 @@ impl Fleet {
         to: Option<usize>,
         number: u32,
         packet_id: PacketId,
-    ) -> Result<(), ClientError> {
+    ) -> Result<(), BenchClientError> {
         let (topic, mut payload) = (self.topic_of(to), name_of(to, number as usize).into_bytes());
         payload.resize(self.plan.size.max(payload.len()), b'.');
         connection.append(&Packet::Publish(Publish {
@@ -290,7 +301,7 @@ impl DeviceInbox {
     }
 }
 
-impl Faults {
+impl GuaranteeViolations {
     /// Describes each kind that has happened.
     pub fn describe(&self) -> Vec<String> {
         let kinds = [
@@ -304,7 +315,7 @@ impl Faults {
         kinds.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}")).collect()
     }
 
-    fn add(&mut self, other: Faults) {
+    fn add(&mut self, other: GuaranteeViolations) {
         self.sessions_missing += other.sessions_missing;
         self.refused += other.refused;
         self.lost += other.lost;
@@ -320,15 +331,24 @@ mod tests {
 
     #[test]
     fn an_inbox_tells_each_kind_of_wrong_message() {
-        let mut inbox =
-            DeviceInbox { device: 7, commands: 3, has: vec![false; 4], faults: Faults::default() };
+        let mut inbox = DeviceInbox {
+            device: 7,
+            commands: 3,
+            has: vec![false; 4],
+            faults: GuaranteeViolations::default(),
+        };
         for (to, number) in [(Some(7), 1), (None, 0), (Some(7), 0), (Some(7), 1), (Some(8), 2), (None, 1)] {
             inbox.take(name_of(to, number).as_bytes());
         }
         assert_eq!(inbox.has, [true, true, false, true]);
         assert_eq!(
             inbox.faults,
-            Faults { duplicates: 1, out_of_order: 1, unexpected: 2, ..Faults::default() }
+            GuaranteeViolations {
+                duplicates: 1,
+                out_of_order: 1,
+                unexpected: 2,
+                ..GuaranteeViolations::default()
+            }
         );
     }
 }

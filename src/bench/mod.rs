@@ -18,7 +18,7 @@ pub mod stamp;
 pub mod subscriber;
 pub mod tally;
 
-pub use connection::ClientError;
-pub use plan::{LoadShape, Plan};
+pub use connection::BenchClientError;
+pub use plan::{BenchPlan, BenchTopology};
 pub use report::BenchReport;
-pub use run::{RunProgress, run};
+pub use run::{BenchProgress, run};

@@ -12,7 +12,7 @@ use crate::topic::Topic;
 
 /// The senders and receivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub enum LoadShape {
+pub enum BenchTopology {
     /// Each publisher sends to its own subscriber
     Pairs,
     /// Each publisher sends to all subscribers
@@ -31,16 +31,16 @@ pub enum LoadShape {
 
 /// The settings of one run.
 #[derive(Clone)]
-pub struct Plan {
+pub struct BenchPlan {
     /// The senders and receivers.
-    pub shape: LoadShape,
+    pub shape: BenchTopology,
     /// The addresses for publishers and idle connections, in turn.
     pub publish_at: Vec<String>,
     /// The addresses for subscribers, in turn.
     pub subscribe_at: Vec<String>,
     /// Number of publishers, idle connections or devices.
     pub publishers: usize,
-    /// Number of subscribers. [`LoadShape::Pairs`] has as many as publishers instead.
+    /// Number of subscribers. [`BenchTopology::Pairs`] has as many as publishers instead.
     pub subscribers: usize,
     /// QoS of messages and subscriptions.
     pub qos: QoS,
@@ -64,9 +64,9 @@ pub struct Plan {
     pub version: ProtocolVersion,
     /// How long the broker keeps the clients' sessions, if at all.
     pub session_expiry: Option<Duration>,
-    /// Each publisher has its own topic below this one. [`LoadShape::Subscribe`] uses it as the filter.
+    /// Each publisher has its own topic below this one. [`BenchTopology::Subscribe`] uses it as the filter.
     pub topic: String,
-    /// The queue that the subscribers of [`LoadShape::Share`] read, instead of a shared subscription.
+    /// The queue that the subscribers of [`BenchTopology::Share`] read, instead of a shared subscription.
     pub queue: Option<String>,
     /// The number of the run, which is part of its messages and client identifiers.
     pub run: u32,
@@ -80,13 +80,13 @@ pub struct Plan {
     pub connecting: usize,
 }
 
-impl Plan {
+impl BenchPlan {
     /// Checks the settings.
     ///
     /// # Errors
     /// Describes the first mistake for the user.
     pub fn check(&self) -> Result<(), String> {
-        let publishes = !matches!(self.shape, LoadShape::Subscribe | LoadShape::Idle);
+        let publishes = !matches!(self.shape, BenchTopology::Subscribe | BenchTopology::Idle);
         if publishes && self.size < PayloadStamp::LEN {
             return Err(format!(
                 "--size: a payload has at least {} bytes, because it begins with its publisher, number and time",
@@ -99,7 +99,7 @@ impl Plan {
         if self.publish_at.is_empty() || self.subscribe_at.is_empty() {
             return Err("--at: there is no address to connect to".to_owned());
         }
-        if self.queue.is_some() && !matches!(self.shape, LoadShape::Share) {
+        if self.queue.is_some() && !matches!(self.shape, BenchTopology::Share) {
             return Err("--queue: only `rumormq bench share` has workers".to_owned());
         }
         if self.rate.is_some_and(|rate| !rate.is_finite() || rate <= 0.0) {
@@ -114,9 +114,9 @@ impl Plan {
     /// Returns the number of subscribers that get each message.
     pub fn receivers(&self) -> usize {
         match self.shape {
-            LoadShape::Pairs | LoadShape::Share | LoadShape::Fleet => 1,
-            LoadShape::FanOut => self.subscribers,
-            LoadShape::Publish | LoadShape::Subscribe | LoadShape::Idle => 0,
+            BenchTopology::Pairs | BenchTopology::Share | BenchTopology::Fleet => 1,
+            BenchTopology::FanOut => self.subscribers,
+            BenchTopology::Publish | BenchTopology::Subscribe | BenchTopology::Idle => 0,
         }
     }
 
@@ -133,11 +133,13 @@ impl Plan {
         let topic = &self.topic;
         let below = if self.topics > 1 { "/+" } else { "" };
         let filter = match self.shape {
-            LoadShape::Pairs | LoadShape::Fleet => format!("{topic}/{subscriber}{below}"),
-            LoadShape::Subscribe => topic.clone(),
-            LoadShape::Share if let Some(queue) = &self.queue => format!("$queue/{queue}"),
-            LoadShape::Share => format!("$share/bench/{topic}/+{below}"),
-            LoadShape::FanOut | LoadShape::Publish | LoadShape::Idle => format!("{topic}/+{below}"),
+            BenchTopology::Pairs | BenchTopology::Fleet => format!("{topic}/{subscriber}{below}"),
+            BenchTopology::Subscribe => topic.clone(),
+            BenchTopology::Share if let Some(queue) = &self.queue => format!("$queue/{queue}"),
+            BenchTopology::Share => format!("$share/bench/{topic}/+{below}"),
+            BenchTopology::FanOut | BenchTopology::Publish | BenchTopology::Idle => {
+                format!("{topic}/+{below}")
+            }
         };
         // No publisher has topics with so many levels.
         let other = |number| format!("{topic}/{subscriber}/other/{number}/+/state");

@@ -8,11 +8,11 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, sleep_until};
 
-use super::connection::{BenchConnection, ClientError};
+use super::connection::{BenchClientError, BenchConnection};
 use super::histogram::Histogram;
-use super::plan::Plan;
-use super::schedule::Schedule;
-use super::stamp::{Clock, PayloadStamp};
+use super::plan::BenchPlan;
+use super::schedule::PublishSchedule;
+use super::stamp::{MonotonicUnixClock, PayloadStamp};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, Properties, Publish, QoS, ReasonCode};
 use crate::topic::Topic;
@@ -55,7 +55,7 @@ pub struct BenchPublisher {
     messages: BenchMessages,
     unacknowledged: Unacknowledged,
     limits: PublisherLimits,
-    clock: Clock,
+    clock: MonotonicUnixClock,
     sent: u64,
     /// Number of deliveries for which the publisher no longer waits.
     written_off: u64,
@@ -65,7 +65,7 @@ pub struct BenchPublisher {
 struct PublisherLimits {
     count: u64,
     /// `None` if there is no rate.
-    schedule: Option<Schedule>,
+    schedule: Option<PublishSchedule>,
     /// Number of deliveries for each message.
     receivers: u64,
     /// Most undelivered messages.
@@ -80,12 +80,12 @@ impl BenchPublisher {
     /// # Errors
     /// The message cannot be encoded.
     pub fn new(
-        plan: &Plan,
+        plan: &BenchPlan,
         number: usize,
         connection: BenchConnection,
         flow: Arc<PublisherProgress>,
-        clock: Clock,
-    ) -> Result<BenchPublisher, ClientError> {
+        clock: MonotonicUnixClock,
+    ) -> Result<BenchPublisher, BenchClientError> {
         let ids =
             if plan.qos == QoS::AtMostOnce { 0 } else { plan.window.min(connection.receive_maximum.into()) };
         Ok(BenchPublisher {
@@ -95,7 +95,7 @@ impl BenchPublisher {
             unacknowledged: Unacknowledged::new(ids),
             limits: PublisherLimits {
                 count: plan.count_of(number).unwrap_or(u64::MAX),
-                schedule: plan.rate.map(|rate| Schedule::new(rate, number, plan.publishers)),
+                schedule: plan.rate.map(|rate| PublishSchedule::new(rate, number, plan.publishers)),
                 receivers: plan.receivers() as u64,
                 window: plan.window as u64,
                 duration: plan.duration,
@@ -112,7 +112,11 @@ impl BenchPublisher {
     ///
     /// # Errors
     /// The connection was lost.
-    pub async fn run(mut self, start: Instant, mut stop: watch::Receiver<bool>) -> Result<(), ClientError> {
+    pub async fn run(
+        mut self,
+        start: Instant,
+        mut stop: watch::Receiver<bool>,
+    ) -> Result<(), BenchClientError> {
         let deadline = sleep_until((start + self.limits.duration).into());
         tokio::pin!(deadline);
         let mut publishes = true;
@@ -225,7 +229,7 @@ impl BenchPublisher {
     }
 
     /// Handles acknowledgements. Returns whether there were any.
-    fn handle_acks(&mut self) -> Result<bool, ClientError> {
+    fn handle_acks(&mut self) -> Result<bool, BenchClientError> {
         let (unacknowledged, flow) = (&mut self.unacknowledged, &self.flow);
         let (mut acknowledged, mut refused) = (0, 0);
         let now = Instant::now();
@@ -235,7 +239,7 @@ impl BenchPublisher {
             latency.record(now.saturating_duration_since(began));
             acknowledged += u64::from(!ack.reason.is_error());
             refused += u64::from(ack.reason.is_error());
-            Ok::<_, ClientError>(())
+            Ok::<_, BenchClientError>(())
         };
         let version = self.messages.version;
         self.connection.handle_input(|packet, output| match packet {
@@ -245,7 +249,7 @@ impl BenchPublisher {
                 let release = Packet::PubRel(answer(ack.packet_id));
                 Ok(codec::encode(&release, version, u32::MAX, output)?)
             }
-            _ => Err(ClientError::Protocol("it sent a packet that publishers do not get")),
+            _ => Err(BenchClientError::Protocol("it sent a packet that publishers do not get")),
         })?;
         drop(latency);
         flow.acknowledged.fetch_add(acknowledged, Ordering::Relaxed);
@@ -270,11 +274,12 @@ struct BenchMessages {
 }
 
 impl BenchMessages {
-    fn new(plan: &Plan, number: usize) -> Result<BenchMessages, ClientError> {
+    fn new(plan: &BenchPlan, number: usize) -> Result<BenchMessages, BenchClientError> {
         let payload = vec![b'x'; plan.size];
         let head = |message| {
             let topic = plan.topic_of(number, message);
-            let topic = Topic::new(&topic).map_err(|_| ClientError::Protocol("the topic is not valid"))?;
+            let topic =
+                Topic::new(&topic).map_err(|_| BenchClientError::Protocol("the topic is not valid"))?;
             let publish = Publish {
                 dup: false,
                 qos: plan.qos,
@@ -288,7 +293,7 @@ impl BenchMessages {
             let packet_id_at = codec::encode_publish_head(&publish, plan.version, &mut head)?.packet_id_at;
             Ok((head, packet_id_at))
         };
-        let heads = (0..plan.topics.max(1)).map(head).collect::<Result<_, ClientError>>()?;
+        let heads = (0..plan.topics.max(1)).map(head).collect::<Result<_, BenchClientError>>()?;
         Ok(BenchMessages { version: plan.version, heads, payload, run: plan.run, publisher: number as u32 })
     }
 
@@ -335,9 +340,9 @@ impl Unacknowledged {
         Some(packet_id)
     }
 
-    fn end(&mut self, packet_id: PacketId) -> Result<Instant, ClientError> {
+    fn end(&mut self, packet_id: PacketId) -> Result<Instant, BenchClientError> {
         let began = self.began.get_mut(usize::from(packet_id.get()) - 1).and_then(Option::take);
-        let began = began.ok_or(ClientError::Protocol("it acknowledged a message that was not sent"))?;
+        let began = began.ok_or(BenchClientError::Protocol("it acknowledged a message that was not sent"))?;
         self.free.push(packet_id);
         Ok(began)
     }

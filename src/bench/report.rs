@@ -5,8 +5,8 @@ use std::time::Duration;
 use serde::Serialize;
 
 use super::histogram::Histogram;
-use super::plan::{LoadShape, Plan};
-use super::tally::Sums;
+use super::plan::{BenchPlan, BenchTopology};
+use super::tally::ReceivedTotals;
 use crate::codec::packet::QoS;
 
 /// Times in microseconds. `None` if nothing was measured.
@@ -109,22 +109,22 @@ pub struct ReportCounts {
     /// Times from PUBLISH to the acknowledgement.
     pub acknowledgement: Histogram,
     /// Numbers of received messages.
-    pub sums: Sums,
+    pub sums: ReceivedTotals,
     /// Times from sending a message to receiving it.
     pub latency: Histogram,
 }
 
 impl BenchReport {
     /// Creates the report.
-    pub fn new(plan: &Plan, counts: &ReportCounts) -> BenchReport {
+    pub fn new(plan: &BenchPlan, counts: &ReportCounts) -> BenchReport {
         let receivers = plan.receivers() as u64;
         let sums = &counts.sums;
         let a_second = |count: u64, time: Duration| count as f64 / time.as_secs_f64().max(1e-9);
-        let acknowledges = plan.qos != QoS::AtMostOnce && plan.shape != LoadShape::Subscribe;
+        let acknowledges = plan.qos != QoS::AtMostOnce && plan.shape != BenchTopology::Subscribe;
         // A refused message need not arrive, although it may have.
         let expected = (counts.sent - counts.refused.min(counts.sent)) * receivers;
         let lost = match plan.shape {
-            LoadShape::Subscribe => sums.missing,
+            BenchTopology::Subscribe => sums.missing,
             _ => expected.saturating_sub(sums.received),
         };
         let in_doubt = match acknowledges {
@@ -159,7 +159,7 @@ impl BenchReport {
         report
     }
 
-    fn find_broken(&self, plan: &Plan, counts: &ReportCounts) -> Vec<String> {
+    fn find_broken(&self, plan: &BenchPlan, counts: &ReportCounts) -> Vec<String> {
         let mut broken = Vec::new();
         let mut find = |count: u64, what: &str| {
             if count > 0 {
@@ -173,7 +173,7 @@ impl BenchReport {
             find(self.duplicates, "QoS 2 messages arrived more than once");
         }
         find(self.out_of_order, "messages arrived after a later one of the same publisher");
-        if plan.shape != LoadShape::Subscribe {
+        if plan.shape != BenchTopology::Subscribe {
             find(self.unexpected, "messages were not from this run, or reached the wrong subscriber");
         }
         for (what, reasons) in [("could not be opened", &counts.failed), ("ended early", &counts.lost)] {

@@ -11,14 +11,14 @@ use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, sleep_until};
 
-use super::connection::{BenchConnection, ClientError};
+use super::connection::{BenchClientError, BenchConnection};
 use super::histogram::Histogram;
-use super::plan::{LoadShape, Plan};
+use super::plan::{BenchPlan, BenchTopology};
 use super::publisher::{BenchPublisher, PublisherProgress};
 use super::report::{BenchReport, LatencyPercentiles, ReportCounts};
-use super::stamp::Clock;
+use super::stamp::MonotonicUnixClock;
 use super::subscriber::BenchSubscriber;
-use super::tally::{SubscriberTally, Sums};
+use super::tally::{ReceivedTotals, SubscriberTally};
 use crate::machine::spawn_in;
 
 /// How often progress is reported.
@@ -30,7 +30,7 @@ const FILTERS_MAX: usize = 1000;
 
 /// The progress of a run.
 #[derive(Clone, Debug, Default)]
-pub struct RunProgress {
+pub struct BenchProgress {
     /// Time since publishing began.
     pub elapsed: Duration,
     /// Open connections.
@@ -48,13 +48,13 @@ pub struct RunProgress {
 /// Performs a run until it is complete or `stop` is ready. `tell` gets the progress every second.
 ///
 /// # Errors
-/// A client cannot connect or subscribe, so there is nothing to measure. With [`LoadShape::Idle`], such clients are counted
+/// A client cannot connect or subscribe, so there is nothing to measure. With [`BenchTopology::Idle`], such clients are counted
 /// instead.
 pub async fn run(
-    plan: Plan,
+    plan: BenchPlan,
     stop: impl Future<Output = ()>,
-    mut tell: impl FnMut(&RunProgress),
-) -> Result<BenchReport, ClientError> {
+    mut tell: impl FnMut(&BenchProgress),
+) -> Result<BenchReport, BenchClientError> {
     let mut stop = pin!(stop);
     let plan = Arc::new(plan);
     let mut run = BenchRun::new(&plan);
@@ -73,7 +73,7 @@ pub async fn run(
 
 /// The connected clients, by number.
 #[derive(Default)]
-struct Clients {
+struct BenchClients {
     publishers: Vec<BenchConnection>,
     subscribers: Vec<BenchConnection>,
 }
@@ -82,7 +82,7 @@ struct BenchRun {
     flows: Arc<Vec<Arc<PublisherProgress>>>,
     tallies: Vec<Arc<Mutex<SubscriberTally>>>,
     counts: ReportCounts,
-    before: (Sums, Histogram, u64),
+    before: (ReceivedTotals, Histogram, u64),
 }
 
 #[derive(Clone, Copy)]
@@ -92,13 +92,15 @@ enum BenchRole {
 }
 
 impl BenchRun {
-    fn new(plan: &Plan) -> BenchRun {
+    fn new(plan: &BenchPlan) -> BenchRun {
         let publishers =
-            if plan.receivers() > 0 || plan.shape == LoadShape::Publish { plan.publishers } else { 0 };
+            if plan.receivers() > 0 || plan.shape == BenchTopology::Publish { plan.publishers } else { 0 };
         let tally = |subscriber| match plan.shape {
-            LoadShape::Pairs | LoadShape::Fleet => SubscriberTally::new(plan.run, subscriber as u32, 1),
-            LoadShape::Subscribe => SubscriberTally::of_others(),
-            LoadShape::FanOut | LoadShape::Share | LoadShape::Publish | LoadShape::Idle => {
+            BenchTopology::Pairs | BenchTopology::Fleet => {
+                SubscriberTally::new(plan.run, subscriber as u32, 1)
+            }
+            BenchTopology::Subscribe => SubscriberTally::of_others(),
+            BenchTopology::FanOut | BenchTopology::Share | BenchTopology::Publish | BenchTopology::Idle => {
                 SubscriberTally::new(plan.run, 0, plan.publishers)
             }
         };
@@ -108,7 +110,7 @@ impl BenchRun {
                 .map(|subscriber| Arc::new(Mutex::new(tally(subscriber))))
                 .collect(),
             counts: ReportCounts::default(),
-            before: (Sums::default(), Histogram::default(), 0),
+            before: (ReceivedTotals::default(), Histogram::default(), 0),
         }
     }
 
@@ -117,12 +119,12 @@ impl BenchRun {
     /// Opens all connections. The subscribers connect and subscribe first.
     async fn connect(
         &mut self,
-        plan: &Arc<Plan>,
-        tell: &mut impl FnMut(&RunProgress),
-    ) -> Result<Clients, ClientError> {
+        plan: &Arc<BenchPlan>,
+        tell: &mut impl FnMut(&BenchProgress),
+    ) -> Result<BenchClients, BenchClientError> {
         let began = Instant::now();
-        let mut clients = Clients::default();
-        let publishers = if plan.shape == LoadShape::Subscribe { 0 } else { plan.publishers };
+        let mut clients = BenchClients::default();
+        let publishers = if plan.shape == BenchTopology::Subscribe { 0 } else { plan.publishers };
         for (role, count) in [(BenchRole::Subscriber, subscribers(plan)), (BenchRole::Publisher, publishers)]
         {
             let connections = self.connect_all(plan, role, count, tell).await?;
@@ -137,11 +139,11 @@ impl BenchRun {
 
     async fn connect_all(
         &mut self,
-        plan: &Arc<Plan>,
+        plan: &Arc<BenchPlan>,
         role: BenchRole,
         count: usize,
-        tell: &mut impl FnMut(&RunProgress),
-    ) -> Result<Vec<BenchConnection>, ClientError> {
+        tell: &mut impl FnMut(&BenchProgress),
+    ) -> Result<Vec<BenchConnection>, BenchClientError> {
         let room = Arc::new(Semaphore::new(plan.connecting));
         let mut opening = JoinSet::new();
         for number in 0..count {
@@ -161,19 +163,19 @@ impl BenchRun {
             let joined = tokio::select! {
                 joined = opening.join_next() => joined,
                 _ = ticks.tick() => {
-                    tell(&RunProgress { connections: self.counts.connections, ..RunProgress::default() });
+                    tell(&BenchProgress { connections: self.counts.connections, ..BenchProgress::default() });
                     continue;
                 }
             };
             let Some(joined) = joined else { break };
-            let (number, took, connection) = joined.map_err(|error| ClientError::Lost(error.into()))?;
+            let (number, took, connection) = joined.map_err(|error| BenchClientError::Lost(error.into()))?;
             match connection {
                 Ok(connection) => {
                     self.counts.connections += 1;
                     self.counts.connect.record(took);
                     opened.push((number, connection));
                 }
-                Err(error) if plan.shape == LoadShape::Idle => self.counts.failed.push(error.to_string()),
+                Err(error) if plan.shape == BenchTopology::Idle => self.counts.failed.push(error.to_string()),
                 Err(error) => return Err(error),
             }
         }
@@ -185,12 +187,12 @@ impl BenchRun {
 
     async fn publish(
         &mut self,
-        plan: &Arc<Plan>,
-        clients: Clients,
+        plan: &Arc<BenchPlan>,
+        clients: BenchClients,
         mut stop: std::pin::Pin<&mut impl Future<Output = ()>>,
-        tell: &mut impl FnMut(&RunProgress),
-    ) -> Result<(), ClientError> {
-        let clock = Clock::start();
+        tell: &mut impl FnMut(&BenchProgress),
+    ) -> Result<(), BenchClientError> {
+        let clock = MonotonicUnixClock::start();
         let (stop_publishing, stopping) = watch::channel(false);
         let (end_all, ending) = watch::channel(false);
         let (mut publishing, mut receiving) = (JoinSet::new(), JoinSet::new());
@@ -261,7 +263,7 @@ impl BenchRun {
         Ok(())
     }
 
-    fn note_end(&mut self, ended: Result<Result<(), ClientError>, tokio::task::JoinError>) {
+    fn note_end(&mut self, ended: Result<Result<(), BenchClientError>, tokio::task::JoinError>) {
         match ended {
             Ok(Ok(())) => {}
             Ok(Err(error)) => self.counts.lost.push(error.to_string()),
@@ -284,23 +286,29 @@ impl BenchRun {
     }
 
     /// Returns the number of deliveries that the sent messages need.
-    fn owed(&self, plan: &Plan) -> u64 {
+    fn owed(&self, plan: &BenchPlan) -> u64 {
         let refused: u64 = self.flows.iter().map(|flow| flow.refused.load(Ordering::Relaxed)).sum();
         (self.sent() - refused) * plan.receivers() as u64
     }
 
-    fn sums(&self) -> (Sums, Histogram) {
-        let (mut sums, mut latency) = (Sums::default(), Histogram::default());
+    fn sums(&self) -> (ReceivedTotals, Histogram) {
+        let (mut sums, mut latency) = (ReceivedTotals::default(), Histogram::default());
         for tally in &self.tallies {
             tally.lock().add_to(&mut sums, &mut latency);
         }
         (sums, latency)
     }
 
-    fn tell(&mut self, plan: &Plan, start: Instant, connections: usize, tell: &mut impl FnMut(&RunProgress)) {
+    fn tell(
+        &mut self,
+        plan: &BenchPlan,
+        start: Instant,
+        connections: usize,
+        tell: &mut impl FnMut(&BenchProgress),
+    ) {
         let (sums, latency) = self.sums();
         let sent = self.sent();
-        tell(&RunProgress {
+        tell(&BenchProgress {
             elapsed: start.elapsed(),
             connections: connections as u64,
             published: sent - self.before.2,
@@ -311,7 +319,7 @@ impl BenchRun {
         self.before = (sums, latency, sent);
     }
 
-    fn report(mut self, plan: &Plan) -> BenchReport {
+    fn report(mut self, plan: &BenchPlan) -> BenchReport {
         let counts = &mut self.counts;
         for flow in self.flows.iter() {
             counts.sent += flow.sent.load(Ordering::Relaxed);
@@ -326,21 +334,21 @@ impl BenchRun {
     }
 }
 
-fn subscribers(plan: &Plan) -> usize {
+fn subscribers(plan: &BenchPlan) -> usize {
     match plan.shape {
-        LoadShape::Pairs | LoadShape::Fleet => plan.publishers,
-        LoadShape::FanOut | LoadShape::Share | LoadShape::Subscribe => plan.subscribers,
-        LoadShape::Publish | LoadShape::Idle => 0,
+        BenchTopology::Pairs | BenchTopology::Fleet => plan.publishers,
+        BenchTopology::FanOut | BenchTopology::Share | BenchTopology::Subscribe => plan.subscribers,
+        BenchTopology::Publish | BenchTopology::Idle => 0,
     }
 }
 
-async fn open(plan: &Plan, role: BenchRole, number: usize) -> Result<BenchConnection, ClientError> {
+async fn open(plan: &BenchPlan, role: BenchRole, number: usize) -> Result<BenchConnection, BenchClientError> {
     let (addresses, name) = match role {
         BenchRole::Publisher => (&plan.publish_at, "publisher"),
         BenchRole::Subscriber => (&plan.subscribe_at, "subscriber"),
     };
     let address = &addresses[number % addresses.len()];
-    let idle = plan.shape == LoadShape::Idle;
+    let idle = plan.shape == BenchTopology::Idle;
     let mut connection = BenchConnection::open(plan, address, &plan.client_id(name, number), idle).await?;
     if matches!(role, BenchRole::Subscriber) {
         for filters in plan.filters_of(number).chunks(FILTERS_MAX) {
@@ -351,7 +359,10 @@ async fn open(plan: &Plan, role: BenchRole, number: usize) -> Result<BenchConnec
 }
 
 /// Keeps a connection open until `end` changes.
-async fn hold(mut connection: BenchConnection, mut end: watch::Receiver<bool>) -> Result<(), ClientError> {
+async fn hold(
+    mut connection: BenchConnection,
+    mut end: watch::Receiver<bool>,
+) -> Result<(), BenchClientError> {
     loop {
         tokio::select! {
             did = connection.progress() => if did? {

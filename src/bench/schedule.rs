@@ -5,17 +5,17 @@ use std::time::Duration;
 /// When the messages of one publisher are due. Publishers take turns: if all sent at the same moment, their messages
 /// would wait for each other, and the latency would be that of the generator.
 #[derive(Clone, Copy, Debug)]
-pub struct Schedule {
+pub struct PublishSchedule {
     /// Messages a second of this publisher.
     rate: f64,
     /// The part of an interval that passes before its first message.
     phase: f64,
 }
 
-impl Schedule {
+impl PublishSchedule {
     /// Creates the schedule of the publisher with this number. All `publishers` together send `rate` messages a second.
-    pub fn new(rate: f64, number: usize, publishers: usize) -> Schedule {
-        Schedule { rate: rate / publishers as f64, phase: number as f64 / publishers as f64 }
+    pub fn new(rate: f64, number: usize, publishers: usize) -> PublishSchedule {
+        PublishSchedule { rate: rate / publishers as f64, phase: number as f64 / publishers as f64 }
     }
 
     /// Returns how many messages are due within this time from the start.
@@ -36,7 +36,7 @@ mod tests {
     #[test]
     fn publishers_take_turns_at_even_intervals() {
         for turn in 1..20 {
-            let (schedule, number) = (Schedule::new(8.0, turn as usize % 4, 4), turn / 4);
+            let (schedule, number) = (PublishSchedule::new(8.0, turn as usize % 4, 4), turn / 4);
             let time = Duration::from_millis(125 * turn);
             assert_eq!(schedule.time_of(number), time);
             assert_eq!(schedule.due(time - Duration::from_millis(1)), number);

@@ -50,16 +50,16 @@ impl PayloadStamp {
 /// A clock that never jumps, and that two processes of one machine share. It is the wall clock at the beginning of the
 /// run plus the monotonic time since.
 #[derive(Clone, Copy, Debug)]
-pub struct Clock {
+pub struct MonotonicUnixClock {
     began: Instant,
     began_unix: Duration,
 }
 
-impl Clock {
+impl MonotonicUnixClock {
     /// Starts the clock.
-    pub fn start() -> Clock {
+    pub fn start() -> MonotonicUnixClock {
         let began_unix = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        Clock { began: Instant::now(), began_unix }
+        MonotonicUnixClock { began: Instant::now(), began_unix }
     }
 
     /// Converts a time to nanoseconds since 1970.

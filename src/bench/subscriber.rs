@@ -6,10 +6,10 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-use super::connection::{BenchConnection, ClientError};
-use super::plan::Plan;
+use super::connection::{BenchClientError, BenchConnection};
+use super::plan::BenchPlan;
 use super::publisher::{PublisherProgress, answer};
-use super::stamp::Clock;
+use super::stamp::MonotonicUnixClock;
 use super::tally::SubscriberTally;
 use crate::codec;
 use crate::codec::packet::{Packet, ProtocolVersion, QoS};
@@ -22,17 +22,17 @@ pub struct BenchSubscriber {
     tally: Arc<Mutex<SubscriberTally>>,
     /// The flows of all publishers, by number.
     flows: Arc<Vec<Arc<PublisherProgress>>>,
-    clock: Clock,
+    clock: MonotonicUnixClock,
 }
 
 impl BenchSubscriber {
     /// Creates a subscriber that counts the messages on this connection.
     pub fn new(
-        plan: &Plan,
+        plan: &BenchPlan,
         connection: BenchConnection,
         tally: Arc<Mutex<SubscriberTally>>,
         flows: Arc<Vec<Arc<PublisherProgress>>>,
-        clock: Clock,
+        clock: MonotonicUnixClock,
     ) -> BenchSubscriber {
         BenchSubscriber { connection, version: plan.version, tally, flows, clock }
     }
@@ -41,7 +41,7 @@ impl BenchSubscriber {
     ///
     /// # Errors
     /// The connection was lost.
-    pub async fn run(mut self, mut end: watch::Receiver<bool>) -> Result<(), ClientError> {
+    pub async fn run(mut self, mut end: watch::Receiver<bool>) -> Result<(), BenchClientError> {
         loop {
             tokio::select! {
                 read = self.connection.progress() => if read? {
@@ -54,7 +54,7 @@ impl BenchSubscriber {
         Ok(())
     }
 
-    fn handle_messages(&mut self) -> Result<(), ClientError> {
+    fn handle_messages(&mut self) -> Result<(), BenchClientError> {
         let now = self.clock.unix_nanos(Instant::now());
         let mut tally = self.tally.lock();
         let flows = &self.flows;
@@ -83,7 +83,7 @@ impl BenchSubscriber {
                     }
                 }
                 Packet::PubRel(ack) => Packet::PubComp(answer(ack.packet_id)),
-                _ => return Err(ClientError::Protocol("it sent a packet that subscribers do not get")),
+                _ => return Err(BenchClientError::Protocol("it sent a packet that subscribers do not get")),
             };
             Ok(codec::encode(&answer, version, u32::MAX, output)?)
         });

@@ -18,7 +18,7 @@ const OTHERS_MAX: u32 = 65_536;
 
 /// The messages from one publisher to one subscriber.
 #[derive(Clone, Debug, Default)]
-pub struct PairTally {
+pub struct PublisherSubscriberTally {
     next: u64,
     received: u64,
     duplicates: u64,
@@ -29,7 +29,7 @@ pub struct PairTally {
     missing: Option<Box<[u64; WORDS]>>,
 }
 
-impl PairTally {
+impl PublisherSubscriberTally {
     /// Notes that a message has arrived. Returns whether it is new.
     #[inline]
     pub fn note(&mut self, number: u64) -> bool {
@@ -103,7 +103,7 @@ pub struct SubscriberTally {
     of_others: bool,
     /// The number of the first publisher for this subscriber.
     first: u32,
-    streams: Vec<PairTally>,
+    streams: Vec<PublisherSubscriberTally>,
     unexpected: u64,
     bytes: u64,
     latency: Histogram,
@@ -111,7 +111,7 @@ pub struct SubscriberTally {
 
 /// The sums of several tallies.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sums {
+pub struct ReceivedTotals {
     /// Messages received, without repeated ones.
     pub received: u64,
     /// Messages that arrived again.
@@ -132,7 +132,7 @@ impl SubscriberTally {
         SubscriberTally {
             run: Some(run),
             first,
-            streams: vec![PairTally::default(); count],
+            streams: vec![PublisherSubscriberTally::default(); count],
             ..SubscriberTally::default()
         }
     }
@@ -173,7 +173,7 @@ impl SubscriberTally {
         self.run = Some(stamp.run);
         let index = stamp.publisher as usize;
         if index >= self.streams.len() && stamp.publisher < OTHERS_MAX {
-            self.streams.resize(index + 1, PairTally::default());
+            self.streams.resize(index + 1, PublisherSubscriberTally::default());
         }
         if let Some(stream) = self.streams.get_mut(index).filter(|stream| stream.received == 0) {
             stream.next = stamp.number;
@@ -181,7 +181,7 @@ impl SubscriberTally {
     }
 
     /// Adds the numbers of this tally to the sums.
-    pub fn add_to(&self, sums: &mut Sums, latency: &mut Histogram) {
+    pub fn add_to(&self, sums: &mut ReceivedTotals, latency: &mut Histogram) {
         for stream in &self.streams {
             sums.received += stream.received;
             sums.duplicates += stream.duplicates;
@@ -207,8 +207,8 @@ mod tests {
 
     use super::*;
 
-    fn stream(numbers: impl IntoIterator<Item = u64>) -> PairTally {
-        let mut stream = PairTally::default();
+    fn stream(numbers: impl IntoIterator<Item = u64>) -> PublisherSubscriberTally {
+        let mut stream = PublisherSubscriberTally::default();
         for number in numbers {
             stream.note(number);
         }
@@ -216,7 +216,7 @@ mod tests {
     }
 
     /// Returns the numbers of received, repeated and reordered messages.
-    fn counts(stream: &PairTally) -> (u64, u64, u64) {
+    fn counts(stream: &PublisherSubscriberTally) -> (u64, u64, u64) {
         (stream.received, stream.duplicates, stream.out_of_order)
     }
 
@@ -268,12 +268,12 @@ mod tests {
         for foreign in [&message(8, 5, 1)[..], &message(9, 4, 0), &message(9, 7, 0), b"hello"] {
             assert_eq!(tally.note(foreign, 3_000_000), None);
         }
-        let (mut sums, mut latency) = (Sums::default(), Histogram::default());
+        let (mut sums, mut latency) = (ReceivedTotals::default(), Histogram::default());
         tally.add_to(&mut sums, &mut latency);
         let bytes = 6 * PayloadStamp::LEN as u64 + 5;
         assert_eq!(
             sums,
-            Sums { received: 2, duplicates: 1, out_of_order: 0, missing: 0, unexpected: 4, bytes }
+            ReceivedTotals { received: 2, duplicates: 1, out_of_order: 0, missing: 0, unexpected: 4, bytes }
         );
         assert_eq!(latency.percentile(0.5), Some(Duration::from_millis(2)));
         assert_eq!(tally.received(), 2);
@@ -285,7 +285,7 @@ mod tests {
         for (run, publisher, number) in [(3, 1, 100), (3, 1, 103), (3, 0, 7), (3, 1, 102), (4, 1, 104)] {
             tally.note(&PayloadStamp { run, publisher, number, sent: 0 }.to_bytes(), 0);
         }
-        let (mut sums, mut latency) = (Sums::default(), Histogram::default());
+        let (mut sums, mut latency) = (ReceivedTotals::default(), Histogram::default());
         tally.add_to(&mut sums, &mut latency);
         assert_eq!((sums.received, sums.missing, sums.out_of_order, sums.unexpected), (4, 1, 1, 1));
     }
@@ -294,7 +294,7 @@ mod tests {
         /// As long as no message is older than the window, a stream counts like a set.
         #[test]
         fn a_stream_counts_like_a_set(steps in prop::collection::vec((0_u64..40, 0_u64..200), 1..400)) {
-            let (mut stream, mut seen, mut newest) = (PairTally::default(), BTreeSet::new(), None);
+            let (mut stream, mut seen, mut newest) = (PublisherSubscriberTally::default(), BTreeSet::new(), None);
             let (mut duplicates, mut late) = (0, 0);
             let mut head = 0;
             for (ahead, behind) in steps {

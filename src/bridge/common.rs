@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
-use super::local::LocalSession;
+use super::local::BridgeLocalSession;
 use super::{BridgeConfig, BridgeContext, OptionsByBridge, WAIT_MAX, run};
-use crate::access::lane::EdgeLane;
+use crate::access::lane::EdgePriorityLane;
 use crate::broker::BRIDGE_CLIENTS;
 use crate::machine::spawn_in;
 
 /// The bridges of the cluster's configuration that run on this node. They end when this value is dropped.
-pub struct CommonBridges {
+pub struct ClusterConfigBridges {
     node: BridgeContext,
     running: BTreeMap<String, RunningBridge>,
 }
@@ -25,10 +25,10 @@ struct RunningBridge {
     task: JoinSet<()>,
 }
 
-impl CommonBridges {
-    pub(super) fn new(node: &BridgeContext) -> CommonBridges {
+impl ClusterConfigBridges {
+    pub(super) fn new(node: &BridgeContext) -> ClusterConfigBridges {
         let node = BridgeContext { name: owner(&node.cluster), is_common: true, ..node.clone() };
-        CommonBridges { node, running: BTreeMap::new() }
+        ClusterConfigBridges { node, running: BTreeMap::new() }
     }
 
     /// Returns the client identifier of a bridge's session.
@@ -75,7 +75,7 @@ impl CommonBridges {
     pub async fn retire_others(&self, configs: &[BridgeConfig]) {
         let (broker, node) = (&self.node.broker, &self.node.name);
         for id in broker.sessions.bridge_sessions_here() {
-            let (lane, ordinary) = EdgeLane::of_session(&id);
+            let (lane, ordinary) = EdgePriorityLane::of_session(&id);
             let name = ordinary
                 .strip_prefix(BRIDGE_CLIENTS)
                 .and_then(|rest| rest.strip_suffix(node)?.strip_suffix('/'));
@@ -89,7 +89,7 @@ impl CommonBridges {
                 .is_some_and(|it| it.subscriptions > 0)
             {
                 // If this fails, the next call tries again.
-                let _ = LocalSession::new(broker.clone(), name, node, lane).retire(name).await;
+                let _ = BridgeLocalSession::new(broker.clone(), name, node, lane).retire(name).await;
             }
         }
     }

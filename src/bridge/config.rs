@@ -15,7 +15,7 @@ use crate::topic::{Topic, TopicFilter, discouraged_character};
 
 /// The configuration of one bridge to another broker.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(try_from = "BridgeFields")]
+#[serde(try_from = "RawBridgeConfig")]
 pub struct BridgeConfig {
     /// The name, unique on the node. It is a part of client identifiers and the label of the bridge's metrics.
     pub name: String,
@@ -83,8 +83,8 @@ pub struct RenamedTopic {
 /// A `[[bridge]]` table of the configuration file. The options are separate because embedding programs construct
 /// [`BridgeConfig`] with all its fields, so a new field there would break them.
 #[derive(Deserialize)]
-#[serde(try_from = "BridgeFields")]
-pub(crate) struct BridgeTable {
+#[serde(try_from = "RawBridgeConfig")]
+pub(crate) struct BridgeConfigEntry {
     pub config: BridgeConfig,
     pub options: BridgeOptions,
 }
@@ -117,7 +117,7 @@ pub struct BridgeTopic {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct BridgeFields {
+struct RawBridgeConfig {
     name: String,
     address: String,
     #[serde(default = "newest")]
@@ -144,14 +144,14 @@ struct BridgeFields {
     remote_state_topic: Option<String>,
     #[serde(default = "minute")]
     keep_alive_secs: u16,
-    topics: Vec<TopicFields>,
+    topics: Vec<RawBridgeTopicConfig>,
     #[serde(default)]
     urgent: Vec<TopicFilter>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct TopicFields {
+struct RawBridgeTopicConfig {
     filter: Option<String>,
     direction: Direction,
     #[serde(default)]
@@ -246,12 +246,12 @@ impl BridgeOptions {
     }
 }
 
-impl TryFrom<BridgeFields> for BridgeConfig {
+impl TryFrom<RawBridgeConfig> for BridgeConfig {
     type Error = String;
 
-    fn try_from(fields: BridgeFields) -> Result<BridgeConfig, String> {
-        match BridgeTable::try_from(fields)? {
-            BridgeTable { config, options } if options == BridgeOptions::default() => Ok(config),
+    fn try_from(fields: RawBridgeConfig) -> Result<BridgeConfig, String> {
+        match BridgeConfigEntry::try_from(fields)? {
+            BridgeConfigEntry { config, options } if options == BridgeOptions::default() => Ok(config),
             _ => Err(
                 "a BridgeConfig cannot hold all of these keys: put the others into Config::bridge_options"
                     .to_owned(),
@@ -260,10 +260,10 @@ impl TryFrom<BridgeFields> for BridgeConfig {
     }
 }
 
-impl TryFrom<BridgeFields> for BridgeTable {
+impl TryFrom<RawBridgeConfig> for BridgeConfigEntry {
     type Error = String;
 
-    fn try_from(fields: BridgeFields) -> Result<BridgeTable, String> {
+    fn try_from(fields: RawBridgeConfig) -> Result<BridgeConfigEntry, String> {
         let name_fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
         if fields.name.is_empty() || fields.name.len() > 64 || !fields.name.bytes().all(name_fits) {
             return Err(format!("name {:?} is not 1 to 64 letters, digits, -, _ and .", fields.name));
@@ -336,17 +336,17 @@ impl TryFrom<BridgeFields> for BridgeTable {
             tls_alpn: fields.tls_alpn,
         };
         options.check(&config)?;
-        Ok(BridgeTable { config, options })
+        Ok(BridgeConfigEntry { config, options })
     }
 }
 
 const EITHER_FORM: &str =
     "a topic has either a filter, with or without prefixes, or local_topic and remote_topic";
 
-impl TryFrom<TopicFields> for RenamedTopic {
+impl TryFrom<RawBridgeTopicConfig> for RenamedTopic {
     type Error = String;
 
-    fn try_from(fields: TopicFields) -> Result<RenamedTopic, String> {
+    fn try_from(fields: RawBridgeTopicConfig) -> Result<RenamedTopic, String> {
         let has_no_prefix = fields.local_prefix.is_empty() && fields.remote_prefix.is_empty();
         let (local, remote) =
             fields.local_topic.zip(fields.remote_topic).filter(|_| has_no_prefix).ok_or(EITHER_FORM)?;
@@ -360,10 +360,10 @@ impl TryFrom<TopicFields> for RenamedTopic {
     }
 }
 
-impl TryFrom<TopicFields> for BridgeTopic {
+impl TryFrom<RawBridgeTopicConfig> for BridgeTopic {
     type Error = String;
 
-    fn try_from(fields: TopicFields) -> Result<BridgeTopic, String> {
+    fn try_from(fields: RawBridgeTopicConfig) -> Result<BridgeTopic, String> {
         let has_no_name = fields.local_topic.is_none() && fields.remote_topic.is_none();
         let text = fields.filter.filter(|_| has_no_name).ok_or(EITHER_FORM)?;
         let filter = TopicFilter::parse(&text).map_err(|error| format!("filter {text:?}: {error}"))?;
@@ -425,7 +425,7 @@ mod tests {
                 "name = 'b'\naddress = 'h:1'\nurgent = ['{urgent}']\n{}",
                 TOPICS.replace("both", direction)
             );
-            match toml::from_str::<BridgeTable>(&text) {
+            match toml::from_str::<BridgeConfigEntry>(&text) {
                 Ok(_) => assert_eq!(mistake, None),
                 Err(error) => assert!(mistake.is_some_and(|it| error.message().contains(it)), "{error}"),
             }

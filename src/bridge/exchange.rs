@@ -13,15 +13,15 @@
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
-use super::gate::{GateOutcome, OutboundGate, PacketSummary};
-use super::relay::{BridgeRelay, RelayError};
+use super::gate::{BridgeOutboundGate, OutboundPacketOutcome, OutboundPacketSummary};
+use super::relay::{BridgeRelay, BridgeRelayError};
 use super::retained::{
-    IncomingOutcome, IncomingRetained, LocalRetained, NONE, RemoteBacklog, RetainedCatchUp, RetainedLedger,
-    RetainedOrigin, digest,
+    BridgeRetainedDigests, IncomingRetained, IncomingRetainedOutcome, LocalRetained, NONE,
+    RemoteBacklogStatus, RetainedCatchUp, RetainedSourceConnection, digest,
 };
 use super::send_window::{AckVerdict, BridgeSendWindow};
-use super::subscriptions::{RemoteSubscriptions, RequestPurpose};
-use super::suspects::{DisconnectCause, SuspectedPackets};
+use super::subscriptions::{RemoteSubscriptions, SubscriptionRequestPurpose};
+use super::suspects::{DisconnectCause, DisconnectSuspectPackets};
 use super::topics::BridgedTopics;
 use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
 use crate::topic::Topic;
@@ -30,17 +30,17 @@ use crate::topic::Topic;
 const TICK: Duration = Duration::from_millis(50);
 
 /// The state of a bridge that outlasts its connections.
-pub struct CrossConnectionState {
+pub struct BridgeStateAcrossReconnects {
     /// The subscriptions at the other broker.
     pub subscriptions: RemoteSubscriptions,
     /// The digests of the retained messages that the bridge last saw on each side.
-    pub ledger: RetainedLedger,
+    pub ledger: BridgeRetainedDigests,
     /// The packets that are suspected of making the other broker close the connection.
-    pub suspects: SuspectedPackets,
+    pub suspects: DisconnectSuspectPackets,
 }
 
 /// The protocol state of a bridge for one pair of connections: to this node and to the other broker.
-pub struct BridgeExchange {
+pub struct BridgeProtocolState {
     /// Translates packets between the two sides, and counts the messages.
     pub relay: BridgeRelay,
     /// The QoS 1 and 2 messages that the other broker has not yet accepted or finally refused.
@@ -48,7 +48,7 @@ pub struct BridgeExchange {
     /// The QoS 1 and 2 messages that this node has not yet accepted or finally refused.
     pub inward: BridgeSendWindow,
     /// The last stage before the other broker. It holds the bytes to write to that connection.
-    pub gate: OutboundGate,
+    pub gate: BridgeOutboundGate,
     catch_up: RetainedCatchUp,
     /// The outward and inward topics of this lane (the urgent or the ordinary connection of the bridge). A message on a
     /// topic of the other lane was queued before the setting `urgent` changed. Such a message loses its retain flag,
@@ -68,18 +68,18 @@ pub struct BridgeExchange {
     releasing: usize,
 }
 
-impl BridgeExchange {
+impl BridgeProtocolState {
     /// Creates the exchange of new connections. `backlog` is the number of messages in the bridge's session.
     pub fn new(
         relay: BridgeRelay,
         (outward, inward): (BridgeSendWindow, BridgeSendWindow),
-        gate: OutboundGate,
+        gate: BridgeOutboundGate,
         catch_up: RetainedCatchUp,
         own: (BridgedTopics, BridgedTopics),
         identifier: Option<NonZeroU32>,
         backlog: usize,
-    ) -> BridgeExchange {
-        BridgeExchange {
+    ) -> BridgeProtocolState {
+        BridgeProtocolState {
             relay,
             outward,
             inward,
@@ -99,10 +99,10 @@ impl BridgeExchange {
     pub fn handle_local(
         &mut self,
         frame: &[u8],
-        bridge_state: &mut CrossConnectionState,
+        bridge_state: &mut BridgeStateAcrossReconnects,
         near: &impl LocalRetained,
         now: Instant,
-    ) -> Result<(), RelayError> {
+    ) -> Result<(), BridgeRelayError> {
         let mut packet = self.relay.decode_local(frame)?;
         if let Packet::Publish(Publish { retain: retain @ true, topic: Some(topic), payload, .. }) =
             &mut packet
@@ -138,10 +138,10 @@ impl BridgeExchange {
     pub fn handle_remote(
         &mut self,
         frame: &[u8],
-        bridge_state: &mut CrossConnectionState,
+        bridge_state: &mut BridgeStateAcrossReconnects,
         near: &impl LocalRetained,
         now: Instant,
-    ) -> Result<(), RelayError> {
+    ) -> Result<(), BridgeRelayError> {
         let mut packet = self.relay.decode_remote(frame)?;
         match &mut packet {
             Packet::Publish(publish) => {
@@ -183,7 +183,7 @@ impl BridgeExchange {
     pub fn handle_break(
         &mut self,
         cause: DisconnectCause,
-        bridge_state: &mut CrossConnectionState,
+        bridge_state: &mut BridgeStateAcrossReconnects,
         near: &impl LocalRetained,
         now: Instant,
     ) -> bool {
@@ -194,7 +194,7 @@ impl BridgeExchange {
     /// Does the work that is due. Returns when to call it again if no input comes.
     pub fn poll(
         &mut self,
-        bridge_state: &mut CrossConnectionState,
+        bridge_state: &mut BridgeStateAcrossReconnects,
         near: &impl LocalRetained,
         now: Instant,
     ) -> Option<Instant> {
@@ -224,7 +224,7 @@ impl BridgeExchange {
     }
 
     /// Moves the relay's output through both send windows. Returns when the next pause after a refusal ends.
-    fn forward(&mut self, ledger: &mut RetainedLedger, now: Instant) -> Option<Instant> {
+    fn forward(&mut self, ledger: &mut BridgeRetainedDigests, now: Instant) -> Option<Instant> {
         self.inward.handle_output(&std::mem::take(&mut self.relay.to_local), now);
         self.outward.handle_output(&std::mem::take(&mut self.relay.to_remote), now);
         let paused_until = self.inward.poll(now).into_iter().chain(self.outward.poll(now)).min();
@@ -238,11 +238,11 @@ impl BridgeExchange {
 
     fn poll_catch_up(
         &mut self,
-        bridge_state: &mut CrossConnectionState,
+        bridge_state: &mut BridgeStateAcrossReconnects,
         near: &impl LocalRetained,
         now: Instant,
     ) -> bool {
-        let CrossConnectionState { subscriptions, ledger, .. } = bridge_state;
+        let BridgeStateAcrossReconnects { subscriptions, ledger, .. } = bridge_state;
         let is_quiet = subscriptions.is_answered() && self.catch_up.is_quiet(now);
         if is_quiet && !self.has_asked {
             self.gate.ping();
@@ -250,8 +250,11 @@ impl BridgeExchange {
         }
         let has_ended = is_quiet && self.gate.is_ping_answered();
         self.has_asked = is_quiet && !has_ended;
-        let lull =
-            has_ended.then_some(if self.is_drained { RemoteBacklog::Drained } else { RemoteBacklog::Busy });
+        let lull = has_ended.then_some(if self.is_drained {
+            RemoteBacklogStatus::Drained
+        } else {
+            RemoteBacklogStatus::Busy
+        });
         self.catch_up.poll_inward(ledger, subscriptions, near, lull, now);
         for name in std::mem::take(&mut self.catch_up.cleared) {
             let clear = Publish {
@@ -276,17 +279,17 @@ impl BridgeExchange {
     fn handle_publish(
         &mut self,
         publish: &Publish<'_>,
-        bridge_state: &mut CrossConnectionState,
+        bridge_state: &mut BridgeStateAcrossReconnects,
         near: &impl LocalRetained,
         now: Instant,
-    ) -> Result<(), RelayError> {
+    ) -> Result<(), BridgeRelayError> {
         let source = match self.identifier {
-            _ if publish.dup => RetainedOrigin::Earlier,
+            _ if publish.dup => RetainedSourceConnection::Earlier,
             Some(own) if publish.properties.subscription_identifiers.contains(&own) => {
-                RetainedOrigin::Current
+                RetainedSourceConnection::Current
             }
-            None if self.has_suback => RetainedOrigin::Either,
-            _ => RetainedOrigin::Earlier,
+            None if self.has_suback => RetainedSourceConnection::Either,
+            _ => RetainedSourceConnection::Earlier,
         };
         self.is_drained &= publish.qos == QoS::AtMostOnce;
         self.catch_up.handle_traffic(source, now);
@@ -311,18 +314,18 @@ impl BridgeExchange {
         }
         if let Some(message) = message {
             let fate = match after.loops + after.unchanged > before.loops + before.unchanged {
-                true => IncomingOutcome::Known,
+                true => IncomingRetainedOutcome::Known,
                 false if after.unmatched + after.too_large > before.unmatched + before.too_large => {
-                    IncomingOutcome::Unfit
+                    IncomingRetainedOutcome::Unfit
                 }
-                false => IncomingOutcome::Passed,
+                false => IncomingRetainedOutcome::Passed,
             };
             self.catch_up.handle_incoming(&mut bridge_state.ledger, message, fate, near, now);
         }
         Ok(())
     }
 
-    fn handle_events(&mut self, bridge_state: &mut CrossConnectionState, now: Instant) {
+    fn handle_events(&mut self, bridge_state: &mut BridgeStateAcrossReconnects, now: Instant) {
         for (subject, outcome) in std::mem::take(&mut self.gate.events) {
             match subject.qos {
                 Some(qos) => self.handle_message_outcome(&subject, qos, outcome, &mut bridge_state.ledger),
@@ -333,15 +336,15 @@ impl BridgeExchange {
 
     fn handle_message_outcome(
         &mut self,
-        subject: &PacketSummary,
+        subject: &OutboundPacketSummary,
         qos: QoS,
-        outcome: GateOutcome,
-        ledger: &mut RetainedLedger,
+        outcome: OutboundPacketOutcome,
+        ledger: &mut BridgeRetainedDigests,
     ) {
-        let PacketSummary { name: topic, bytes, .. } = subject;
+        let OutboundPacketSummary { name: topic, bytes, .. } = subject;
         match outcome {
-            GateOutcome::Answered(_) => {}
-            GateOutcome::Held => {
+            OutboundPacketOutcome::Answered(_) => {}
+            OutboundPacketOutcome::Held => {
                 subject.packet_id.into_iter().for_each(|id| self.outward.handle_held(id));
                 return tracing::warn!(
                     topic,
@@ -350,7 +353,7 @@ impl BridgeExchange {
                      the limits and permissions there"
                 );
             }
-            GateOutcome::SetAside => {
+            OutboundPacketOutcome::SetAside => {
                 tracing::error!(
                     topic,
                     bytes,
@@ -361,28 +364,28 @@ impl BridgeExchange {
                 self.relay.set_aside(qos, subject.packet_id);
             }
         }
-        let is_accepted = matches!(outcome, GateOutcome::Answered(reason) if !reason.is_error());
+        let is_accepted = matches!(outcome, OutboundPacketOutcome::Answered(reason) if !reason.is_error());
         self.catch_up.handle_sent(ledger, subject, is_accepted);
     }
 
     fn handle_request_outcome(
         &mut self,
-        subject: &PacketSummary,
-        outcome: GateOutcome,
+        subject: &OutboundPacketSummary,
+        outcome: OutboundPacketOutcome,
         subscriptions: &mut RemoteSubscriptions,
         now: Instant,
     ) {
         let (filter, Some(packet_id)) = (&subject.name, subject.packet_id) else { return };
-        let reason = if let GateOutcome::Answered(reason) = outcome { Some(reason) } else { None };
+        let reason = if let OutboundPacketOutcome::Answered(reason) = outcome { Some(reason) } else { None };
         let request = subscriptions.handle_outcome(packet_id, filter, reason);
-        if request != Some(RequestPurpose::Removal) {
+        if request != Some(SubscriptionRequestPurpose::Removal) {
             self.catch_up.handle_delay(now);
         }
         if !reason.is_none_or(ReasonCode::is_error) {
             return;
         }
         match request {
-            Some(RequestPurpose::Configured) => {
+            Some(SubscriptionRequestPurpose::Configured) => {
                 tracing::warn!(
                     filter,
                     reason = reason.map_or_else(|| "it hangs up".to_owned(), |reason| format!("{reason:?}")),
@@ -390,8 +393,8 @@ impl BridgeExchange {
                 );
                 self.catch_up.handle_refused(None);
             }
-            Some(RequestPurpose::Probe) => self.catch_up.handle_refused(Some(filter)),
-            Some(RequestPurpose::Removal) | None => {}
+            Some(SubscriptionRequestPurpose::Probe) => self.catch_up.handle_refused(Some(filter)),
+            Some(SubscriptionRequestPurpose::Removal) | None => {}
         }
     }
 }

@@ -12,7 +12,9 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
 use super::retained::{PayloadDigest, digest};
-use super::suspects::{FAILING_MESSAGES_MAX, RetryPlan, StateAtDisconnect, SuspectedPackets};
+use super::suspects::{
+    DisconnectSuspectPackets, FAILING_MESSAGES_MAX, PendingAtDisconnect, SuspectPacketSendPlan,
+};
 use crate::codec;
 use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
 
@@ -30,33 +32,33 @@ const ANSWER_MAX: Duration = Duration::from_secs(10);
 
 /// The last stage of the packets for the other broker. It tracks which packets are unanswered, and sends a packet alone
 /// if that packet may cause disconnects.
-pub struct OutboundGate {
+pub struct BridgeOutboundGate {
     version: ProtocolVersion,
-    window: GateWindow,
-    waiting: VecDeque<GatePacket>,
+    window: BridgeInFlightLimits,
+    waiting: VecDeque<BridgeOutboundPacket>,
     waiting_bytes: usize,
     /// Packets on which the other broker has repeatedly disconnected. They are postponed while other messages show
     /// whether that broker accepts any message at all.
-    held: Vec<GatePacket>,
+    held: Vec<BridgeOutboundPacket>,
     /// The sent packets that await an answer, each with the number of PINGREQs that were sent before it.
-    unanswered: VecDeque<(PacketSummary, u64)>,
+    unanswered: VecDeque<(OutboundPacketSummary, u64)>,
     pings_sent: u64,
     pings_answered: u64,
     /// Whether a retained QoS 0 message was sent since the last PINGREQ. Only a PINGRESP can confirm its arrival.
     needs_ping: bool,
-    trial: Option<SuspectTestStep>,
+    trial: Option<SuspectPacketTestStep>,
     answered_at: Instant,
     /// Bytes for the other broker.
     pub to_remote: Vec<u8>,
     /// Messages wait while `to_remote` has this many bytes, so that pings and acknowledgements can overtake them.
     pub room: usize,
     /// The outcomes of packets, until the caller takes them.
-    pub events: Vec<(PacketSummary, GateOutcome)>,
+    pub events: Vec<(OutboundPacketSummary, OutboundPacketOutcome)>,
 }
 
 /// The in-flight limits of the bridge's local session. At either limit, the session gives the bridge no more messages.
 #[derive(Clone, Copy, Debug)]
-pub struct GateWindow {
+pub struct BridgeInFlightLimits {
     /// Most unacknowledged messages.
     pub messages: usize,
     /// Most bytes of unacknowledged messages.
@@ -65,7 +67,7 @@ pub struct GateWindow {
 
 /// A summary of a PUBLISH, SUBSCRIBE or UNSUBSCRIBE for the other broker, by which its outcome is tracked.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PacketSummary {
+pub struct OutboundPacketSummary {
     /// A hash that identifies the packet when it is sent again on a later connection.
     pub key: u64,
     /// The topic of a message, or the filter of a request.
@@ -85,7 +87,7 @@ pub struct PacketSummary {
 
 /// The outcome of a PUBLISH, SUBSCRIBE or UNSUBSCRIBE for the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum GateOutcome {
+pub enum OutboundPacketOutcome {
     /// The other broker has answered with this reason code.
     Answered(ReasonCode),
     /// The other broker disconnects on the packet. The packet is retried later, and the packets behind it go on.
@@ -94,14 +96,14 @@ pub enum GateOutcome {
     SetAside,
 }
 
-struct GatePacket {
+struct BridgeOutboundPacket {
     frame: Vec<u8>,
-    subject: PacketSummary,
+    subject: OutboundPacketSummary,
 }
 
 /// The steps of sending a packet alone, to test whether it makes the other broker disconnect.
 #[derive(Clone, Copy)]
-enum SuspectTestStep {
+enum SuspectPacketTestStep {
     /// Waits until all earlier packets are answered.
     Quiet,
     /// Checks that the connection is stable without the suspected packet: sends `pings` more PINGREQs, and waits for
@@ -111,10 +113,10 @@ enum SuspectTestStep {
     Sent { key: u64, at: Instant },
 }
 
-impl OutboundGate {
+impl BridgeOutboundGate {
     /// Creates the gate of a new connection.
-    pub fn new(version: ProtocolVersion, window: GateWindow, now: Instant) -> OutboundGate {
-        OutboundGate {
+    pub fn new(version: ProtocolVersion, window: BridgeInFlightLimits, now: Instant) -> BridgeOutboundGate {
+        BridgeOutboundGate {
             version,
             window,
             waiting: VecDeque::new(),
@@ -133,16 +135,19 @@ impl OutboundGate {
     }
 
     /// Queues whole encoded packets for the other broker. Calls `note` for each PUBLISH, SUBSCRIBE and UNSUBSCRIBE.
-    pub fn handle_output(&mut self, mut frames: &[u8], mut note: impl FnMut(&PacketSummary)) {
+    pub fn handle_output(&mut self, mut frames: &[u8], mut note: impl FnMut(&OutboundPacketSummary)) {
         while let Ok(Some(len)) = codec::frame_len(frames, u32::MAX)
             && let Some((frame, rest)) = frames.split_at_checked(len)
         {
             frames = rest;
-            match codec::decode(frame, self.version).ok().and_then(|packet| PacketSummary::of(&packet, len)) {
+            match codec::decode(frame, self.version)
+                .ok()
+                .and_then(|packet| OutboundPacketSummary::of(&packet, len))
+            {
                 Some(subject) => {
                     note(&subject);
                     self.waiting_bytes += len;
-                    self.waiting.push_back(GatePacket { frame: frame.to_vec(), subject });
+                    self.waiting.push_back(BridgeOutboundPacket { frame: frame.to_vec(), subject });
                 }
                 None => self.to_remote.extend_from_slice(frame),
             }
@@ -150,7 +155,12 @@ impl OutboundGate {
     }
 
     /// Handles a packet of the other broker.
-    pub fn handle_remote(&mut self, packet: &Packet<'_>, suspects: &mut SuspectedPackets, now: Instant) {
+    pub fn handle_remote(
+        &mut self,
+        packet: &Packet<'_>,
+        suspects: &mut DisconnectSuspectPackets,
+        now: Instant,
+    ) {
         let (packet_id, is_message, reason) = match packet {
             Packet::PubAck(ack) | Packet::PubRec(ack) => (ack.packet_id, true, ack.reason),
             Packet::SubAck(answer) | Packet::UnsubAck(answer) => {
@@ -159,7 +169,7 @@ impl OutboundGate {
             Packet::PingResp => return self.handle_pingresp(suspects, now),
             _ => return,
         };
-        let is_meant = |(sent, _): &(PacketSummary, u64)| {
+        let is_meant = |(sent, _): &(OutboundPacketSummary, u64)| {
             sent.packet_id == Some(packet_id) && sent.qos.is_some() == is_message
         };
         if let Some((subject, _)) =
@@ -177,9 +187,11 @@ impl OutboundGate {
     }
 
     /// Sends the packets that may go now.
-    pub fn poll(&mut self, suspects: &mut SuspectedPackets, now: Instant) {
+    pub fn poll(&mut self, suspects: &mut DisconnectSuspectPackets, now: Instant) {
         if self.trial.is_none() {
-            let due = self.held.extract_if(.., |item| suspects.plan(&item.subject, now) != RetryPlan::Hold);
+            let due = self
+                .held
+                .extract_if(.., |item| suspects.plan(&item.subject, now) != SuspectPacketSendPlan::Hold);
             for item in due.collect::<Vec<_>>().into_iter().rev() {
                 self.waiting_bytes += item.frame.len();
                 self.waiting.push_front(item);
@@ -214,26 +226,26 @@ impl OutboundGate {
     }
 
     /// Returns which packets were unanswered or under test. Call this when the connection has ended.
-    pub fn state_at_disconnect(&self, now: Instant) -> StateAtDisconnect<'_> {
+    pub fn state_at_disconnect(&self, now: Instant) -> PendingAtDisconnect<'_> {
         match (self.trial, self.waiting.front(), self.unanswered.front()) {
-            (Some(SuspectTestStep::ConnectionTest { .. }), Some(item), _) => {
-                StateAtDisconnect::InConnectionTest(&item.subject)
+            (Some(SuspectPacketTestStep::ConnectionTest { .. }), Some(item), _) => {
+                PendingAtDisconnect::InConnectionTest(&item.subject)
             }
-            (Some(SuspectTestStep::Sent { key, at }), _, Some((subject, _))) if subject.key == key => {
-                StateAtDisconnect::InTrial(subject, now.saturating_duration_since(at))
+            (Some(SuspectPacketTestStep::Sent { key, at }), _, Some((subject, _))) if subject.key == key => {
+                PendingAtDisconnect::InTrial(subject, now.saturating_duration_since(at))
             }
-            _ => StateAtDisconnect::Unanswered(
+            _ => PendingAtDisconnect::Unanswered(
                 self.unanswered.iter().map(|(subject, _)| subject.key).collect(),
             ),
         }
     }
 
     /// Sends, postpones or drops the next waiting packet, or advances its test. Returns whether to call again at once.
-    fn advance(&mut self, suspects: &mut SuspectedPackets, now: Instant) -> bool {
+    fn advance(&mut self, suspects: &mut DisconnectSuspectPackets, now: Instant) -> bool {
         if self.trial.is_some() && self.is_ping_answered() && now >= self.answered_at + ANSWER_MAX {
             self.unanswered.drain(..).for_each(|(subject, _)| suspects.forget(subject.key));
         }
-        if let Some(SuspectTestStep::Sent { .. }) = self.trial {
+        if let Some(SuspectPacketTestStep::Sent { .. }) = self.trial {
             if !self.unanswered.is_empty() {
                 return false;
             }
@@ -244,35 +256,43 @@ impl OutboundGate {
         let plan = suspects.plan(&next.subject, now);
         let is_quiet = self.unanswered.is_empty() && self.is_ping_answered();
         match (plan, self.trial) {
-            (RetryPlan::Alone { .. }, None) => {
-                self.trial = Some(SuspectTestStep::Quiet);
+            (SuspectPacketSendPlan::Alone { .. }, None) => {
+                self.trial = Some(SuspectPacketTestStep::Quiet);
                 self.ping();
                 return false;
             }
-            (RetryPlan::Alone { .. }, Some(SuspectTestStep::ConnectionTest { pings, until }))
-                if pings > 0 =>
-            {
+            (
+                SuspectPacketSendPlan::Alone { .. },
+                Some(SuspectPacketTestStep::ConnectionTest { pings, until }),
+            ) if pings > 0 => {
                 let count = pings.min(PINGS_MAX.saturating_sub(self.pings_sent - self.pings_answered));
                 (0..count).for_each(|_| self.ping());
-                self.trial = Some(SuspectTestStep::ConnectionTest { pings: pings - count, until });
+                self.trial = Some(SuspectPacketTestStep::ConnectionTest { pings: pings - count, until });
                 return false;
             }
-            (RetryPlan::Alone { .. }, _) if !is_quiet => return false,
-            (RetryPlan::Alone { connection_test: Some(time) }, Some(SuspectTestStep::Quiet)) => {
+            (SuspectPacketSendPlan::Alone { .. }, _) if !is_quiet => return false,
+            (
+                SuspectPacketSendPlan::Alone { connection_test: Some(time) },
+                Some(SuspectPacketTestStep::Quiet),
+            ) => {
                 // A PINGREQ has two bytes, so the test sends twice as many bytes as the suspected packet has.
-                self.trial = Some(SuspectTestStep::ConnectionTest {
+                self.trial = Some(SuspectPacketTestStep::ConnectionTest {
                     pings: next.frame.len() as u64,
                     until: now + time,
                 });
                 return true;
             }
-            (RetryPlan::Alone { .. }, Some(SuspectTestStep::ConnectionTest { until, .. })) if now < until => {
+            (
+                SuspectPacketSendPlan::Alone { .. },
+                Some(SuspectPacketTestStep::ConnectionTest { until, .. }),
+            ) if now < until => {
                 return false;
             }
             // The test ends with a ping, because a broken connection may only fail when it is written to.
-            (RetryPlan::Alone { .. }, Some(SuspectTestStep::ConnectionTest { until, .. }))
-                if self.answered_at < until =>
-            {
+            (
+                SuspectPacketSendPlan::Alone { .. },
+                Some(SuspectPacketTestStep::ConnectionTest { until, .. }),
+            ) if self.answered_at < until => {
                 self.ping();
                 return false;
             }
@@ -281,22 +301,22 @@ impl OutboundGate {
         let Some(item) = self.waiting.pop_front() else { return false };
         self.waiting_bytes -= item.frame.len();
         match plan {
-            RetryPlan::Pass => self.send(item, suspects, now),
-            RetryPlan::Alone { .. } => {
-                self.trial = Some(SuspectTestStep::Sent { key: item.subject.key, at: now });
+            SuspectPacketSendPlan::Pass => self.send(item, suspects, now),
+            SuspectPacketSendPlan::Alone { .. } => {
+                self.trial = Some(SuspectPacketTestStep::Sent { key: item.subject.key, at: now });
                 self.send(item, suspects, now);
                 self.ping();
             }
-            RetryPlan::Hold => self.hold(item, suspects),
-            RetryPlan::SetAside => self.set_aside(item, suspects),
+            SuspectPacketSendPlan::Hold => self.hold(item, suspects),
+            SuspectPacketSendPlan::SetAside => self.set_aside(item, suspects),
         }
         true
     }
 
     fn send(
         &mut self,
-        GatePacket { mut frame, mut subject }: GatePacket,
-        suspects: &SuspectedPackets,
+        BridgeOutboundPacket { mut frame, mut subject }: BridgeOutboundPacket,
+        suspects: &DisconnectSuspectPackets,
         now: Instant,
     ) {
         if suspects.strips_retain(&subject, now) {
@@ -311,12 +331,12 @@ impl OutboundGate {
         }
     }
 
-    fn hold(&mut self, mut item: GatePacket, suspects: &mut SuspectedPackets) {
+    fn hold(&mut self, mut item: BridgeOutboundPacket, suspects: &mut DisconnectSuspectPackets) {
         item.subject.was_held = true;
-        self.events.push((item.subject.clone(), GateOutcome::Held));
+        self.events.push((item.subject.clone(), OutboundPacketOutcome::Held));
         self.held.push(item);
-        let is_qos_0 = |item: &GatePacket| item.subject.qos == Some(QoS::AtMostOnce);
-        let is_in_window = |item: &GatePacket| item.subject.qos > Some(QoS::AtMostOnce);
+        let is_qos_0 = |item: &BridgeOutboundPacket| item.subject.qos == Some(QoS::AtMostOnce);
+        let is_in_window = |item: &BridgeOutboundPacket| item.subject.qos > Some(QoS::AtMostOnce);
         let in_window = || self.held.iter().filter(|item| is_in_window(item));
         let (count, bytes) = (in_window().count(), in_window().map(|item| item.frame.len()).sum::<usize>());
         let is_full = count >= self.window.messages || bytes >= self.window.bytes / 2;
@@ -331,13 +351,13 @@ impl OutboundGate {
         }
     }
 
-    fn set_aside(&mut self, item: GatePacket, suspects: &mut SuspectedPackets) {
+    fn set_aside(&mut self, item: BridgeOutboundPacket, suspects: &mut DisconnectSuspectPackets) {
         suspects.forget(item.subject.key);
-        self.events.push((item.subject, GateOutcome::SetAside));
+        self.events.push((item.subject, OutboundPacketOutcome::SetAside));
     }
 
     /// A broker handles packets in order, so PINGRESP confirms the messages with QoS 0 before its PINGREQ.
-    fn handle_pingresp(&mut self, suspects: &mut SuspectedPackets, now: Instant) {
+    fn handle_pingresp(&mut self, suspects: &mut DisconnectSuspectPackets, now: Instant) {
         self.pings_answered = self.pings_sent.min(self.pings_answered + 1);
         self.answered_at = now;
         let (confirmed, rest): (VecDeque<_>, _) = std::mem::take(&mut self.unanswered)
@@ -351,20 +371,20 @@ impl OutboundGate {
 
     fn answer(
         &mut self,
-        subject: PacketSummary,
+        subject: OutboundPacketSummary,
         reason: ReasonCode,
-        suspects: &mut SuspectedPackets,
+        suspects: &mut DisconnectSuspectPackets,
         now: Instant,
     ) {
         self.answered_at = now;
         suspects.handle_answer(&subject, !reason.is_error(), now);
-        self.events.push((subject, GateOutcome::Answered(reason)));
+        self.events.push((subject, OutboundPacketOutcome::Answered(reason)));
     }
 }
 
-impl PacketSummary {
+impl OutboundPacketSummary {
     /// Summarises a PUBLISH, SUBSCRIBE or UNSUBSCRIBE of length `bytes`. Returns `None` for other packets.
-    fn of(packet: &Packet<'_>, bytes: usize) -> Option<PacketSummary> {
+    fn of(packet: &Packet<'_>, bytes: usize) -> Option<OutboundPacketSummary> {
         let mut hasher = DefaultHasher::new();
         std::mem::discriminant(packet).hash(&mut hasher);
         let (name, qos, packet_id, retained) = match packet {
@@ -379,7 +399,7 @@ impl PacketSummary {
         };
         name.hash(&mut hasher);
         let (key, name) = (hasher.finish(), name.to_owned());
-        Some(PacketSummary {
+        Some(OutboundPacketSummary {
             key,
             name,
             qos,

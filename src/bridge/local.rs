@@ -11,7 +11,7 @@ use super::relay::LOCAL_VERSION;
 use super::retained::{LocalRetained, NONE, PayloadDigest, digest};
 use super::state_topic;
 use super::subscriptions::BridgeSubscribeOptions;
-use crate::access::lane::EdgeLane;
+use crate::access::lane::EdgePriorityLane;
 use crate::broker::{BRIDGE_CLIENTS, Broker, Capabilities, KEEP_ORDER, Kick};
 use crate::codec;
 use crate::codec::encoded;
@@ -30,7 +30,7 @@ const REPLAY_MAX: Duration = Duration::from_secs(10);
 
 /// The session through which a bridge is a client of this node. It queues the messages for the other broker.
 #[derive(Clone)]
-pub struct LocalSession {
+pub struct BridgeLocalSession {
     broker: Arc<Broker>,
     /// The client identifier.
     id: String,
@@ -44,7 +44,7 @@ pub struct LocalSession {
 
 /// The reason why the session cannot be used.
 #[derive(Debug, thiserror::Error)]
-pub enum LocalError {
+pub enum BridgeLocalSessionError {
     /// CONNACK has this reason code.
     #[error("this node refuses the bridge: {0:?}")]
     Refused(ReasonCode),
@@ -56,10 +56,10 @@ pub enum LocalError {
     Incomplete,
 }
 
-impl LocalSession {
+impl BridgeLocalSession {
     /// Describes the session of the bridge `name` on the node `node`.
-    pub fn new(broker: Arc<Broker>, name: &str, node: &str, lane: EdgeLane) -> LocalSession {
-        LocalSession {
+    pub fn new(broker: Arc<Broker>, name: &str, node: &str, lane: EdgePriorityLane) -> BridgeLocalSession {
+        BridgeLocalSession {
             broker,
             id: lane.session(&format!("{BRIDGE_CLIENTS}{name}/{node}")),
             filters: Vec::new(),
@@ -71,7 +71,10 @@ impl LocalSession {
     /// Gives the session the configured subscriptions, so that it queues messages even while the other broker is
     /// unreachable. Returns whether the session already existed, and how many queued messages were dropped because
     /// `goes_out` rejects their topics.
-    pub async fn prepare(&self, goes_out: impl Fn(Topic<'_>) -> bool) -> Result<(bool, usize), LocalError> {
+    pub async fn prepare(
+        &self,
+        goes_out: impl Fn(Topic<'_>) -> bool,
+    ) -> Result<(bool, usize), BridgeLocalSessionError> {
         let (mut stream, was_present) = self.connect(NonZeroU16::MIN).await?;
         self.subscribe(&mut stream, QoS::ExactlyOnce);
         let mut unanswered = self.filters.len();
@@ -79,7 +82,7 @@ impl LocalSession {
             let frame = stream.ask(&[]).await?;
             unanswered -= usize::from(matches!(codec::decode(&frame, LOCAL_VERSION), Ok(Packet::SubAck(_))));
         }
-        if EdgeLane::of_session(&self.id).0 == EdgeLane::Ordinary {
+        if EdgePriorityLane::of_session(&self.id).0 == EdgePriorityLane::Ordinary {
             self.unsubscribe_others();
         }
         Ok((was_present, self.broker.sessions.keep_queued(&self.id, goes_out)))
@@ -88,7 +91,7 @@ impl LocalSession {
     /// Hands the urgent topics from this ordinary session to `urgent`, and takes back topics that are no longer urgent.
     /// Call `prepare` on both sessions first. Returns `false` if the call must be repeated, because other nodes still
     /// replay messages for a session.
-    pub fn divide_with(&self, urgent: Option<&LocalSession>) -> bool {
+    pub fn divide_with(&self, urgent: Option<&BridgeLocalSession>) -> bool {
         let Broker { sessions, subscriptions, .. } = &*self.broker;
         let Some(client) = sessions.find(&self.id) else { return false };
         // This node may have refused the urgent session, or some of its subscriptions.
@@ -96,7 +99,7 @@ impl LocalSession {
             |filter: &&String| urgent.is_some_and(|it| subscriptions.is_subscribed(&it.id, filter));
         let has_diverted = subscriptions
             .divert(&client, &self.diverted.iter().filter(is_taken).cloned().collect::<Vec<_>>());
-        if urgent.is_some_and(LocalSession::awaits_replay) {
+        if urgent.is_some_and(BridgeLocalSession::awaits_replay) {
             return false;
         }
         urgent.inspect(|urgent| urgent.unsubscribe_others());
@@ -134,7 +137,7 @@ impl LocalSession {
     }
 
     /// Replaces the session by one without subscriptions and messages.
-    pub async fn begin_anew(&self) -> Result<(), LocalError> {
+    pub async fn begin_anew(&self) -> Result<(), BridgeLocalSessionError> {
         close(self.open(NonZeroU16::MIN, true).await?.0).await;
         Ok(())
     }
@@ -155,7 +158,10 @@ impl LocalSession {
     }
 
     /// Opens a connection, up to CONNACK. Returns it, and whether the session was present.
-    pub async fn connect(&self, receive_maximum: NonZeroU16) -> Result<(PacketStream, bool), LocalError> {
+    pub async fn connect(
+        &self,
+        receive_maximum: NonZeroU16,
+    ) -> Result<(PacketStream, bool), BridgeLocalSessionError> {
         self.open(receive_maximum, false).await
     }
 
@@ -163,7 +169,7 @@ impl LocalSession {
         &self,
         receive_maximum: NonZeroU16,
         clean_start: bool,
-    ) -> Result<(PacketStream, bool), LocalError> {
+    ) -> Result<(PacketStream, bool), BridgeLocalSessionError> {
         let Capabilities { max_qos, retain_available, .. } = self.broker.context.limits().capabilities;
         let mut stream = PacketStream::new(Box::new(pipe::connect(&self.broker)), u32::MAX);
         let connect = Connect {
@@ -191,8 +197,8 @@ impl LocalSession {
             Ok(Packet::ConnAck(connack)) if connack.reason == ReasonCode::Success => {
                 Ok((stream, connack.session_present))
             }
-            Ok(Packet::ConnAck(connack)) => Err(LocalError::Refused(connack.reason)),
-            _ => Err(LocalError::Refused(ReasonCode::ProtocolError)),
+            Ok(Packet::ConnAck(connack)) => Err(BridgeLocalSessionError::Refused(connack.reason)),
+            _ => Err(BridgeLocalSessionError::Refused(ReasonCode::ProtocolError)),
         }
     }
 
@@ -230,7 +236,7 @@ impl LocalSession {
 
     /// Ends the subscriptions of a bridge that is no longer configured. Its messages stay until the session expires,
     /// because the bridge may be missing by mistake.
-    pub async fn retire(&self, name: &str) -> Result<(), LocalError> {
+    pub async fn retire(&self, name: &str) -> Result<(), BridgeLocalSessionError> {
         // The session may be on another node. A connection brings it here, but its expiry begins again.
         if self.broker.sessions.find(&self.id).is_none() {
             self.connect(NonZeroU16::MIN).await?;
@@ -240,7 +246,7 @@ impl LocalSession {
         let deadline = clock::now() + REPLAY_MAX;
         while self.awaits_replay() {
             if clock::now() >= deadline {
-                return Err(LocalError::Incomplete);
+                return Err(BridgeLocalSessionError::Incomplete);
             }
             tokio::time::sleep(REPLAY_MAX / 200).await;
         }
@@ -259,7 +265,7 @@ impl LocalSession {
     }
 }
 
-impl LocalRetained for LocalSession {
+impl LocalRetained for BridgeLocalSession {
     fn value(&self, topic: Topic<'_>) -> PayloadDigest {
         self.broker.retained.with_payload(topic, clock::now(), digest).unwrap_or(NONE)
     }
@@ -298,7 +304,7 @@ pub async fn close(mut stream: PacketStream) {
 /// session for urgent topics is listed as the bridge's name with the suffix of its client identifier.
 pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
     for id in broker.sessions.bridge_sessions() {
-        let (lane, ordinary) = EdgeLane::of_session(&id);
+        let (lane, ordinary) = EdgePriorityLane::of_session(&id);
         let Some((name, of)) = ordinary.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.split_once('/'))
         else {
             continue;
@@ -306,7 +312,7 @@ pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<
         if of != node || !kept.insert(lane.session(name)) {
             continue;
         }
-        if let Err(error) = LocalSession::new(broker.clone(), name, node, lane).retire(name).await {
+        if let Err(error) = BridgeLocalSession::new(broker.clone(), name, node, lane).retire(name).await {
             tracing::warn!(client = id, %error, "a bridge that is no longer configured stays subscribed: remove it with `rumormq kick`");
         }
     }

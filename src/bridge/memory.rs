@@ -9,10 +9,10 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 
 use super::config::BridgeConfig;
-use super::exchange::CrossConnectionState;
-use super::retained::RetainedEntry;
+use super::exchange::BridgeStateAcrossReconnects;
+use super::retained::RetainedDigestPair;
 use super::topics::TopicMapping;
-use crate::access::lane::{EdgeLane, LaneTopics};
+use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
 use crate::machine::{BlockingTask, clock, spawn_blocking};
 use crate::store::DataDir;
 
@@ -36,7 +36,7 @@ pub struct SavedBridgeState {
     /// The topic mappings at the time of writing. `retained` is discarded if they have changed.
     topics: Vec<String>,
     /// The digests of the retained messages of both sides, by the topic at the other broker.
-    pub retained: HashMap<String, RetainedEntry>,
+    pub retained: HashMap<String, RetainedDigestPair>,
 }
 
 /// The writer of a bridge's state file, `bridge-NAME.json`.
@@ -56,7 +56,7 @@ impl BridgeStateFile {
         dir: Arc<DataDir>,
         config: &BridgeConfig,
         mappings: &[TopicMapping],
-        topics: &LaneTopics,
+        topics: &PriorityLaneTopics,
         client_id: &str,
     ) -> (BridgeStateFile, SavedBridgeState) {
         let describe = |topic: &TopicMapping| {
@@ -73,7 +73,7 @@ impl BridgeStateFile {
                 .collect(),
             ..SavedBridgeState::default()
         };
-        let lane = if topics.lane == EdgeLane::Urgent { URGENT } else { "" };
+        let lane = if topics.lane == EdgePriorityLane::Urgent { URGENT } else { "" };
         let name = format!("{PREFIX}{}{lane}{SUFFIX}", config.name);
         let reading = spawn_blocking({
             let (dir, name) = (dir.clone(), name.clone());
@@ -87,7 +87,7 @@ impl BridgeStateFile {
     }
 
     /// Begins to write changes if it is time. Returns when to call it again.
-    pub fn poll(&mut self, bridge_state: &mut CrossConnectionState, now: Instant) -> Option<Instant> {
+    pub fn poll(&mut self, bridge_state: &mut BridgeStateAcrossReconnects, now: Instant) -> Option<Instant> {
         if now >= self.next_write && self.writing.as_ref().is_none_or(BlockingTask::is_finished) {
             self.write(bridge_state, now);
         }
@@ -97,7 +97,7 @@ impl BridgeStateFile {
     }
 
     /// Writes changes, and waits until they are on disk.
-    pub async fn flush(&mut self, bridge_state: &mut CrossConnectionState) {
+    pub async fn flush(&mut self, bridge_state: &mut BridgeStateAcrossReconnects) {
         self.finish().await;
         self.write(bridge_state, clock::now());
         self.finish().await;
@@ -110,7 +110,7 @@ impl BridgeStateFile {
         }
     }
 
-    fn write(&mut self, bridge_state: &mut CrossConnectionState, now: Instant) {
+    fn write(&mut self, bridge_state: &mut BridgeStateAcrossReconnects, now: Instant) {
         let (entries, known) = (&bridge_state.ledger.entries, &bridge_state.subscriptions.known);
         self.next_write = now + INTERVAL.0;
         if !std::mem::take(&mut bridge_state.ledger.has_changed) && *known == self.head.filters {

@@ -45,18 +45,18 @@ use prometheus::{IntCounterVec, IntGaugeVec, Opts};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
-pub use common::CommonBridges;
-pub(crate) use config::BridgeTable;
+pub use common::ClusterConfigBridges;
+pub(crate) use config::BridgeConfigEntry;
 pub use config::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, OptionsByBridge, RenamedTopic};
-pub use remote::RemoteError;
+pub use remote::BridgeSetupError;
 
-use crate::access::lane::EdgeLane;
-use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
+use crate::access::lane::EdgePriorityLane;
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::broker::{BRIDGE_CLIENTS, Broker};
 use crate::edge::Uplink;
 use crate::machine::{clock, spawn, spawn_blocking};
 use crate::store::DataDir;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// Longest time for which the node waits for its bridges when it starts or stops. They may wait for a failing disk.
 const WAIT_MAX: Duration = Duration::from_secs(10);
@@ -90,7 +90,7 @@ struct BridgeContext {
 }
 
 /// Read access to the health and the loss counters of a node's bridges.
-pub struct BridgeStates(BridgeContext);
+pub struct BridgeHealthReader(BridgeContext);
 
 #[derive(Clone)]
 struct BridgeMetrics {
@@ -111,22 +111,22 @@ impl Bridges {
         options: &OptionsByBridge,
         name: &str,
         cluster: &str,
-    ) -> Result<(Bridges, CommonBridges, BridgeStates), RemoteError> {
+    ) -> Result<(Bridges, ClusterConfigBridges, BridgeHealthReader), BridgeSetupError> {
         let metrics = BridgeMetrics::new(&broker.context.metrics.registry);
         let (name, cluster) = (name.to_owned(), cluster.to_owned());
         let node = BridgeContext { broker: broker.clone(), name, cluster, is_common: false, metrics };
         let prepare = |config: &BridgeConfig| run::BridgeTask::new(config.clone(), options, node.clone());
-        let (mut bridges, common) = (Bridges::default(), CommonBridges::new(&node));
+        let (mut bridges, common) = (Bridges::default(), ClusterConfigBridges::new(&node));
         bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
         bridges.node = Some(node.clone());
-        Ok((bridges, common, BridgeStates(node)))
+        Ok((bridges, common, BridgeHealthReader(node)))
     }
 
     /// Adds the bridge that makes this node an edge.
     ///
     /// # Errors
     /// Like [`Bridges::new`].
-    pub fn add_uplink(&mut self, uplink: Uplink) -> Result<(), RemoteError> {
+    pub fn add_uplink(&mut self, uplink: Uplink) -> Result<(), BridgeSetupError> {
         self.prepared
             .extend(self.node.clone().map(|node| run::BridgeTask::to_hub(uplink, node)).transpose()?);
         Ok(())
@@ -152,7 +152,7 @@ impl Bridges {
         let (dir, mut stopping) = (self.dir.take(), self.stopping.subscribe());
         self.running.push(spawn(async move {
             let mut kept: HashSet<String> =
-                names.iter().flat_map(|name| EdgeLane::BOTH.map(|lane| lane.session(name))).collect();
+                names.iter().flat_map(|name| EdgePriorityLane::BOTH.map(|lane| lane.session(name))).collect();
             local::retire_others(&broker, &node, &mut kept).await;
             if let Some(dir) = dir {
                 let _ = spawn_blocking(move || memory::forget_others(&dir, &names)).await;
@@ -186,11 +186,11 @@ impl Bridges {
 }
 
 /// Checks that the password and TLS files of a bridge can be used.
-pub fn check(config: &BridgeConfig, options: Option<&BridgeOptions>) -> Result<(), RemoteError> {
-    remote::Remote::new(config, &options.cloned().unwrap_or_default()).map(drop)
+pub fn check(config: &BridgeConfig, options: Option<&BridgeOptions>) -> Result<(), BridgeSetupError> {
+    remote::RemoteBrokerEndpoint::new(config, &options.cloned().unwrap_or_default()).map(drop)
 }
 
-impl BridgeStates {
+impl BridgeHealthReader {
     /// Returns the number of messages that were meant to cross a bridge, and that one side has not taken.
     pub fn undelivered(&self) -> u64 {
         let is_unintended = |counter: &&prometheus::proto::Metric| {
@@ -207,7 +207,7 @@ impl BridgeStates {
     pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
         let is_late = |bridge: &str, owner: &str| {
             let id = format!("{BRIDGE_CLIENTS}{bridge}/{owner}");
-            EdgeLane::BOTH
+            EdgePriorityLane::BOTH
                 .into_iter()
                 .filter_map(|lane| self.0.broker.sessions.find(&lane.session(&id)))
                 .filter_map(|it| it.lock().session.oldest()?.taken_at)
@@ -231,11 +231,11 @@ impl BridgeStates {
 
 impl BridgeContext {
     /// Adds `counts` to the metrics of a bridge, and reports the lost messages.
-    fn count(&self, bridge: &str, counts: relay::RelayCounts) {
+    fn count(&self, bridge: &str, counts: relay::BridgeMessageCounts) {
         self.metrics.count(bridge, counts);
-        let lost = || Publishes::unnamed(counts.lost);
+        let lost = || CountedPublishIds::unnamed(counts.lost);
         self.broker.context.blocks.note_exit(
-            Exit::Loss(LossReason::Bridge),
+            BacklogRemovalReason::Loss(LossReason::Bridge),
             BacklogReceiver::Bridge(bridge),
             lost,
         );
@@ -272,7 +272,7 @@ impl BridgeMetrics {
         metrics
     }
 
-    fn count(&self, bridge: &str, counts: relay::RelayCounts) {
+    fn count(&self, bridge: &str, counts: relay::BridgeMessageCounts) {
         let add = |family: &IntCounterVec, label: &str, count: u64| {
             if count > 0 {
                 family.with_label_values(&[bridge, label]).inc_by(count);

@@ -44,8 +44,8 @@ pub struct RemoteBroker {
 
 /// Forwards packets between this node and the other broker. It renames topics, and drops looping messages.
 pub struct BridgeRelay {
-    outward: RelayDirection,
-    inward: RelayDirection,
+    outward: RelayDirectionState,
+    inward: RelayDirectionState,
     /// The name of this side's cluster.
     cluster: String,
     /// The user property value that marks a message as having arrived in this cluster over a bridge.
@@ -56,12 +56,12 @@ pub struct BridgeRelay {
     /// Bytes for this node.
     pub to_local: Vec<u8>,
     /// The message counters since the caller last took them.
-    pub counts: RelayCounts,
+    pub counts: BridgeMessageCounts,
     here: LocalLimits,
 }
 
 /// The forwarding state for one direction of a bridge.
-struct RelayDirection {
+struct RelayDirectionState {
     topics: BridgedTopics,
     /// Detects loops by timing. `None` if the other broker is a RumorMQ, where user properties reveal loops.
     loop_detector: Option<LoopDetector>,
@@ -96,7 +96,7 @@ pub struct LocalLimits {
 
 /// The numbers of messages that a bridge has forwarded or dropped.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct RelayCounts {
+pub struct BridgeMessageCounts {
     /// Messages that the other broker has accepted, and those with QoS 0 that were sent to it.
     pub outward: u64,
     /// Messages that this node has accepted, and those with QoS 0 that were sent to it.
@@ -121,7 +121,7 @@ pub struct RelayCounts {
 
 /// The reason why a bridge stops forwarding on its current connections.
 #[derive(Debug, thiserror::Error)]
-pub enum RelayError {
+pub enum BridgeRelayError {
     /// A side sent bytes that are not valid MQTT.
     #[error("{side} sent a malformed packet: {error}")]
     Undecodable {
@@ -139,26 +139,26 @@ pub enum RelayError {
     },
 }
 
-impl RelayError {
+impl BridgeRelayError {
     /// Returns whether the other broker is the cause.
     pub fn is_remote(&self) -> bool {
-        let (RelayError::Undecodable { side, .. } | RelayError::Disconnected { side, .. }) = self;
-        *side == Side::Remote.name()
+        let (BridgeRelayError::Undecodable { side, .. } | BridgeRelayError::Disconnected { side, .. }) = self;
+        *side == BridgeSide::Remote.name()
     }
 }
 
 /// The side that a packet comes from or goes to.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Side {
+enum BridgeSide {
     Local,
     Remote,
 }
 
-impl Side {
+impl BridgeSide {
     fn name(self) -> &'static str {
         match self {
-            Side::Local => "this node",
-            Side::Remote => "the other broker",
+            BridgeSide::Local => "this node",
+            BridgeSide::Remote => "the other broker",
         }
     }
 }
@@ -172,12 +172,12 @@ impl BridgeRelay {
         peer: RemoteBroker,
         here: LocalLimits,
     ) -> BridgeRelay {
-        let (to_remote, to_local, counts) = (Vec::new(), Vec::new(), RelayCounts::default());
+        let (to_remote, to_local, counts) = (Vec::new(), Vec::new(), BridgeMessageCounts::default());
         let arrival = arrival(&cluster);
         // A broker other than RumorMQ may forward over 3.1.1, which loses the user properties that prevent loops. Such
         // a broker needs loop detection by timing.
-        let outward = RelayDirection::new(outward, peer.is_rumormq, peer.window);
-        let inward = RelayDirection::new(inward, peer.is_rumormq, REMOTE_WINDOW_MIN);
+        let outward = RelayDirectionState::new(outward, peer.is_rumormq, peer.window);
+        let inward = RelayDirectionState::new(inward, peer.is_rumormq, REMOTE_WINDOW_MIN);
         BridgeRelay { outward, inward, cluster, arrival, peer, to_remote, to_local, counts, here }
     }
 
@@ -188,33 +188,33 @@ impl BridgeRelay {
 
     /// Sends a PINGREQ to this node.
     pub fn ping_local(&mut self) {
-        self.send(Side::Local, &Packet::PingReq);
+        self.send(BridgeSide::Local, &Packet::PingReq);
     }
 
     /// Decodes a whole packet from this node.
-    pub fn decode_local<'a>(&self, frame: &'a [u8]) -> Result<Packet<'a>, RelayError> {
-        decode(Side::Local, frame, LOCAL_VERSION)
+    pub fn decode_local<'a>(&self, frame: &'a [u8]) -> Result<Packet<'a>, BridgeRelayError> {
+        decode(BridgeSide::Local, frame, LOCAL_VERSION)
     }
 
     /// Decodes a whole packet from the other broker.
-    pub fn decode_remote<'a>(&self, frame: &'a [u8]) -> Result<Packet<'a>, RelayError> {
-        decode(Side::Remote, frame, self.peer.version)
+    pub fn decode_remote<'a>(&self, frame: &'a [u8]) -> Result<Packet<'a>, BridgeRelayError> {
+        decode(BridgeSide::Remote, frame, self.peer.version)
     }
 
     /// Handles a packet from this node.
-    pub fn handle_local(&mut self, packet: &Packet<'_>, now: Instant) -> Result<(), RelayError> {
-        self.handle(Side::Local, packet, now)
+    pub fn handle_local(&mut self, packet: &Packet<'_>, now: Instant) -> Result<(), BridgeRelayError> {
+        self.handle(BridgeSide::Local, packet, now)
     }
 
     /// Handles a packet from the other broker.
-    pub fn handle_remote(&mut self, packet: &Packet<'_>, now: Instant) -> Result<(), RelayError> {
-        self.handle(Side::Remote, packet, now)
+    pub fn handle_remote(&mut self, packet: &Packet<'_>, now: Instant) -> Result<(), BridgeRelayError> {
+        self.handle(BridgeSide::Remote, packet, now)
     }
 
     /// Acknowledges a retained message of the other broker without passing it on.
     pub fn skip_unchanged(&mut self, publish: &Publish<'_>) {
         self.counts.unchanged += 1;
-        self.end_delivery(Side::Remote, publish.qos, publish.packet_id);
+        self.end_delivery(BridgeSide::Remote, publish.qos, publish.packet_id);
     }
 
     /// Acknowledges a message of the other broker that is too large or malformed. `bytes` is its beginning, and `len`
@@ -223,7 +223,7 @@ impl BridgeRelay {
         let Some((qos, topic, packet_id)) = publish_head(bytes) else { return false };
         let topic = String::from_utf8_lossy(topic);
         match len > self.here.max_packet_size as usize {
-            true => self.count_too_large(Side::Local, &topic, len),
+            true => self.count_too_large(BridgeSide::Local, &topic, len),
             false => {
                 self.counts.refused_here += 1;
                 tracing::warn!(
@@ -232,7 +232,7 @@ impl BridgeRelay {
                 );
             }
         }
-        self.lose(Side::Remote, qos, packet_id);
+        self.lose(BridgeSide::Remote, qos, packet_id);
         true
     }
 
@@ -241,7 +241,7 @@ impl BridgeRelay {
     pub fn set_aside(&mut self, qos: QoS, packet_id: Option<PacketId>) {
         self.counts.set_aside += 1;
         let was_lowered = packet_id.is_some_and(|id| self.outward.lowered.remove(&id));
-        self.lose(Side::Local, if was_lowered { QoS::ExactlyOnce } else { qos }, packet_id);
+        self.lose(BridgeSide::Local, if was_lowered { QoS::ExactlyOnce } else { qos }, packet_id);
     }
 
     /// Releases the messages that a loop test has held back for long enough. Returns when the next hold ends.
@@ -256,14 +256,19 @@ impl BridgeRelay {
         !self.inward.held.is_empty()
     }
 
-    fn handle(&mut self, from: Side, packet: &Packet<'_>, now: Instant) -> Result<(), RelayError> {
+    fn handle(
+        &mut self,
+        from: BridgeSide,
+        packet: &Packet<'_>,
+        now: Instant,
+    ) -> Result<(), BridgeRelayError> {
         let side = from.name();
-        let to = if from == Side::Local { Side::Remote } else { Side::Local };
+        let to = if from == BridgeSide::Local { BridgeSide::Remote } else { BridgeSide::Local };
         match packet {
             Packet::Publish(publish) => self.handle_publish(from, publish, now),
             Packet::PubAck(ack) => {
                 self.count_outcome(from, ack.reason);
-                let way = if to == Side::Local { &mut self.outward } else { &mut self.inward };
+                let way = if to == BridgeSide::Local { &mut self.outward } else { &mut self.inward };
                 match way.lowered.remove(&ack.packet_id) {
                     true => self.end_delivery(to, QoS::ExactlyOnce, Some(ack.packet_id)),
                     false => self.pass_on(to, Packet::PubAck, ack),
@@ -275,7 +280,7 @@ impl BridgeRelay {
             }
             Packet::PubRel(ack) => self.pass_on(to, Packet::PubRel, ack),
             Packet::PubComp(ack) => self.pass_on(to, Packet::PubComp, ack),
-            Packet::SubAck(answer) if from == Side::Local => {
+            Packet::SubAck(answer) if from == BridgeSide::Local => {
                 for reason in answer.reasons.iter().filter(|reason| reason.is_error()) {
                     tracing::warn!(
                         ?reason,
@@ -284,7 +289,7 @@ impl BridgeRelay {
                 }
             }
             Packet::Disconnect(disconnect) => {
-                return Err(RelayError::Disconnected { side, reason: disconnect.reason });
+                return Err(BridgeRelayError::Disconnected { side, reason: disconnect.reason });
             }
             // Other packets need no action, or are never sent by a broker.
             _ => {}
@@ -292,7 +297,7 @@ impl BridgeRelay {
         Ok(())
     }
 
-    fn handle_publish(&mut self, from: Side, publish: &Publish<'_>, now: Instant) {
+    fn handle_publish(&mut self, from: BridgeSide, publish: &Publish<'_>, now: Instant) {
         if self.peer.refuses_certificates
             && publish.topic.is_some_and(|it| it.as_str().starts_with(CERTIFICATES))
         {
@@ -302,8 +307,8 @@ impl BridgeRelay {
         }
         let users = &publish.properties.user_properties;
         let (way, back, to) = match from {
-            Side::Local => (&mut self.outward, &self.inward, Side::Remote),
-            Side::Remote => (&mut self.inward, &self.outward, Side::Local),
+            BridgeSide::Local => (&mut self.outward, &self.inward, BridgeSide::Remote),
+            BridgeSide::Remote => (&mut self.inward, &self.outward, BridgeSide::Local),
         };
         // A response crosses the bridge in the opposite direction, so the Response Topic is mapped in reverse.
         let response = publish
@@ -315,11 +320,11 @@ impl BridgeRelay {
         let seen = match from {
             _ if self.peer.is_hub => false,
             // An outgoing message loops if it has left this cluster before, or has been in the other broker's cluster.
-            Side::Local => {
+            BridgeSide::Local => {
                 has_mark(users, &self.cluster)
                     || peer.is_some_and(|peer| has_mark(users, peer) || has_mark(users, &arrival(peer)))
             }
-            Side::Remote => has_mark(users, &self.cluster) || has_mark(users, &self.arrival),
+            BridgeSide::Remote => has_mark(users, &self.cluster) || has_mark(users, &self.arrival),
         };
         let name = publish.topic.and_then(|topic| way.topics.rename(topic));
         let topic = name.as_deref().and_then(|name| Topic::new(name).ok());
@@ -330,7 +335,7 @@ impl BridgeRelay {
             }
             // An unmatched message from this node is a loss, as is one that a hub sent under a former grant. From any
             // other broker it is no loss, because it comes from a subscription that is no longer wanted.
-            if !seen && (from == Side::Local || self.peer.is_hub) {
+            if !seen && (from == BridgeSide::Local || self.peer.is_hub) {
                 return self.lose(from, publish.qos, publish.packet_id);
             }
             return self.end_delivery(from, publish.qos, publish.packet_id);
@@ -348,22 +353,26 @@ impl BridgeRelay {
         let marks = match from {
             // Edge nodes may all have the same cluster name, so the hub adds the properties that prevent loops.
             _ if self.peer.is_hub => [None; 2],
-            Side::Local => [None, Some(self.cluster.as_str())],
-            Side::Remote => [peer.filter(|peer| !has_mark(users, peer)), Some(self.arrival.as_str())],
+            BridgeSide::Local => [None, Some(self.cluster.as_str())],
+            BridgeSide::Remote => [peer.filter(|peer| !has_mark(users, peer)), Some(self.arrival.as_str())],
         };
         set.user_properties.extend(marks.into_iter().flatten().map(|mark| (BRIDGE_MARK, mark)));
-        let retain = publish.retain && if to == Side::Local { self.here.retain } else { self.peer.retain };
+        let retain =
+            publish.retain && if to == BridgeSide::Local { self.here.retain } else { self.peer.retain };
         // The message may have been queued before the target's Maximum QoS was known.
-        let qos =
-            publish.qos.min(if to == Side::Local { self.here.maximum_qos } else { self.peer.maximum_qos });
+        let qos = publish.qos.min(if to == BridgeSide::Local {
+            self.here.maximum_qos
+        } else {
+            self.peer.maximum_qos
+        });
         let packet_id = publish.packet_id.filter(|_| qos != QoS::AtMostOnce);
         let passed_on =
             Publish { topic: Some(topic), retain, qos, packet_id, properties: set.into(), ..publish.clone() };
         let (out, version, limit) = match to {
-            Side::Local => (&mut self.to_local, LOCAL_VERSION, self.here.max_packet_size),
-            Side::Remote => (&mut self.to_remote, self.peer.version, self.peer.max_packet_size),
+            BridgeSide::Local => (&mut self.to_local, LOCAL_VERSION, self.here.max_packet_size),
+            BridgeSide::Remote => (&mut self.to_remote, self.peer.version, self.peer.max_packet_size),
         };
-        let way = if to == Side::Remote { &mut self.outward } else { &mut self.inward };
+        let way = if to == BridgeSide::Remote { &mut self.outward } else { &mut self.inward };
         let is_held = way.poll_held(out, now).is_some();
         way.held_unacknowledged += usize::from(is_held && packet_id.is_some());
         let out = if is_held { &mut way.held } else { out };
@@ -381,7 +390,7 @@ impl BridgeRelay {
         }
     }
 
-    fn count_too_large(&mut self, to: Side, topic: &str, bytes: usize) {
+    fn count_too_large(&mut self, to: BridgeSide, topic: &str, bytes: usize) {
         self.counts.too_large += 1;
         let side = to.name();
         tracing::warn!(
@@ -392,13 +401,13 @@ impl BridgeRelay {
     }
 
     /// Acknowledges a dropped message to its sender `from`, and counts it as lost if it has QoS 1 or 2.
-    fn lose(&mut self, from: Side, qos: QoS, packet_id: Option<PacketId>) {
+    fn lose(&mut self, from: BridgeSide, qos: QoS, packet_id: Option<PacketId>) {
         self.counts.lost += u64::from(packet_id.is_some());
         self.end_delivery(from, qos, packet_id);
     }
 
     /// Acknowledges a message to its sender `from`, when the target side has no matching acknowledgement to forward.
-    fn end_delivery(&mut self, from: Side, qos: QoS, packet_id: Option<PacketId>) {
+    fn end_delivery(&mut self, from: BridgeSide, qos: QoS, packet_id: Option<PacketId>) {
         let Some(packet_id) = packet_id else { return };
         let ack = |reason| Ack { packet_id, reason, properties: Properties::NONE };
         // An error ends the exchange of QoS 2 at once. 3.1.1 has no error codes. There a PUBREL follows, which this
@@ -410,35 +419,35 @@ impl BridgeRelay {
         self.send(from, &answer);
     }
 
-    fn pass_on(&mut self, to: Side, packet: fn(Ack<'static>) -> Packet<'static>, ack: &Ack<'_>) {
+    fn pass_on(&mut self, to: BridgeSide, packet: fn(Ack<'static>) -> Packet<'static>, ack: &Ack<'_>) {
         let ack = Ack { packet_id: ack.packet_id, reason: ack.reason, properties: Properties::NONE };
         self.send(to, &packet(ack));
     }
 
     /// Counts a message by the final answer of its target. Counting at the send would include retransmissions.
-    fn count_outcome(&mut self, target: Side, reason: ReasonCode) {
+    fn count_outcome(&mut self, target: BridgeSide, reason: ReasonCode) {
         self.counts.lost += u64::from(reason.is_error());
         match (target, reason.is_error()) {
-            (Side::Local, false) => self.counts.inward += 1,
-            (Side::Remote, false) => self.counts.outward += 1,
-            (Side::Local, true) => self.counts.refused_here += 1,
-            (Side::Remote, true) => self.counts.refused += 1,
+            (BridgeSide::Local, false) => self.counts.inward += 1,
+            (BridgeSide::Remote, false) => self.counts.outward += 1,
+            (BridgeSide::Local, true) => self.counts.refused_here += 1,
+            (BridgeSide::Remote, true) => self.counts.refused += 1,
         }
     }
 
     /// Sends a packet of a few bytes, which fits any limit.
-    fn send(&mut self, to: Side, packet: &Packet<'_>) {
+    fn send(&mut self, to: BridgeSide, packet: &Packet<'_>) {
         let _ = match to {
-            Side::Local => codec::encode(packet, LOCAL_VERSION, u32::MAX, &mut self.to_local),
-            Side::Remote => codec::encode(packet, self.peer.version, u32::MAX, &mut self.to_remote),
+            BridgeSide::Local => codec::encode(packet, LOCAL_VERSION, u32::MAX, &mut self.to_local),
+            BridgeSide::Remote => codec::encode(packet, self.peer.version, u32::MAX, &mut self.to_remote),
         };
     }
 }
 
-impl RelayDirection {
-    fn new(topics: BridgedTopics, marks_stay: bool, window: usize) -> RelayDirection {
+impl RelayDirectionState {
+    fn new(topics: BridgedTopics, marks_stay: bool, window: usize) -> RelayDirectionState {
         let loop_detector = (!marks_stay).then(LoopDetector::default);
-        RelayDirection {
+        RelayDirectionState {
             topics,
             loop_detector,
             hasher: RandomState::new(),
@@ -482,8 +491,8 @@ impl RelayDirection {
     }
 }
 
-fn decode(from: Side, frame: &[u8], version: ProtocolVersion) -> Result<Packet<'_>, RelayError> {
-    codec::decode(frame, version).map_err(|error| RelayError::Undecodable { side: from.name(), error })
+fn decode(from: BridgeSide, frame: &[u8], version: ProtocolVersion) -> Result<Packet<'_>, BridgeRelayError> {
+    codec::decode(frame, version).map_err(|error| BridgeRelayError::Undecodable { side: from.name(), error })
 }
 
 /// Returns whether a message has this mark. A bridge adds a user property with the name of each cluster that the

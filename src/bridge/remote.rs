@@ -10,19 +10,19 @@ use tokio_rustls::rustls::pki_types::ServerName;
 use super::config::{BridgeConfig, BridgeOptions, BridgeTls};
 use crate::machine::{socket, spawn_blocking};
 use crate::net::packet_stream::Stream;
-use crate::pki::{ClientTlsError, FileError, checking_client_config, explain_to_bridge};
+use crate::pki::{ClientTlsError, PkiFileError, checking_client_config, explain_to_bridge};
 use crate::text_file;
 
 /// The reason why a bridge cannot be set up. The operator must correct all of these.
 #[derive(Debug, thiserror::Error)]
-pub enum RemoteError {
+pub enum BridgeSetupError {
     /// A file with certificates or a key cannot be used.
     #[error("bridge {bridge}: {error}")]
     Pem {
         /// The name of the bridge.
         bridge: String,
         /// The file, and what is wrong with it.
-        error: FileError,
+        error: PkiFileError,
     },
     /// The password file cannot be read.
     #[error("bridge {bridge}: cannot read {}: {error}", path.display())]
@@ -51,7 +51,7 @@ pub enum RemoteError {
 
 /// The address of the other broker, the configuration of TLS, and the password.
 #[derive(Clone)]
-pub struct Remote {
+pub struct RemoteBrokerEndpoint {
     address: String,
     /// Selects which of the host name's resolved addresses is tried first.
     turn: usize,
@@ -59,17 +59,20 @@ pub struct Remote {
     pub password: Option<Vec<u8>>,
 }
 
-impl Remote {
+impl RemoteBrokerEndpoint {
     /// Reads the password and TLS files of a bridge. It blocks.
-    pub fn new(config: &BridgeConfig, options: &BridgeOptions) -> Result<Remote, RemoteError> {
+    pub fn new(
+        config: &BridgeConfig,
+        options: &BridgeOptions,
+    ) -> Result<RemoteBrokerEndpoint, BridgeSetupError> {
         let tls = config.tls.as_ref().map(|tls| connector(config, tls, options)).transpose()?;
         let read = |path: &PathBuf| {
             let failed =
-                |error| RemoteError::Password { bridge: config.name.clone(), path: path.clone(), error };
+                |error| BridgeSetupError::Password { bridge: config.name.clone(), path: path.clone(), error };
             text_file::read_first_line(path).map_err(failed)
         };
         let password = config.password_file.as_ref().map(read).transpose()?;
-        Ok(Remote { address: config.address.clone(), turn: 0, tls, password })
+        Ok(RemoteBrokerEndpoint { address: config.address.clone(), turn: 0, tls, password })
     }
 
     /// Reads the password and TLS files again, which may have been renewed. After an error the former content stays in
@@ -79,8 +82,8 @@ impl Remote {
             return;
         }
         let (config, options) = (config.clone(), options.clone());
-        match spawn_blocking(move || Remote::new(&config, &options)).await {
-            Ok(Ok(read)) => *self = Remote { turn: self.turn, ..read },
+        match spawn_blocking(move || RemoteBrokerEndpoint::new(&config, &options)).await {
+            Ok(Ok(read)) => *self = RemoteBrokerEndpoint { turn: self.turn, ..read },
             Ok(Err(error)) => {
                 tracing::warn!("{error}; the bridge goes on with what it has read before: correct the file")
             }
@@ -114,9 +117,9 @@ fn connector(
     config: &BridgeConfig,
     tls: &BridgeTls,
     options: &BridgeOptions,
-) -> Result<(TlsConnector, ServerName<'static>), RemoteError> {
-    let pem = |error| RemoteError::Pem { bridge: config.name.clone(), error };
-    let unfit = |reason: String| RemoteError::Tls {
+) -> Result<(TlsConnector, ServerName<'static>), BridgeSetupError> {
+    let pem = |error| BridgeSetupError::Pem { bridge: config.name.clone(), error };
+    let unfit = |reason: String| BridgeSetupError::Tls {
         bridge: config.name.clone(),
         address: config.address.clone(),
         reason,

@@ -1,6 +1,6 @@
 //! Brings the retained messages of both sides up to date after an outage. It is pure: `now` is an argument.
 //!
-//! No session keeps messages with QoS 0, or those beyond its queue. So the [`RetainedLedger`] has, for each topic, a digest of
+//! No session keeps messages with QoS 0, or those beyond its queue. So the [`BridgeRetainedDigests`] has, for each topic, a digest of
 //! the value that each side had when the bridge last saw it. After a connect, [`RetainedCatchUp`] compares:
 //!
 //! | finding | result |
@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::gate::PacketSummary;
+use super::gate::OutboundPacketSummary;
 use super::subscriptions::RemoteSubscriptions;
 use super::topics::BridgedTopics;
 use crate::codec::packet::QoS;
@@ -68,9 +68,9 @@ pub trait LocalRetained {
 
 /// The digests of the retained messages that the bridge last saw on both sides. They are kept across reconnects.
 #[derive(Default)]
-pub struct RetainedLedger {
+pub struct BridgeRetainedDigests {
     /// The digests of both sides' retained messages, by the topic's name at the other broker.
-    pub entries: HashMap<String, RetainedEntry>,
+    pub entries: HashMap<String, RetainedDigestPair>,
     /// Whether the entries have changed since they were last saved.
     pub has_changed: bool,
     /// The delay from a connect to the single-topic subscriptions that check for deleted retained messages. It grows
@@ -80,7 +80,7 @@ pub struct RetainedLedger {
 
 /// The last known digests of one topic's retained message: on this node (`near`) and at the other broker (`far`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RetainedEntry {
+pub struct RetainedDigestPair {
     near: PayloadDigest,
     far: PayloadDigest,
     state: RetainedSyncState,
@@ -107,12 +107,12 @@ pub struct IncomingRetained<'a> {
     pub value: PayloadDigest,
     pub qos: QoS,
     /// Whether the message comes for a subscription of this connection or of an earlier one.
-    pub source: RetainedOrigin,
+    pub source: RetainedSourceConnection,
 }
 
 /// The connection whose subscription has made the other broker send a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RetainedOrigin {
+pub enum RetainedSourceConnection {
     /// A subscription of an earlier connection: the message was queued in the session.
     Earlier,
     /// A subscription that was made on this connection.
@@ -123,7 +123,7 @@ pub enum RetainedOrigin {
 
 /// What the bridge has done with a retained message from the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum IncomingOutcome {
+pub enum IncomingRetainedOutcome {
     /// The message was forwarded to this node.
     Passed,
     /// The message was dropped, because it came from this side or is a [repetition](RetainedCatchUp::is_repetition).
@@ -134,7 +134,7 @@ pub enum IncomingOutcome {
 
 /// Whether the other broker may still have a backlog for the bridge, when it answers a PINGREQ after a silence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RemoteBacklog {
+pub enum RemoteBacklogStatus {
     /// The other broker has no backlog: it had all acknowledgements, yet has sent no QoS 1 or 2 message.
     Drained,
     /// The other broker may have a backlog, and requested retained messages may wait behind it.
@@ -180,7 +180,7 @@ pub struct RetainedCatchUp {
 impl RetainedCatchUp {
     /// Begins the comparison. `topics` are the local topics that have a retained message and are bridged outward.
     pub fn new(
-        ledger: &mut RetainedLedger,
+        ledger: &mut BridgeRetainedDigests,
         (outward, inward): (BridgedTopics, BridgedTopics),
         topics: Vec<String>,
         session_present: bool,
@@ -234,8 +234,8 @@ impl RetainedCatchUp {
     }
 
     /// Notes that the other broker has sent a message.
-    pub fn handle_traffic(&mut self, source: RetainedOrigin, now: Instant) {
-        self.has_backlog |= source == RetainedOrigin::Earlier;
+    pub fn handle_traffic(&mut self, source: RetainedSourceConnection, now: Instant) {
+        self.has_backlog |= source == RetainedSourceConnection::Earlier;
         self.has_traffic = true;
         if now < self.began + BUSY_MAX && !self.is_settled {
             self.quiet_since = now;
@@ -251,12 +251,13 @@ impl RetainedCatchUp {
     /// doubt the result is `false`, unless the message would replace a newer local value.
     pub fn is_repetition(
         &self,
-        ledger: &RetainedLedger,
+        ledger: &BridgeRetainedDigests,
         message: IncomingRetained<'_>,
         near: &impl LocalRetained,
     ) -> bool {
         let IncomingRetained { topic, value, qos, source } = message;
-        let Some(here) = self.local_digest(ledger, topic, near).filter(|_| source != RetainedOrigin::Earlier)
+        let Some(here) =
+            self.local_digest(ledger, topic, near).filter(|_| source != RetainedSourceConnection::Earlier)
         else {
             return false;
         };
@@ -269,7 +270,8 @@ impl RetainedCatchUp {
             // Whether this is the echo of a value that the bridge has sent on this connection. The echo could overwrite
             // a newer value that this node has not stored yet.
             let is_own = value == entry.far && value != *awaited && self.is_bidirectional(topic);
-            return was_known && (is_own || qos == QoS::AtMostOnce || source == RetainedOrigin::Current);
+            return was_known
+                && (is_own || qos == QoS::AtMostOnce || source == RetainedSourceConnection::Current);
         }
         // The message may be the echo of one of several unconfirmed values that the bridge has sent.
         let may_be_own = qos == QoS::AtMostOnce
@@ -280,9 +282,9 @@ impl RetainedCatchUp {
     /// Handles a message with the retain flag from the other broker.
     pub fn handle_incoming(
         &mut self,
-        ledger: &mut RetainedLedger,
+        ledger: &mut BridgeRetainedDigests,
         message: IncomingRetained<'_>,
-        fate: IncomingOutcome,
+        fate: IncomingRetainedOutcome,
         near: &impl LocalRetained,
         now: Instant,
     ) {
@@ -297,28 +299,33 @@ impl RetainedCatchUp {
         let has_crossed =
             entry.state == RetainedSyncState::Sending || awaited.is_some_and(|far| far != entry.far);
         // Record the other broker's value, unless it is an old one that a value from this node has replaced meanwhile.
-        if fate != IncomingOutcome::Known || !has_crossed {
+        if fate != IncomingRetainedOutcome::Known || !has_crossed {
             entry.far = value;
         }
         match fate {
             // Both sides have sent a value at once, and would end up swapped. The incoming value is sent back, so that
             // both keep it.
-            IncomingOutcome::Passed if has_crossed && !self.is_settled => {
+            IncomingRetainedOutcome::Passed if has_crossed && !self.is_settled => {
                 (entry.near, entry.state) = (value, RetainedSyncState::Owed);
                 self.later_candidates.extend(self.inward.rename(topic));
             }
-            IncomingOutcome::Passed => (entry.near, entry.state) = (value, RetainedSyncState::Settled),
-            IncomingOutcome::Known if value != here || has_crossed => {}
-            IncomingOutcome::Known | IncomingOutcome::Unfit => entry.near = here,
+            IncomingRetainedOutcome::Passed => {
+                (entry.near, entry.state) = (value, RetainedSyncState::Settled)
+            }
+            IncomingRetainedOutcome::Known if value != here || has_crossed => {}
+            IncomingRetainedOutcome::Known | IncomingRetainedOutcome::Unfit => entry.near = here,
         }
         if entry.state == RetainedSyncState::Unknown {
             entry.state = RetainedSyncState::Settled;
         }
         ledger.set(name, entry);
-        if fate == IncomingOutcome::Passed {
+        if fate == IncomingRetainedOutcome::Passed {
             self.arrived.insert(name.to_owned());
         }
-        if !self.is_settled && source == RetainedOrigin::Earlier && ledger.entries.contains_key(name) {
+        if !self.is_settled
+            && source == RetainedSourceConnection::Earlier
+            && ledger.entries.contains_key(name)
+        {
             self.awaited.insert(name.to_owned(), value);
         }
     }
@@ -335,11 +342,11 @@ impl RetainedCatchUp {
 
     /// Handles this node's PINGRESP: records what the node has really stored for the forwarded retained messages. A
     /// message that it has refused, renamed or had no room for must not look like a local change later.
-    pub fn handle_stored(&mut self, ledger: &mut RetainedLedger, near: &impl LocalRetained) {
+    pub fn handle_stored(&mut self, ledger: &mut BridgeRetainedDigests, near: &impl LocalRetained) {
         for name in std::mem::take(&mut self.storing) {
             let here = Topic::new(&name).ok().and_then(|topic| self.local_digest(ledger, topic, near));
             if let Some((entry, here)) = ledger.entries.get(&name).copied().zip(here) {
-                ledger.set(&name, RetainedEntry { near: here, ..entry });
+                ledger.set(&name, RetainedDigestPair { near: here, ..entry });
             }
         }
     }
@@ -358,15 +365,20 @@ impl RetainedCatchUp {
     }
 
     /// Notes that a retained message with the digest `value` is about to be sent to `topic` at the other broker.
-    pub fn handle_sending(&mut self, ledger: &mut RetainedLedger, topic: &str, value: PayloadDigest) {
+    pub fn handle_sending(&mut self, ledger: &mut BridgeRetainedDigests, topic: &str, value: PayloadDigest) {
         self.arrived.remove(topic);
         self.storing.remove(topic);
         let entry = ledger.entries.get(topic).copied().unwrap_or_default();
-        ledger.set(topic, RetainedEntry { near: value, state: RetainedSyncState::Sending, ..entry });
+        ledger.set(topic, RetainedDigestPair { near: value, state: RetainedSyncState::Sending, ..entry });
     }
 
     /// Records in `ledger` whether the other broker has accepted a retained message of the bridge.
-    pub fn handle_sent(&mut self, ledger: &mut RetainedLedger, subject: &PacketSummary, is_accepted: bool) {
+    pub fn handle_sent(
+        &mut self,
+        ledger: &mut BridgeRetainedDigests,
+        subject: &OutboundPacketSummary,
+        is_accepted: bool,
+    ) {
         let (topic, Some(value)) = (subject.name.as_str(), subject.retained) else { return };
         let is_retained = is_accepted && !subject.is_stripped;
         let mut entry = ledger.entries.get(topic).copied().unwrap_or_default();
@@ -398,7 +410,7 @@ impl RetainedCatchUp {
     }
 
     /// Handles the end of the connections, after this node has handled all that was passed to it.
-    pub fn handle_break(&mut self, ledger: &mut RetainedLedger, near: &impl LocalRetained) {
+    pub fn handle_break(&mut self, ledger: &mut BridgeRetainedDigests, near: &impl LocalRetained) {
         self.storing.extend(self.arrived.drain());
         self.handle_stored(ledger, near);
         if !self.probes.is_empty() {
@@ -417,15 +429,16 @@ impl RetainedCatchUp {
     /// ping after a silence, which ends the wait for the requested messages.
     pub fn poll_inward(
         &mut self,
-        ledger: &mut RetainedLedger,
+        ledger: &mut BridgeRetainedDigests,
         subscriptions: &mut RemoteSubscriptions,
         near: &impl LocalRetained,
-        lull: Option<RemoteBacklog>,
+        lull: Option<RemoteBacklogStatus>,
         now: Instant,
     ) {
         let has_ended = lull.is_some();
         if has_ended {
-            self.is_drained = !std::mem::take(&mut self.has_backlog) && lull == Some(RemoteBacklog::Drained);
+            self.is_drained =
+                !std::mem::take(&mut self.has_backlog) && lull == Some(RemoteBacklogStatus::Drained);
             self.quiet_since = now;
         }
         if has_ended && !self.is_settled {
@@ -457,7 +470,7 @@ impl RetainedCatchUp {
     /// backlog was sent. Returns whether to call again at once.
     pub fn poll_outward(
         &mut self,
-        ledger: &RetainedLedger,
+        ledger: &BridgeRetainedDigests,
         near: &impl LocalRetained,
         maximum_qos: QoS,
     ) -> bool {
@@ -486,7 +499,7 @@ impl RetainedCatchUp {
     /// topics are checked again unless none of them brought a message and the other broker has no backlog.
     fn end_probes(
         &mut self,
-        ledger: &mut RetainedLedger,
+        ledger: &mut BridgeRetainedDigests,
         subscriptions: &mut RemoteSubscriptions,
         near: &impl LocalRetained,
     ) {
@@ -501,7 +514,7 @@ impl RetainedCatchUp {
                     self.missing.push(name);
                     continue;
                 }
-                ledger.set(&name, RetainedEntry::default());
+                ledger.set(&name, RetainedDigestPair::default());
                 self.cleared.push(name.clone());
             }
             self.awaited.remove(&name);
@@ -511,7 +524,7 @@ impl RetainedCatchUp {
         }
     }
 
-    fn settle(&mut self, ledger: &mut RetainedLedger) {
+    fn settle(&mut self, ledger: &mut BridgeRetainedDigests) {
         self.is_settled = true;
         self.candidates.append(&mut self.later_candidates);
         for (name, far) in std::mem::take(&mut self.awaited) {
@@ -520,9 +533,9 @@ impl RetainedCatchUp {
                 RetainedSyncState::Unknown
                     if Topic::new(&name).is_ok_and(|topic| self.is_bidirectional(topic)) =>
                 {
-                    ledger.set(&name, RetainedEntry { state: RetainedSyncState::Owed, ..entry });
+                    ledger.set(&name, RetainedDigestPair { state: RetainedSyncState::Owed, ..entry });
                 }
-                RetainedSyncState::Unknown => ledger.set(&name, RetainedEntry::default()),
+                RetainedSyncState::Unknown => ledger.set(&name, RetainedDigestPair::default()),
                 RetainedSyncState::Settled if far != NONE && entry.far == far => {
                     self.missing.push(name.clone());
                     self.awaited.insert(name, far);
@@ -534,7 +547,7 @@ impl RetainedCatchUp {
 
     /// Returns whether the other broker has not sent again the retained message of `name`, which this node still has
     /// unchanged from the last connection.
-    fn is_missing(&self, ledger: &RetainedLedger, name: &str, near: &impl LocalRetained) -> bool {
+    fn is_missing(&self, ledger: &BridgeRetainedDigests, name: &str, near: &impl LocalRetained) -> bool {
         let here = Topic::new(name).ok().and_then(|topic| self.local_digest(ledger, topic, near));
         self.awaited.get(name).zip(ledger.entries.get(name)).is_some_and(|(awaited, entry)| {
             entry.state == RetainedSyncState::Settled && entry.far == *awaited && here == Some(entry.far)
@@ -542,7 +555,12 @@ impl RetainedCatchUp {
     }
 
     /// Returns whether the local retained message of `topic`, or its deletion, must be sent to the other broker.
-    fn has_changed(&self, ledger: &RetainedLedger, topic: Topic<'_>, near: &impl LocalRetained) -> bool {
+    fn has_changed(
+        &self,
+        ledger: &BridgeRetainedDigests,
+        topic: Topic<'_>,
+        near: &impl LocalRetained,
+    ) -> bool {
         let Some(name) = self.outward.rename(topic) else { return false };
         let (entry, here) = (ledger.entries.get(&name).copied().unwrap_or_default(), near.value(topic));
         // A message that the bridge has brought in never goes out through it.
@@ -557,7 +575,7 @@ impl RetainedCatchUp {
     /// bridged inward.
     fn local_digest(
         &self,
-        ledger: &RetainedLedger,
+        ledger: &BridgeRetainedDigests,
         topic: Topic<'_>,
         near: &impl LocalRetained,
     ) -> Option<PayloadDigest> {
@@ -574,19 +592,19 @@ impl RetainedCatchUp {
     }
 }
 
-impl RetainedLedger {
+impl BridgeRetainedDigests {
     /// Creates a ledger with the entries that an earlier incarnation has saved.
-    pub fn with(entries: HashMap<String, RetainedEntry>) -> RetainedLedger {
-        RetainedLedger { entries, ..RetainedLedger::default() }
+    pub fn with(entries: HashMap<String, RetainedDigestPair>) -> BridgeRetainedDigests {
+        BridgeRetainedDigests { entries, ..BridgeRetainedDigests::default() }
     }
 
-    fn set(&mut self, topic: &str, entry: RetainedEntry) {
+    fn set(&mut self, topic: &str, entry: RetainedDigestPair) {
         let has_room = self.entries.len() < ENTRIES_MAX;
         match self.entries.get_mut(topic) {
             Some(known) if *known == entry => return,
-            Some(_) if entry == RetainedEntry::default() => drop(self.entries.remove(topic)),
+            Some(_) if entry == RetainedDigestPair::default() => drop(self.entries.remove(topic)),
             Some(known) => *known = entry,
-            None if entry == RetainedEntry::default() || !has_room => return,
+            None if entry == RetainedDigestPair::default() || !has_room => return,
             None => drop(self.entries.insert(topic.to_owned(), entry)),
         }
         self.has_changed = true;
@@ -632,7 +650,7 @@ mod tests {
         })
             .into()];
         let ways = (BridgedTopics::outward(&topics), BridgedTopics::inward(&topics));
-        let (mut ledger, near) = (RetainedLedger::default(), Cleared::default());
+        let (mut ledger, near) = (BridgeRetainedDigests::default(), Cleared::default());
         let mut catch_up = RetainedCatchUp::new(&mut ledger, ways, Vec::new(), true, Instant::now());
         for value in [b"old", b"mid"] {
             catch_up.handle_queued_retained(Topic::new("t/b").unwrap(), &near);

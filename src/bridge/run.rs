@@ -13,26 +13,26 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tracing::Instrument;
 
-use self::hub::Batcher;
+use self::hub::WriteBatcher;
 pub use self::lanes::BridgeTask;
-use self::lanes::{LaneFilters, LaneStates};
+use self::lanes::{BridgeConnectProgress, BridgeLaneSubscriptions};
 use super::BridgeContext;
 use super::config::{BridgeConfig, BridgeOptions};
-use super::exchange::{BridgeExchange, CrossConnectionState};
-use super::gate::{GateWindow, OutboundGate};
+use super::exchange::{BridgeProtocolState, BridgeStateAcrossReconnects};
+use super::gate::{BridgeInFlightLimits, BridgeOutboundGate};
 use super::greeting::ConnAckLimits;
-use super::local::{self, LocalError, LocalSession};
+use super::local::{self, BridgeLocalSession, BridgeLocalSessionError};
 use super::memory::{BridgeStateFile, SavedBridgeState};
-use super::relay::{BridgeRelay, LocalLimits, RelayCounts, RelayError};
-use super::remote::{Remote, RemoteError};
-use super::retained::{LocalRetained, RetainedCatchUp, RetainedLedger};
+use super::relay::{BridgeMessageCounts, BridgeRelay, BridgeRelayError, LocalLimits};
+use super::remote::{BridgeSetupError, RemoteBrokerEndpoint};
+use super::retained::{BridgeRetainedDigests, LocalRetained, RetainedCatchUp};
 use super::send_window::BridgeSendWindow;
 use super::state_topic;
 use super::subscriptions::{BridgeSubscribeOptions, RemoteSubscriptions};
-use super::suspects::{DisconnectCause, SuspectedPackets};
+use super::suspects::{DisconnectCause, DisconnectSuspectPackets};
 use super::topics::{BridgedTopics, TopicMapping};
-use super::watchdog::Watchdog;
-use crate::access::lane::{EdgeLane, LaneTopics};
+use super::watchdog::HubSilenceWatchdog;
+use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
 use crate::broker::Capabilities;
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling};
 use crate::codec::{self, DecodeError};
@@ -48,18 +48,18 @@ const UNACCEPTED_MAX: usize = 32 << 20;
 
 /// A bridge's pair of connections for either its urgent or its ordinary topics. It forwards messages on all bridged
 /// topics, because they may have been queued before the list of urgent topics changed.
-struct BridgeLane {
+struct BridgeConnectionPair {
     config: BridgeConfig,
     options: BridgeOptions,
     /// All bridged topics.
     mappings: Vec<TopicMapping>,
     /// The topics, urgent or ordinary, whose new messages take this pair of connections.
-    topics: LaneTopics,
+    topics: PriorityLaneTopics,
     node: BridgeContext,
-    remote: Remote,
+    remote: RemoteBrokerEndpoint,
     /// The client identifier at the other broker.
     client_id: String,
-    local: LocalSession,
+    local: BridgeLocalSession,
     /// A random name that replaces the cluster name in the properties that prevent loops, if both clusters have the
     /// same name.
     own_mark: String,
@@ -71,16 +71,16 @@ struct BridgeLane {
     was_overloaded: bool,
     /// Whether to reconnect soon, to go on looking for a packet that makes the other broker disconnect.
     retries_soon: bool,
-    bridge_state: CrossConnectionState,
+    bridge_state: BridgeStateAcrossReconnects,
     memory: Option<BridgeStateFile>,
-    watchdog: Watchdog,
+    watchdog: HubSilenceWatchdog,
     /// Whether the last attempt has reached the hub.
     was_connected: bool,
 }
 
 /// The reason why the connections of a bridge end.
 #[derive(Debug, thiserror::Error)]
-enum RunError {
+enum BridgeConnectionError {
     #[error("the other broker cannot be reached: {0}")]
     Unreachable(io::Error),
     #[error("the other broker does not answer")]
@@ -110,19 +110,19 @@ enum RunError {
     #[error("the connection of the other lane has ended")]
     OtherLane,
     #[error(transparent)]
-    Local(#[from] LocalError),
+    Local(#[from] BridgeLocalSessionError),
     #[error("the connection to the other broker is lost: {0}")]
     Lost(io::Error),
     #[error(transparent)]
-    Relay(#[from] RelayError),
+    Relay(#[from] BridgeRelayError),
 }
 
-impl RunError {
+impl BridgeConnectionError {
     /// Classifies the error by whether the other broker has closed the connection.
     fn cause(&self) -> DisconnectCause {
         use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
         match self {
-            RunError::Lost(error)
+            BridgeConnectionError::Lost(error)
                 if matches!(
                     error.kind(),
                     BrokenPipe | ConnectionAborted | ConnectionReset | UnexpectedEof
@@ -130,35 +130,36 @@ impl RunError {
             {
                 DisconnectCause::HangUp(None)
             }
-            RunError::Relay(error) if error.is_remote() => match error {
-                RelayError::Disconnected { reason, .. } => DisconnectCause::HangUp(Some(*reason)),
+            BridgeConnectionError::Relay(error) if error.is_remote() => match error {
+                BridgeRelayError::Disconnected { reason, .. } => DisconnectCause::HangUp(Some(*reason)),
                 // Some brokers refuse a message with a reason code that its acknowledgement cannot have.
-                RelayError::Undecodable { .. } => DisconnectCause::HangUp(None),
+                BridgeRelayError::Undecodable { .. } => DisconnectCause::HangUp(None),
             },
             _ => DisconnectCause::Other,
         }
     }
 }
 
-impl BridgeLane {
+impl BridgeConnectionPair {
     /// Creates the lane (pair of connections) for a bridge's non-urgent topics. It reads the password and TLS files.
     fn ordinary(
         config: BridgeConfig,
         options: BridgeOptions,
         node: BridgeContext,
-    ) -> Result<BridgeLane, RemoteError> {
-        let remote = Remote::new(&config, &options)?;
-        Ok(BridgeLane::new(EdgeLane::Ordinary, config, options, node, remote))
+    ) -> Result<BridgeConnectionPair, BridgeSetupError> {
+        let remote = RemoteBrokerEndpoint::new(&config, &options)?;
+        Ok(BridgeConnectionPair::new(EdgePriorityLane::Ordinary, config, options, node, remote))
     }
 
     /// Creates the second lane (pair of connections), for urgent topics. It has no state topics: the ordinary lane
     /// publishes the bridge's state, because it connects last.
-    fn urgent(&self) -> BridgeLane {
+    fn urgent(&self) -> BridgeConnectionPair {
         let (config, node) = (self.config.clone(), self.node.clone());
         let options =
             BridgeOptions { local_state_topic: None, remote_state_topic: None, ..self.options.clone() };
-        let lane = BridgeLane::new(EdgeLane::Urgent, config, options, node, self.remote.clone());
-        BridgeLane {
+        let lane =
+            BridgeConnectionPair::new(EdgePriorityLane::Urgent, config, options, node, self.remote.clone());
+        BridgeConnectionPair {
             client_id: format!("{}-urgent", self.client_id),
             own_mark: self.own_mark.clone(),
             ..lane
@@ -166,18 +167,18 @@ impl BridgeLane {
     }
 
     fn new(
-        lane: EdgeLane,
+        lane: EdgePriorityLane,
         config: BridgeConfig,
         options: BridgeOptions,
         node: BridgeContext,
-        remote: Remote,
-    ) -> BridgeLane {
-        let mut local = LocalSession::new(node.broker.clone(), &config.name, &node.name, lane);
+        remote: RemoteBrokerEndpoint,
+    ) -> BridgeConnectionPair {
+        let mut local = BridgeLocalSession::new(node.broker.clone(), &config.name, &node.name, lane);
         local.state_topic.clone_from(&options.local_state_topic);
         let plain = |name: &str| name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-.".contains(c), "-");
         let default_id = || format!("bridge-{}-{}", config.name, plain(&node.name));
-        BridgeLane {
-            topics: LaneTopics { lane, urgent: Vec::new() },
+        BridgeConnectionPair {
+            topics: PriorityLaneTopics { lane, urgent: Vec::new() },
             mappings: Vec::new(),
             remote,
             client_id: config.client_id.clone().unwrap_or_else(default_id),
@@ -187,13 +188,13 @@ impl BridgeLane {
             is_new: true,
             was_overloaded: false,
             retries_soon: false,
-            bridge_state: CrossConnectionState {
+            bridge_state: BridgeStateAcrossReconnects {
                 subscriptions: RemoteSubscriptions::new(Vec::new(), Default::default()),
-                ledger: RetainedLedger::default(),
-                suspects: SuspectedPackets::default(),
+                ledger: BridgeRetainedDigests::default(),
+                suspects: DisconnectSuspectPackets::default(),
             },
             memory: None,
-            watchdog: Watchdog::default(),
+            watchdog: HubSilenceWatchdog::default(),
             was_connected: false,
             config,
             options,
@@ -202,13 +203,18 @@ impl BridgeLane {
     }
 
     /// Returns this bridge's local session for its urgent or its ordinary topics.
-    fn session(&self, lane: EdgeLane) -> LocalSession {
-        LocalSession::new(self.node.broker.clone(), &self.config.name, &self.node.name, lane)
+    fn session(&self, lane: EdgePriorityLane) -> BridgeLocalSession {
+        BridgeLocalSession::new(self.node.broker.clone(), &self.config.name, &self.node.name, lane)
     }
 
     /// Subscribes the local session and loads the state file, dropping what no longer fits the configuration. `own` has
     /// the filters of this lane (urgent or ordinary), and `other` those of the other lane.
-    async fn prepare(&mut self, own: &LaneFilters, other: &LaneFilters, dir: Option<Arc<DataDir>>) {
+    async fn prepare(
+        &mut self,
+        own: &BridgeLaneSubscriptions,
+        other: &BridgeLaneSubscriptions,
+        dir: Option<Arc<DataDir>>,
+    ) {
         self.local.filters.clone_from(&own.outward);
         let (name, outward) = (&self.config.name, BridgedTopics::outward(&self.mappings));
         let prepared = self.local.prepare(|topic| outward.qos(topic).is_some()).await;
@@ -220,8 +226,10 @@ impl BridgeLane {
         self.clean_up().await;
         if dropped > 0 {
             let dropped = dropped as u64;
-            self.node
-                .count(name, RelayCounts { unmatched: dropped, lost: dropped, ..RelayCounts::default() });
+            self.node.count(
+                name,
+                BridgeMessageCounts { unmatched: dropped, lost: dropped, ..BridgeMessageCounts::default() },
+            );
             tracing::warn!(
                 bridge = name,
                 messages = dropped,
@@ -238,7 +246,7 @@ impl BridgeLane {
         // A node that has lost the session may have lost its retained messages, too. The saved digests are then
         // discarded, or the bridge would delete those messages at the other broker.
         self.bridge_state.ledger =
-            RetainedLedger::with(if was_present { saved.retained } else { Default::default() });
+            BridgeRetainedDigests::with(if was_present { saved.retained } else { Default::default() });
         self.bridge_state.ledger.has_changed = !was_present;
         // Without a state file, it is unknown whether the urgent or the ordinary session had a filter before. So each
         // session unsubscribes from the filters of the other.
@@ -269,8 +277,8 @@ impl BridgeLane {
     async fn connect(
         &mut self,
         uplink: Option<&mut Uplink>,
-        states: LaneStates,
-    ) -> Result<(PacketStream, ConnAckLimits), RunError> {
+        states: BridgeConnectProgress,
+    ) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
         match uplink {
             Some(uplink) => self.connect_hub(uplink, states).await,
             None => self.connect_remote().await,
@@ -283,8 +291,8 @@ impl BridgeLane {
         &mut self,
         (mut remote, accepted): (PacketStream, ConnAckLimits),
         uplink: Option<&mut Uplink>,
-        states: &watch::Sender<LaneStates>,
-    ) -> Result<(), RunError> {
+        states: &watch::Sender<BridgeConnectProgress>,
+    ) -> Result<(), BridgeConnectionError> {
         self.bridge_state.subscriptions.keeps_former = !states.borrow().may_unsubscribe(self.topics.lane);
         self.is_new = false;
         let (mut local, _) = self.local.connect(accepted.receive_maximum).await?;
@@ -298,7 +306,7 @@ impl BridgeLane {
         let keep_alive = accepted.keep_alive;
         let mut exchange = self.begin_exchange(accepted).await;
         // The connection for ordinary topics opens after the one for urgent topics, so the whole bridge is up now.
-        if self.topics.lane == EdgeLane::Ordinary {
+        if self.topics.lane == EdgePriorityLane::Ordinary {
             self.node.metrics.up.with_label_values(&[&self.config.name]).set(1);
             tracing::info!(bridge = self.config.name, address = self.config.address, "bridge connected");
         }
@@ -309,14 +317,16 @@ impl BridgeLane {
             .instrument(span)
             .await;
         drop(remote);
-        let (ended, cause) =
-            (clock::now(), result.as_ref().err().map_or(DisconnectCause::Other, RunError::cause));
+        let (ended, cause) = (
+            clock::now(),
+            result.as_ref().err().map_or(DisconnectCause::Other, BridgeConnectionError::cause),
+        );
         self.node.count(&self.config.name, exchange.relay.counts);
         self.was_overloaded = cause.is_overload() || exchange.outward.is_throttled(ended);
         local.output.extend_from_slice(&exchange.take_for_local(ended));
         local::close(local).await;
         if exchange.relay.peer().is_hub {
-            self.bridge_state.ledger = RetainedLedger::default();
+            self.bridge_state.ledger = BridgeRetainedDigests::default();
         } else {
             self.retries_soon = exchange.handle_break(cause, &mut self.bridge_state, &self.local, ended);
         }
@@ -324,7 +334,7 @@ impl BridgeLane {
         result
     }
 
-    async fn begin_exchange(&mut self, accepted: ConnAckLimits) -> BridgeExchange {
+    async fn begin_exchange(&mut self, accepted: ConnAckLimits) -> BridgeProtocolState {
         let ConnAckLimits { mut peer, session_present, has_identifiers, .. } = accepted;
         // The bridge applies this node's limits itself. Otherwise the node would close the local connection on a
         // message, and that message would come again after each reconnect.
@@ -360,16 +370,16 @@ impl BridgeLane {
         }
         let to_local =
             BridgeSendWindow::new(limits.session.receive_maximum.get().into(), random(), clock::now());
-        let gate = OutboundGate::new(
+        let gate = BridgeOutboundGate::new(
             peer.version,
-            GateWindow { messages: peer.window, bytes: limits.session.max_inflight_bytes() },
+            BridgeInFlightLimits { messages: peer.window, bytes: limits.session.max_inflight_bytes() },
             clock::now(),
         );
         let cluster = match peer.cluster.take_if(|name| *name == self.node.cluster) {
             Some(_) => self.own_mark.clone(),
             None => self.node.cluster.clone(),
         };
-        BridgeExchange::new(
+        BridgeProtocolState::new(
             BridgeRelay::new(outward, inward, cluster, peer, here),
             (to_remote, to_local),
             gate,
@@ -384,18 +394,18 @@ impl BridgeLane {
     /// needed.
     async fn relay(
         &mut self,
-        exchange: &mut BridgeExchange,
+        exchange: &mut BridgeProtocolState,
         remote: &mut PacketStream,
         local: &mut PacketStream,
         keep_alive: Duration,
         mut uplink: Option<&mut Uplink>,
-        states: &watch::Sender<LaneStates>,
-    ) -> Result<(), RunError> {
+        states: &watch::Sender<BridgeConnectProgress>,
+    ) -> Result<(), BridgeConnectionError> {
         let (mut changes, mut was_unused) = (states.subscribe(), false);
         let mut heard = clock::now();
         let mut pings = tokio::time::interval(keep_alive);
         pings.tick().await;
-        let mut batcher = exchange.relay.peer().is_hub.then(|| Batcher::new(heard));
+        let mut batcher = exchange.relay.peer().is_hub.then(|| WriteBatcher::new(heard));
         let waiting_max = if batcher.is_some() { hub::WAITING_MAX } else { BACKLOG_MAX };
         if let Some(uplink) = &mut uplink {
             remote.output.extend_from_slice(&uplink.report(self.waiting(), true));
@@ -408,11 +418,11 @@ impl BridgeLane {
         self.read_remote(exchange, remote)?;
         loop {
             self.keep_in_step(states)?;
-            while let Some(frame) = local.next_frame().map_err(LocalError::Lost)? {
+            while let Some(frame) = local.next_frame().map_err(BridgeLocalSessionError::Lost)? {
                 exchange.handle_local(&frame, &mut self.bridge_state, &self.local, clock::now())?;
             }
             if batcher.is_some() {
-                exchange.gate.room = Batcher::room(remote.output.len());
+                exchange.gate.room = WriteBatcher::room(remote.output.len());
             }
             let due = exchange.poll(&mut self.bridge_state, &self.local, clock::now());
             let write_due =
@@ -422,33 +432,33 @@ impl BridgeLane {
             let deadline = self.watchdog.poll(unanswered, clock::now());
             if deadline.is_some_and(|deadline| deadline <= clock::now()) {
                 self.watchdog.handle_verdict(clock::now());
-                return Err(RunError::Silent);
+                return Err(BridgeConnectionError::Silent);
             }
             let due = due.into_iter().chain(deadline).chain(write_due).chain(held_until).min();
             if held_until.is_none() {
                 remote.output.extend_from_slice(&std::mem::take(&mut exchange.gate.to_remote));
             }
             local.output.extend_from_slice(&exchange.take_for_local(clock::now()));
-            was_unused &= exchange.relay.counts == RelayCounts::default();
+            was_unused &= exchange.relay.counts == BridgeMessageCounts::default();
             self.node.count(&self.config.name, std::mem::take(&mut exchange.relay.counts));
             let read_remote = local.output.len() < BACKLOG_MAX && exchange.inward.bytes() < UNACCEPTED_MAX;
             let read_local = remote.output.len() + exchange.gate.waiting_bytes() < waiting_max;
             let heard_before = heard;
             tokio::select! {
-                progress = remote.progress(read_remote) => if progress.map_err(RunError::Lost)? == StreamProgress::Read {
+                progress = remote.progress(read_remote) => if progress.map_err(BridgeConnectionError::Lost)? == StreamProgress::Read {
                     heard = clock::now();
                     self.read_remote(exchange, remote)?;
-                } else if batcher.is_some() && remote.output.len() > Batcher::room(0) {
+                } else if batcher.is_some() && remote.output.len() > WriteBatcher::room(0) {
                     // Progress in writing counts as a sign of life: a large message may take minutes, and the kernel
                     // accepts more bytes only as earlier ones reach the hub.
                     heard = clock::now();
                 },
-                progress = local.progress(read_local) => drop(progress.map_err(LocalError::Lost)?),
+                progress = local.progress(read_local) => drop(progress.map_err(BridgeLocalSessionError::Lost)?),
                 () = tokio::time::sleep_until(due.unwrap_or(heard).into()), if due.is_some() => {}
                 _ = changes.changed() => {}
                 _ = pings.tick() => {
                     if read_remote && clock::since(heard) > keep_alive * 3 / 2 {
-                        return Err(RunError::Silent);
+                        return Err(BridgeConnectionError::Silent);
                     }
                     let is_unused = self.is_unused(exchange);
                     if std::mem::replace(&mut was_unused, is_unused) && is_unused {
@@ -478,20 +488,23 @@ impl BridgeLane {
 
     /// Coordinates the bridge's urgent and ordinary connections (lanes). Publishes whether this lane has subscribed,
     /// and ends its former subscriptions once the other lane has. Fails if the other lane has ended.
-    fn keep_in_step(&mut self, states: &watch::Sender<LaneStates>) -> Result<(), RunError> {
+    fn keep_in_step(
+        &mut self,
+        states: &watch::Sender<BridgeConnectProgress>,
+    ) -> Result<(), BridgeConnectionError> {
         let (lane, subscriptions) = (self.topics.lane, &mut self.bridge_state.subscriptions);
         states.send_if_modified(|states| states.note_granted(lane, subscriptions.are_granted()));
         let states = *states.borrow();
         if states.may_unsubscribe(lane) && std::mem::take(&mut subscriptions.keeps_former) {
             subscriptions.unsubscribe_former();
         }
-        if states.has_ended { Err(RunError::OtherLane) } else { Ok(()) }
+        if states.has_ended { Err(BridgeConnectionError::OtherLane) } else { Ok(()) }
     }
 
     /// Returns whether these connections are for urgent topics, no topic is urgent any more, and no message is known to
     /// wait on either side.
-    fn is_unused(&self, exchange: &BridgeExchange) -> bool {
-        self.topics.lane == EdgeLane::Urgent
+    fn is_unused(&self, exchange: &BridgeProtocolState) -> bool {
+        self.topics.lane == EdgePriorityLane::Urgent
             && self.topics.urgent.is_empty()
             && self.bridge_state.subscriptions.known.is_empty()
             && exchange.gate.is_ping_answered()
@@ -501,16 +514,16 @@ impl BridgeLane {
 
     /// Returns the number of messages in the bridge's urgent and ordinary sessions on this node.
     fn waiting(&self) -> usize {
-        EdgeLane::BOTH.into_iter().map(|lane| self.session(lane).backlog()).sum()
+        EdgePriorityLane::BOTH.into_iter().map(|lane| self.session(lane).backlog()).sum()
     }
 
     /// Handles the packets that have come from the other broker. A message that cannot be read is skipped, because it
     /// would come again on each connection.
     fn read_remote(
         &mut self,
-        exchange: &mut BridgeExchange,
+        exchange: &mut BridgeProtocolState,
         remote: &mut PacketStream,
-    ) -> Result<(), RunError> {
+    ) -> Result<(), BridgeConnectionError> {
         loop {
             match remote.next_frame() {
                 Ok(None) => return Ok(()),
@@ -532,7 +545,7 @@ impl BridgeLane {
                         }
                         remote.skip(len);
                     }
-                    _ => return Err(RunError::Lost(error)),
+                    _ => return Err(BridgeConnectionError::Lost(error)),
                 },
             }
         }

@@ -42,12 +42,12 @@ pub struct BridgeSendWindow {
     capacity: usize,
     /// The messages that the target has answered and that must be sent again. `sent` has the messages in flight, and
     /// `waiting` those still to send, oldest first.
-    refused: Vec<Unfinished>,
-    sent: VecDeque<Unfinished>,
-    waiting: VecDeque<Unfinished>,
+    refused: Vec<UnackedBridgeMessage>,
+    sent: VecDeque<UnackedBridgeMessage>,
+    waiting: VecDeque<UnackedBridgeMessage>,
     /// Messages that the [gate](super::gate) postpones because the other broker disconnects on them. They block no
     /// others.
-    held: Vec<Unfinished>,
+    held: Vec<UnackedBridgeMessage>,
     /// The packet identifiers of all messages in the window. `bytes` is the total size of these messages.
     ids: HashSet<PacketId>,
     bytes: usize,
@@ -61,7 +61,7 @@ pub struct BridgeSendWindow {
     pub output: Vec<u8>,
 }
 
-struct Unfinished {
+struct UnackedBridgeMessage {
     /// The sequence number by which refused messages are put back in order.
     number: u64,
     id: PacketId,
@@ -215,7 +215,8 @@ impl BridgeSendWindow {
         }
         (self.numbered, self.bytes) = (self.numbered + 1, self.bytes + frame.len());
         let (number, frame) = (self.numbered, frame.to_vec());
-        let message = Unfinished { number, id, qos, frame, refusal: None, refusals: 0, is_overtaken: false };
+        let message =
+            UnackedBridgeMessage { number, id, qos, frame, refusal: None, refusals: 0, is_overtaken: false };
         self.waiting.push_back(message);
         self.poll(now);
     }
@@ -235,23 +236,23 @@ impl BridgeSendWindow {
         self.output.extend_from_slice(frame);
     }
 
-    fn take_sent(&mut self, id: PacketId) -> Option<Unfinished> {
+    fn take_sent(&mut self, id: PacketId) -> Option<UnackedBridgeMessage> {
         match self.sent.iter().position(|message| message.id == id) {
             Some(at) => self.sent.remove(at),
             None => self.held.extract_if(.., |message| message.id == id).next(),
         }
     }
 
-    fn handle_accepted(&mut self, message: Unfinished) -> AckVerdict {
+    fn handle_accepted(&mut self, message: UnackedBridgeMessage) -> AckVerdict {
         self.pauses = 0;
-        let is_earlier = |other: &Unfinished| other.number < message.number;
+        let is_earlier = |other: &UnackedBridgeMessage| other.number < message.number;
         let mut has_left_its_place = false;
         for earlier in self.refused.iter_mut().filter(|other| is_earlier(other)) {
             earlier.is_overtaken = earlier.refusal.is_some_and(|reason| reason != ReasonCode::QuotaExceeded);
             has_left_its_place |= earlier.refusal == Some(ReasonCode::QuotaExceeded);
         }
         if has_left_its_place && message.qos == QoS::AtLeastOnce {
-            self.refused.push(Unfinished { refusal: None, ..message });
+            self.refused.push(UnackedBridgeMessage { refusal: None, ..message });
             return AckVerdict::Kept { is_news: false };
         }
         supersede(self.refused.iter_mut().filter(|other| is_earlier(other)), &message.frame);
@@ -259,7 +260,7 @@ impl BridgeSendWindow {
         AckVerdict::Accepted
     }
 
-    fn keep(&mut self, message: Unfinished, reason: ReasonCode, now: Instant) -> AckVerdict {
+    fn keep(&mut self, message: UnackedBridgeMessage, reason: ReasonCode, now: Instant) -> AckVerdict {
         let is_first = self.refused.is_empty();
         let is_news = is_first && message.refusals == 0 && !self.is_throttled(now);
         if is_first {
@@ -270,11 +271,11 @@ impl BridgeSendWindow {
             self.throttle(now);
         }
         let refusals = message.refusals.saturating_add(1);
-        self.refused.push(Unfinished { refusal: Some(reason), refusals, ..message });
+        self.refused.push(UnackedBridgeMessage { refusal: Some(reason), refusals, ..message });
         AckVerdict::Kept { is_news }
     }
 
-    fn finish(&mut self, message: &Unfinished) {
+    fn finish(&mut self, message: &UnackedBridgeMessage) {
         self.ids.remove(&message.id);
         self.bytes -= message.frame.len();
     }
@@ -282,7 +283,7 @@ impl BridgeSendWindow {
 
 /// If `newer` is a retained PUBLISH, clears the retain flag of the `earlier` messages on its topic, so that resending
 /// them cannot overwrite it.
-fn supersede<'a>(earlier: impl Iterator<Item = &'a mut Unfinished>, newer: &[u8]) {
+fn supersede<'a>(earlier: impl Iterator<Item = &'a mut UnackedBridgeMessage>, newer: &[u8]) {
     if codec::is_publish(newer) && newer[0] & RETAIN != 0 {
         let topic = topic_of(newer);
         for message in earlier.filter(|it| it.frame[0] & RETAIN != 0 && topic_of(&it.frame) == topic) {

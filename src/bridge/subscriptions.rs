@@ -41,7 +41,7 @@ pub struct RemoteSubscriptions {
     guessed: HashSet<String>,
     guessed_since: Option<Instant>,
     options: BridgeSubscribeOptions,
-    pending: HashMap<PacketId, RequestPurpose>,
+    pending: HashMap<PacketId, SubscriptionRequestPurpose>,
     last_id: u16,
     /// Packets for the other broker.
     pub to_remote: Vec<u8>,
@@ -61,7 +61,7 @@ pub struct BridgeSubscribeOptions {
 
 /// The purpose of a SUBSCRIBE or UNSUBSCRIBE that the bridge sends to the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RequestPurpose {
+pub enum SubscriptionRequestPurpose {
     /// Subscribes to a configured filter.
     Configured,
     /// Subscribes to one topic for a moment, to get its retained message.
@@ -101,7 +101,7 @@ impl RemoteSubscriptions {
         self.pending.clear();
         self.to_remote.clear();
         for (filter, qos) in self.configured.clone() {
-            self.subscribe(&filter, qos, RequestPurpose::Configured);
+            self.subscribe(&filter, qos, SubscriptionRequestPurpose::Configured);
         }
         if !session_present {
             self.known = self.configured.iter().map(|(filter, _)| filter.clone()).collect();
@@ -122,7 +122,7 @@ impl RemoteSubscriptions {
     pub fn are_granted(&self) -> Option<bool> {
         self.pending
             .values()
-            .all(|request| *request != RequestPurpose::Configured)
+            .all(|request| *request != SubscriptionRequestPurpose::Configured)
             .then_some(!self.has_refusal)
     }
 
@@ -141,14 +141,15 @@ impl RemoteSubscriptions {
         id: PacketId,
         filter: &str,
         reason: Option<ReasonCode>,
-    ) -> Option<RequestPurpose> {
+    ) -> Option<SubscriptionRequestPurpose> {
         let request = self.pending.remove(&id)?;
-        self.has_refusal |= request == RequestPurpose::Configured && reason.is_none_or(ReasonCode::is_error);
-        if request == RequestPurpose::Probe {
+        self.has_refusal |=
+            request == SubscriptionRequestPurpose::Configured && reason.is_none_or(ReasonCode::is_error);
+        if request == SubscriptionRequestPurpose::Probe {
             // A late UNSUBACK for an earlier subscription to this topic may have removed the filter from `known`.
             self.known.insert(filter.to_owned());
         }
-        if request == RequestPurpose::Removal && reason.is_some_and(|reason| !reason.is_error()) {
+        if request == SubscriptionRequestPurpose::Removal && reason.is_some_and(|reason| !reason.is_error()) {
             // The UNSUBACK of 3.1.1 does not say whether there was a subscription.
             let has_said =
                 self.options.version == ProtocolVersion::V500 && reason == Some(ReasonCode::Success);
@@ -164,7 +165,7 @@ impl RemoteSubscriptions {
     /// Asks for the retained message of a topic.
     pub fn begin_probe(&mut self, topic: &str, qos: QoS) {
         let configured = self.configured.iter().rev().find(|(filter, _)| filter == topic);
-        self.subscribe(topic, configured.map_or(qos, |(_, qos)| *qos), RequestPurpose::Probe);
+        self.subscribe(topic, configured.map_or(qos, |(_, qos)| *qos), SubscriptionRequestPurpose::Probe);
     }
 
     /// Ends the temporary subscription that `begin_probe` has made, unless `topic` is also a configured filter.
@@ -205,21 +206,21 @@ impl RemoteSubscriptions {
         self.configured.iter().any(|(configured, _)| configured == filter)
     }
 
-    fn subscribe(&mut self, filter: &str, qos: QoS, request: RequestPurpose) {
+    fn subscribe(&mut self, filter: &str, qos: QoS, request: SubscriptionRequestPurpose) {
         self.known.insert(filter.to_owned());
         let packet_id = self.begin(request);
         self.to_remote.extend(subscribe(packet_id, filter, qos, self.options));
     }
 
     fn unsubscribe(&mut self, filter: &str) {
-        let packet_id = self.begin(RequestPurpose::Removal);
+        let packet_id = self.begin(SubscriptionRequestPurpose::Removal);
         let packet = Unsubscribe { packet_id, filters: vec![filter], properties: Properties::NONE };
         self.to_remote.extend(encoded(&Packet::Unsubscribe(packet), self.options.version));
     }
 
     /// Registers a request, and returns its packet identifier. These count down, to avoid those of messages, which
     /// count up.
-    fn begin(&mut self, request: RequestPurpose) -> PacketId {
+    fn begin(&mut self, request: SubscriptionRequestPurpose) -> PacketId {
         let packet_id = PacketId::new(self.last_id.wrapping_sub(1)).unwrap_or(PacketId::MAX);
         self.last_id = packet_id.get();
         self.pending.insert(packet_id, request);

@@ -17,11 +17,11 @@
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
-use super::gate::PacketSummary;
+use super::gate::OutboundPacketSummary;
 use crate::backoff::Backoff;
 use crate::codec::packet::ReasonCode;
 use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::suspicion::Suspicion;
+use crate::suspicion::ItemFailureCount;
 
 /// If more messages than this fail and none is accepted, the bridge blames the other broker and keeps them all. If at
 /// most this many failing messages fill the in-flight window, no further message can be tried, so the bridge drops the
@@ -45,8 +45,8 @@ const STRIPPED_FOR: Duration = Duration::from_secs(3600);
 const ENTRIES_MAX: usize = 65_536;
 
 /// The packets that are suspected of making the other broker disconnect. They are remembered across reconnects.
-pub struct SuspectedPackets {
-    stages: HashMap<u64, SuspectStage>,
+pub struct DisconnectSuspectPackets {
+    stages: HashMap<u64, SuspectPacketStage>,
     /// The packets without an answer when the last connection ended.
     unanswered: HashSet<u64>,
     /// The topics that the other broker accepts only without the retain flag, and until when that is assumed.
@@ -58,9 +58,9 @@ pub struct SuspectedPackets {
     holds_messages: bool,
 }
 
-impl Default for SuspectedPackets {
-    fn default() -> SuspectedPackets {
-        SuspectedPackets {
+impl Default for DisconnectSuspectPackets {
+    fn default() -> DisconnectSuspectPackets {
+        DisconnectSuspectPackets {
             stages: HashMap::new(),
             unanswered: HashSet::new(),
             stripped: ExpiringMap::new(ENTRIES_MAX, WhenFull::ReplaceEarliest),
@@ -72,17 +72,17 @@ impl Default for SuspectedPackets {
 }
 
 #[derive(Clone, Copy)]
-enum SuspectStage {
-    Tried { hang_ups: Suspicion, needed: u32, took: Duration },
+enum SuspectPacketStage {
+    Tried { hang_ups: ItemFailureCount, needed: u32, took: Duration },
     Stripped,
-    Held { until: Instant, hang_ups: Suspicion, is_message: bool },
+    Held { until: Instant, hang_ups: ItemFailureCount, is_message: bool },
     Last,
     SetAside,
 }
 
 /// How to send a packet, depending on whether it is suspected of making the other broker disconnect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RetryPlan {
+pub enum SuspectPacketSendPlan {
     /// The packet is sent normally, together with others.
     Pass,
     /// The packet is sent with no other packet in flight, to see whether it causes a disconnect.
@@ -97,13 +97,13 @@ pub enum RetryPlan {
 }
 
 /// What the bridge was waiting for when its connection to the other broker ended.
-pub enum StateAtDisconnect<'a> {
+pub enum PendingAtDisconnect<'a> {
     /// The packets with these keys had no answer, oldest first.
     Unanswered(Vec<u64>),
     /// The connection broke while pings were testing it, before this suspected packet was sent.
-    InConnectionTest(&'a PacketSummary),
+    InConnectionTest(&'a OutboundPacketSummary),
     /// This suspected packet was the only one in flight, and had been sent this long before.
-    InTrial(&'a PacketSummary, Duration),
+    InTrial(&'a OutboundPacketSummary, Duration),
 }
 
 /// The way in which a connection has ended.
@@ -115,50 +115,52 @@ pub enum DisconnectCause {
     Other,
 }
 
-impl SuspectedPackets {
+impl DisconnectSuspectPackets {
     /// Returns whether to send a packet normally, send it alone, postpone it or drop it.
-    pub fn plan(&self, subject: &PacketSummary, now: Instant) -> RetryPlan {
+    pub fn plan(&self, subject: &OutboundPacketSummary, now: Instant) -> SuspectPacketSendPlan {
         match self.stages.get(&subject.key) {
-            None => RetryPlan::Pass,
-            Some(SuspectStage::Tried { hang_ups, took, .. }) if hang_ups.failures() % ROUND == ROUND - 1 => {
-                RetryPlan::Alone {
+            None => SuspectPacketSendPlan::Pass,
+            Some(SuspectPacketStage::Tried { hang_ups, took, .. })
+                if hang_ups.failures() % ROUND == ROUND - 1 =>
+            {
+                SuspectPacketSendPlan::Alone {
                     connection_test: Some(
                         (*took * CONNECTION_TEST_FACTOR).clamp(CONNECTION_TEST.0, CONNECTION_TEST.1),
                     ),
                 }
             }
-            Some(SuspectStage::Held { until, .. }) if now < *until => RetryPlan::Hold,
-            Some(SuspectStage::SetAside) => RetryPlan::SetAside,
-            Some(_) => RetryPlan::Alone { connection_test: None },
+            Some(SuspectPacketStage::Held { until, .. }) if now < *until => SuspectPacketSendPlan::Hold,
+            Some(SuspectPacketStage::SetAside) => SuspectPacketSendPlan::SetAside,
+            Some(_) => SuspectPacketSendPlan::Alone { connection_test: None },
         }
     }
 
     /// Returns whether a message is sent without its retain flag.
-    pub fn strips_retain(&self, subject: &PacketSummary, now: Instant) -> bool {
+    pub fn strips_retain(&self, subject: &OutboundPacketSummary, now: Instant) -> bool {
         subject.retained.is_some()
-            && (matches!(self.stages.get(&subject.key), Some(SuspectStage::Stripped))
+            && (matches!(self.stages.get(&subject.key), Some(SuspectPacketStage::Stripped))
                 || self.stripped.get(&subject.name, now).is_some()
                 || self.all_stripped > Some(now))
     }
 
     /// Stops suspecting a packet that the other broker has answered. An accepted message also shows that this broker
     /// works, so postponed messages get their last try.
-    pub fn handle_answer(&mut self, subject: &PacketSummary, is_accepted: bool, now: Instant) {
+    pub fn handle_answer(&mut self, subject: &OutboundPacketSummary, is_accepted: bool, now: Instant) {
         self.unanswered.remove(&subject.key);
         let stage = self.stages.remove(&subject.key);
         if !is_accepted || subject.qos.is_none() {
             return;
         }
         self.has_accepted_retained |= subject.retained.is_some() && !subject.is_stripped;
-        if matches!(stage, Some(SuspectStage::Stripped)) {
+        if matches!(stage, Some(SuspectPacketStage::Stripped)) {
             self.strip(&subject.name, now);
         }
         if std::mem::take(&mut self.holds_messages) {
             let held = self
                 .stages
                 .values_mut()
-                .filter(|it| matches!(it, SuspectStage::Held { is_message: true, .. }));
-            held.for_each(|stage| *stage = SuspectStage::Last);
+                .filter(|it| matches!(it, SuspectPacketStage::Held { is_message: true, .. }));
+            held.for_each(|stage| *stage = SuspectPacketStage::Last);
         }
     }
 
@@ -171,26 +173,27 @@ impl SuspectedPackets {
     /// reconnect soon to find out.
     pub fn handle_break(
         &mut self,
-        state: StateAtDisconnect<'_>,
+        state: PendingAtDisconnect<'_>,
         cause: DisconnectCause,
         now: Instant,
     ) -> bool {
         match (state, cause) {
-            (StateAtDisconnect::InConnectionTest(subject), _) => {
-                if let Some(SuspectStage::Tried { hang_ups, needed, .. }) = self.stages.get_mut(&subject.key)
+            (PendingAtDisconnect::InConnectionTest(subject), _) => {
+                if let Some(SuspectPacketStage::Tried { hang_ups, needed, .. }) =
+                    self.stages.get_mut(&subject.key)
                 {
                     (*hang_ups, *needed) =
-                        (Suspicion::default(), DISCONNECTS_TO_BLAME.1.min(*needed + ROUND));
+                        (ItemFailureCount::default(), DISCONNECTS_TO_BLAME.1.min(*needed + ROUND));
                 }
                 false
             }
-            (StateAtDisconnect::InTrial(subject, took), DisconnectCause::HangUp(reason))
+            (PendingAtDisconnect::InTrial(subject, took), DisconnectCause::HangUp(reason))
                 if may_blame_packet(reason) =>
             {
                 self.handle_hang_up(subject, took, reason, now);
                 true
             }
-            (StateAtDisconnect::Unanswered(keys), DisconnectCause::HangUp(reason))
+            (PendingAtDisconnect::Unanswered(keys), DisconnectCause::HangUp(reason))
                 if may_blame_packet(reason) =>
             {
                 let Some(oldest) = keys.first() else { return false };
@@ -209,8 +212,8 @@ impl SuspectedPackets {
             self.stages.clear();
         }
         for key in keys.iter().take(ENTRIES_MAX) {
-            let untried = SuspectStage::Tried {
-                hang_ups: Suspicion::default(),
+            let untried = SuspectPacketStage::Tried {
+                hang_ups: ItemFailureCount::default(),
                 needed: DISCONNECTS_TO_BLAME.0,
                 took: Duration::ZERO,
             };
@@ -220,7 +223,7 @@ impl SuspectedPackets {
 
     fn handle_hang_up(
         &mut self,
-        subject: &PacketSummary,
+        subject: &OutboundPacketSummary,
         took: Duration,
         reason: Option<ReasonCode>,
         now: Instant,
@@ -228,25 +231,25 @@ impl SuspectedPackets {
         let Some(stage) = self.stages.get_mut(&subject.key) else { return };
         let is_message = subject.qos.is_some();
         let has_flag = subject.retained.is_some() && !subject.is_stripped;
-        let held = |mut hang_ups: Suspicion| SuspectStage::Held {
+        let held = |mut hang_ups: ItemFailureCount| SuspectPacketStage::Held {
             until: now + hang_ups.handle_failure(0, PAUSE),
             hang_ups,
             is_message,
         };
         *stage = match *stage {
             // A reason code comes from the broker and not from a network fault, so it needs no further tests.
-            _ if has_flag && reason == Some(ReasonCode::RetainNotSupported) => SuspectStage::Stripped,
-            _ if is_message && reason.is_some_and(blames_message) => SuspectStage::SetAside,
-            SuspectStage::Tried { mut hang_ups, needed, .. } => {
+            _ if has_flag && reason == Some(ReasonCode::RetainNotSupported) => SuspectPacketStage::Stripped,
+            _ if is_message && reason.is_some_and(blames_message) => SuspectPacketStage::SetAside,
+            SuspectPacketStage::Tried { mut hang_ups, needed, .. } => {
                 match hang_ups.handle_failure(needed - 1, PAUSE) {
-                    Duration::ZERO => SuspectStage::Tried { hang_ups, needed, took },
-                    _ if has_flag => SuspectStage::Stripped,
-                    _ => held(Suspicion::default()),
+                    Duration::ZERO => SuspectPacketStage::Tried { hang_ups, needed, took },
+                    _ if has_flag => SuspectPacketStage::Stripped,
+                    _ => held(ItemFailureCount::default()),
                 }
             }
-            SuspectStage::Stripped => held(Suspicion::default()),
-            SuspectStage::Held { hang_ups, .. } => held(hang_ups),
-            SuspectStage::Last | SuspectStage::SetAside => SuspectStage::SetAside,
+            SuspectPacketStage::Stripped => held(ItemFailureCount::default()),
+            SuspectPacketStage::Held { hang_ups, .. } => held(hang_ups),
+            SuspectPacketStage::Last | SuspectPacketStage::SetAside => SuspectPacketStage::SetAside,
         };
         self.holds_messages |= is_message;
     }

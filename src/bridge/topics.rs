@@ -1,7 +1,7 @@
 //! Translates topics between the two sides of a bridge.
 
 use super::config::{BridgeTopic, RenamedTopic};
-use crate::access::lane::LaneTopics;
+use crate::access::lane::PriorityLaneTopics;
 use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
 
@@ -11,8 +11,8 @@ const SPECIAL_LEVELS: [&str; 6] = ["$SYS", "$CONTROL", "$delayed", "$sparkplug",
 /// Topics that cross the bridge. One side's prefix is replaced by the other's.
 #[derive(Clone, Debug)]
 pub struct TopicMapping {
-    pub local: MappedSide,
-    pub remote: MappedSide,
+    pub local: TopicMappingSide,
+    pub remote: TopicMappingSide,
     /// Whether messages of this side go to the other.
     pub out: bool,
     /// Whether messages of the other side come to this one.
@@ -22,7 +22,7 @@ pub struct TopicMapping {
 
 /// The topics of a mapping on one side.
 #[derive(Clone, Debug)]
-pub struct MappedSide {
+pub struct TopicMappingSide {
     /// The whole filter, with the prefix.
     pub filter: String,
     prefix: String,
@@ -34,33 +34,33 @@ pub struct BridgedTopics {
     rules: Vec<TopicRenameRule>,
     is_outward: bool,
     /// Restricts the rules to the urgent or the ordinary topics. `rename` returns `None` for the others.
-    lane: LaneTopics,
+    lane: PriorityLaneTopics,
 }
 
 #[derive(Clone)]
 struct TopicRenameRule {
     qos: QoS,
-    from: RuleSide,
-    to: RuleSide,
+    from: TopicRenameSide,
+    to: TopicRenameSide,
 }
 
 #[derive(Clone)]
-struct RuleSide {
+struct TopicRenameSide {
     filter: TopicFilter,
     prefix: String,
 }
 
 impl From<&BridgeTopic> for TopicMapping {
     fn from(topic: &BridgeTopic) -> TopicMapping {
-        let local = MappedSide { filter: topic.local(), prefix: topic.local_prefix.clone() };
-        let remote = MappedSide { filter: topic.remote(), prefix: topic.remote_prefix.clone() };
+        let local = TopicMappingSide { filter: topic.local(), prefix: topic.local_prefix.clone() };
+        let remote = TopicMappingSide { filter: topic.remote(), prefix: topic.remote_prefix.clone() };
         TopicMapping { local, remote, out: topic.out, into: topic.into, qos: topic.qos }
     }
 }
 
 impl From<&RenamedTopic> for TopicMapping {
     fn from(topic: &RenamedTopic) -> TopicMapping {
-        let side = |name: &String| MappedSide { filter: name.clone(), prefix: name.clone() };
+        let side = |name: &String| TopicMappingSide { filter: name.clone(), prefix: name.clone() };
         TopicMapping {
             local: side(&topic.local),
             remote: side(&topic.remote),
@@ -78,7 +78,7 @@ impl BridgedTopics {
             .iter()
             .filter(|it| it.out)
             .filter_map(|it| TopicRenameRule::new(it.qos, &it.local, &it.remote));
-        BridgedTopics { rules: rules.collect(), is_outward: true, lane: LaneTopics::default() }
+        BridgedTopics { rules: rules.collect(), is_outward: true, lane: PriorityLaneTopics::default() }
     }
 
     /// Returns the topics that come from the other side to this one.
@@ -87,11 +87,11 @@ impl BridgedTopics {
             .iter()
             .filter(|it| it.into)
             .filter_map(|it| TopicRenameRule::new(it.qos, &it.remote, &it.local));
-        BridgedTopics { rules: rules.collect(), is_outward: false, lane: LaneTopics::default() }
+        BridgedTopics { rules: rules.collect(), is_outward: false, lane: PriorityLaneTopics::default() }
     }
 
     /// Returns these rules, restricted to the urgent or the ordinary topics as `lane` says.
-    pub fn of_lane(&self, lane: &LaneTopics) -> BridgedTopics {
+    pub fn of_lane(&self, lane: &PriorityLaneTopics) -> BridgedTopics {
         BridgedTopics { lane: lane.clone(), ..self.clone() }
     }
 
@@ -120,15 +120,15 @@ impl BridgedTopics {
 }
 
 impl TopicRenameRule {
-    fn new(qos: QoS, from: &MappedSide, to: &MappedSide) -> Option<TopicRenameRule> {
-        let side = |it: &MappedSide| {
-            Some(RuleSide { filter: TopicFilter::parse(&it.filter).ok()?, prefix: it.prefix.clone() })
+    fn new(qos: QoS, from: &TopicMappingSide, to: &TopicMappingSide) -> Option<TopicRenameRule> {
+        let side = |it: &TopicMappingSide| {
+            Some(TopicRenameSide { filter: TopicFilter::parse(&it.filter).ok()?, prefix: it.prefix.clone() })
         };
         Some(TopicRenameRule { qos, from: side(from)?, to: side(to)? })
     }
 }
 
-impl RuleSide {
+impl TopicRenameSide {
     /// Returns the topic without the prefix, if the filter matches it. `a/#` also matches `a`, which keeps its name as
     /// in Mosquitto.
     fn rest<'a>(&self, topic: Topic<'a>) -> Option<&'a str> {
@@ -139,7 +139,7 @@ impl RuleSide {
 
     /// Renames `topic` for the side `other`. A special name such as `$SYS/x` is returned only if the filter of `other`
     /// spells out that first level.
-    fn name_on(&self, other: &RuleSide, topic: Topic<'_>) -> Option<String> {
+    fn name_on(&self, other: &TopicRenameSide, topic: Topic<'_>) -> Option<String> {
         let name = format!("{}{}", other.prefix, self.rest(topic)?);
         let is_special = name.split('/').next().is_some_and(|level| SPECIAL_LEVELS.contains(&level));
         Topic::new(&name).is_ok_and(|name| !is_special || other.filter.matches(name)).then_some(name)

@@ -18,7 +18,7 @@ const LEARNING: Duration = Duration::from_secs(120);
 
 /// Decides when an edge node gives up a connection on which its hub does not answer.
 #[derive(Default)]
-pub struct Watchdog {
+pub struct HubSilenceWatchdog {
     /// The shortest round trip of this connection.
     round_trip: Duration,
     /// The longest recent silence that an answer has ended.
@@ -28,7 +28,7 @@ pub struct Watchdog {
     last_verdict: Option<Instant>,
 }
 
-impl Watchdog {
+impl HubSilenceWatchdog {
     /// Handles a new connection, whose handshakes have taken this time. Those are at least two round trips.
     pub fn handle_connected(&mut self, handshakes: Duration) {
         (self.round_trip, self.waiting) = (handshakes / 2, None);
@@ -75,7 +75,7 @@ mod tests {
 
     #[test]
     fn patience_follows_the_line_and_the_packet() {
-        let (mut watchdog, start) = (Watchdog::default(), Instant::now());
+        let (mut watchdog, start) = (HubSilenceWatchdog::default(), Instant::now());
         let at = |millis| start + Duration::from_millis(millis);
         watchdog.handle_connected(Duration::from_secs(2));
         assert_eq!(watchdog.poll(Some(2), at(0)), Some(at(72_000)));

@@ -9,16 +9,18 @@ use bytes::Bytes;
 use super::Broker;
 use super::auth::{Authorizer, AuthzDecision, AuthzTarget, ReAuthentication, auth};
 use super::client::Client;
-use super::connect::{Connected, ConnectionEnding};
-use super::context::TurnBatch;
-use super::edges::{EdgeGuard, EdgeVerdict};
+use super::connect::{AcceptedConnection, ConnectionEnding};
+use super::context::FlushAndMetricsBatch;
+use super::edges::{EdgePublishChecker, EdgePublishVerdict};
 use super::naming::edge_topic;
-use super::publish::{PublishRejection, PublishSource, Publisher, RecentTopics, acknowledge};
+use super::publish::{
+    PublishRejection, PublishSource, PublisherAwaitingAck, RecentPublishTopicCache, acknowledge,
+};
 use super::settings::Limits;
-use super::subscribe::LongRequest;
+use super::subscribe::PartialSubscriptionRequest;
 use crate::access::ListenerScope;
 use crate::access::callout::actions::CalloutAction;
-use crate::backlog::{BacklogReceiver, Exit};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason};
 use crate::codec::packet::{Disconnect, Packet, PacketId, Properties, Publish, QoS, ReasonCode, Subscribe};
 use crate::codec::{AckKind, PlainAck};
 use crate::message::ApplicationMessage;
@@ -36,13 +38,13 @@ pub struct ClientConnection {
     aliases: TopicAliases,
     authorizer: Authorizer,
     /// Cached matches and rewrites for the topics of recent publishes. `None` while the client does not publish.
-    recent: Option<Box<RecentTopics>>,
+    recent: Option<Box<RecentPublishTopicCache>>,
     /// The limits that were in force when the connection was accepted. CONNACK has told them to the client.
     limits: Arc<Limits>,
     /// The state of re-authentication. `None` if the client used no Authentication Method.
     reauthentication: Option<Box<ReAuthentication>>,
     /// The remaining filters of a SUBSCRIBE or UNSUBSCRIBE that was too long to handle without yielding to other tasks.
-    long_request: Option<Box<LongRequest>>,
+    long_request: Option<Box<PartialSubscriptionRequest>>,
     /// The client's listener, if it has a mountpoint.
     mounted: Option<Arc<ListenerScope>>,
     /// Whether the client is a bridge of 3.1 or 3.1.1. Its subscriptions get the options that bridges of 5.0 request.
@@ -52,7 +54,7 @@ pub struct ClientConnection {
     keeps_order: bool,
     first_refused: Option<PacketId>,
     /// Checks the publishes on a connection between an edge node and its hub. `None` for all other connections.
-    edge: Option<Box<EdgeGuard>>,
+    edge: Option<Box<EdgePublishChecker>>,
 }
 
 /// The reason why a connection ends after a packet.
@@ -96,10 +98,11 @@ impl ClientConnection {
     }
 
     /// Creates the state of a connection that was just accepted, including the access rules for its client.
-    pub fn of(broker: &Broker, connected: Connected) -> ClientConnection {
+    pub fn of(broker: &Broker, connected: AcceptedConnection) -> ClientConnection {
         let reauthentication = connected.method.map(|method| Box::new(ReAuthentication::new(method)));
-        let Connected { client, epoch, limits, is_bridge, keeps_order, edge, has_urgent_lane, .. } =
-            connected;
+        let AcceptedConnection {
+            client, epoch, limits, is_bridge, keeps_order, edge, has_urgent_lane, ..
+        } = connected;
         let authorizer = Authorizer::new(&broker.permissions, &client);
         ClientConnection {
             authorizer,
@@ -113,7 +116,7 @@ impl ClientConnection {
 
     /// Gives the client its automatic subscriptions. Call this when the connection is open and its CONNACK has been
     /// queued.
-    pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut TurnBatch) {
+    pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut FlushAndMetricsBatch) {
         broker.subscriptions.auto_subscribe(&self.client, self.epoch, batch);
         broker.subscriptions.renew_premature(&self.client, self.epoch, batch);
         if let Some(link) = self.edge.as_ref().map(|guard| guard.link())
@@ -172,7 +175,7 @@ impl ClientConnection {
         broker: &Arc<Broker>,
         packet: &Packet<'_>,
         backing: Option<&Bytes>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), PacketCloseReason> {
         if is_watched(broker) {
             self.watch(broker, packet, batch.now);
@@ -207,7 +210,7 @@ impl ClientConnection {
         &self,
         broker: &Broker,
         mut input: &'a [u8],
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> &'a [u8] {
         if is_watched(broker) {
             return input;
@@ -238,7 +241,11 @@ impl ClientConnection {
     #[inline(always)]
     fn note_receipt(&self, broker: &Broker, session: &Session, packet_id: PacketId) {
         let names = || session.published(packet_id).map(|message| message.publish).into_iter().collect();
-        broker.context.blocks.note_exit(Exit::Receipt, BacklogReceiver::Client(self.client.id()), names);
+        broker.context.blocks.note_exit(
+            BacklogRemovalReason::Receipt,
+            BacklogReceiver::Client(self.client.id()),
+            names,
+        );
     }
 
     /// Handles any packet other than PUBLISH and its acknowledgements. This is a separate function, so that the code
@@ -247,7 +254,7 @@ impl ClientConnection {
         &mut self,
         broker: &Arc<Broker>,
         packet: &Packet<'_>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), PacketCloseReason> {
         match packet {
             Packet::PingReq => {
@@ -369,7 +376,11 @@ impl ClientConnection {
 
     /// Lets `handle` change the session, and flushes its output. Does nothing if another connection has the session by
     /// now, because late packets of this connection do not concern the new one.
-    fn with_session(&self, batch: &mut TurnBatch, handle: impl FnOnce(&mut Session, &mut TurnBatch)) {
+    fn with_session(
+        &self,
+        batch: &mut FlushAndMetricsBatch,
+        handle: impl FnOnce(&mut Session, &mut FlushAndMetricsBatch),
+    ) {
         let mut state = self.client.lock();
         if state.epoch != self.epoch {
             return;
@@ -388,7 +399,7 @@ impl ClientConnection {
     /// Handles the next filters of an unfinished SUBSCRIBE or UNSUBSCRIBE. Returns `true` if there was such a packet:
     /// the caller must then yield before it handles another packet.
     #[inline]
-    pub fn continue_long_request(&mut self, broker: &Arc<Broker>, batch: &mut TurnBatch) -> bool {
+    pub fn continue_long_request(&mut self, broker: &Arc<Broker>, batch: &mut FlushAndMetricsBatch) -> bool {
         let Some(request) = self.long_request.take() else { return false };
         self.long_request = request.proceed(&broker.subscriptions, batch).map(Box::new);
         batch.touch(&self.client);
@@ -399,7 +410,7 @@ impl ClientConnection {
     /// Continues to send retained messages that the client still has to get. Returns the reason if the node must not
     /// read from the client at the moment. The connection is woken when that may have changed. Call this before each
     /// read.
-    pub fn before_read(&self, broker: &Broker, batch: &mut TurnBatch) -> Option<ReadPauseReason> {
+    pub fn before_read(&self, broker: &Broker, batch: &mut FlushAndMetricsBatch) -> Option<ReadPauseReason> {
         let limits = &*self.limits;
         let mut state = self.client.lock();
         if state.epoch != self.epoch {
@@ -448,7 +459,7 @@ impl ClientConnection {
         broker: &Broker,
         publish: &Publish<'_>,
         backing: Option<&Bytes>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), PacketCloseReason> {
         let handle = |topic: Option<Topic<'_>>, properties: Properties<'_>| {
             let Publish { dup, qos, retain, packet_id, payload, topic: written, .. } = *publish;
@@ -468,7 +479,7 @@ impl ClientConnection {
         publish: &Publish<'_>,
         written: Option<Topic<'_>>,
         backing: Option<&Bytes>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), PacketCloseReason> {
         let topic = self
             .aliases
@@ -485,7 +496,7 @@ impl ClientConnection {
         // If only the packet identifier were on disk, a crash would lose the message. If only the message were on disk,
         // it would be delivered twice.
         let _atomic = (publish.qos == QoS::ExactlyOnce).then(|| broker.storage.begin_atomic_change());
-        let publisher = publish.packet_id.map(|packet_id| Publisher {
+        let publisher = publish.packet_id.map(|packet_id| PublisherAwaitingAck {
             client: &self.client,
             epoch: self.epoch,
             packet_id,
@@ -515,12 +526,12 @@ impl ClientConnection {
         if let Some(guard) = &mut self.edge {
             std::hint::cold_path();
             match guard.admit(&broker.edges, &message, broker.topics.certifies, batch.now) {
-                EdgeVerdict::Unchanged => {}
-                EdgeVerdict::Stamped(properties, retain) => {
+                EdgePublishVerdict::Unchanged => {}
+                EdgePublishVerdict::Stamped(properties, retain) => {
                     stamped = properties;
                     (message.properties, message.retain) = (&stamped, retain);
                 }
-                EdgeVerdict::Answered(reason) => {
+                EdgePublishVerdict::Answered(reason) => {
                     acknowledge(publisher, qos, reason, batch);
                     return Ok(());
                 }
@@ -532,7 +543,7 @@ impl ClientConnection {
             written: written
                 .map_or_else(|| without_mountpoint(topic.as_str(), self.mounted.as_deref()), Topic::as_str),
             authorizer: &mut self.authorizer,
-            recent: self.recent.get_or_insert_with(|| RecentTopics::new(&self.client)),
+            recent: self.recent.get_or_insert_with(|| RecentPublishTopicCache::new(&self.client)),
         };
         match broker.publishing.submit(source, message, batch) {
             Ok(_) => Ok(()),
@@ -550,9 +561,9 @@ impl ClientConnection {
     fn reject(
         &self,
         rejection: PublishRejection,
-        publisher: Option<&Publisher<'_>>,
+        publisher: Option<&PublisherAwaitingAck<'_>>,
         qos: QoS,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), PacketCloseReason> {
         let (reason, disconnects) = match rejection {
             PublishRejection::Refused(reason) if !rejection.is_lack_of_room() => {
@@ -563,7 +574,9 @@ impl ClientConnection {
                 let reason = ReasonCode::QuotaExceeded;
                 // A client of 3.1.1 is disconnected: the only answer to its publish is an acknowledgement, which would
                 // promise delivery [MQTT-3.3.5-2 of 3.1.1]. It may send the publish again with the same identifier.
-                if let Some(&Publisher { packet_id, .. }) = publisher.filter(|_| !self.announces_limits()) {
+                if let Some(&PublisherAwaitingAck { packet_id, .. }) =
+                    publisher.filter(|_| !self.announces_limits())
+                {
                     self.client.lock().session.acknowledge_former(OwedAck { packet_id, qos, reason }, 0);
                     return Err(PacketCloseReason::Violation(reason));
                 }

@@ -20,7 +20,7 @@ const PREFIX: &str = "$delayed/";
 /// The delayed messages that are not due yet. The limits only refuse new publishes: a message that any node has
 /// acknowledged is never dropped.
 #[derive(Debug)]
-pub struct Delayed {
+pub struct DelayedMessages {
     max_messages: usize,
     max_bytes: usize,
     /// Counts the messages for which there was no room.
@@ -39,7 +39,7 @@ struct DelayedQueue {
     bytes: usize,
     /// Whether publishing is suspended, because the keeper is about to take the delayed messages over.
     is_held: bool,
-    /// Messages that were added or removed since [`Delayed::take_unsaved`]. `None` if they are not stored.
+    /// Messages that were added or removed since [`DelayedMessages::take_unsaved`]. `None` if they are not stored.
     unsaved: Option<Vec<DelayedKey>>,
 }
 
@@ -57,10 +57,10 @@ pub(super) struct DelayedEntry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DelayedFull;
 
-impl Delayed {
-    pub(crate) fn new(max_messages: usize, max_bytes: usize, metrics: &BrokerMetrics) -> Delayed {
+impl DelayedMessages {
+    pub(crate) fn new(max_messages: usize, max_bytes: usize, metrics: &BrokerMetrics) -> DelayedMessages {
         let refused = metrics.messages_dropped.with_label_values(&["delayed_full"]);
-        Delayed { max_messages, max_bytes, refused, waiting: Mutex::default() }
+        DelayedMessages { max_messages, max_bytes, refused, waiting: Mutex::default() }
     }
 
     /// Returns the number of waiting messages.
@@ -80,7 +80,7 @@ impl Delayed {
         waiting.unsaved.get_or_insert_default().extend(all);
     }
 
-    /// Returns how many messages were added or removed since [`Delayed::take_unsaved`].
+    /// Returns how many messages were added or removed since [`DelayedMessages::take_unsaved`].
     pub fn unsaved(&self) -> usize {
         self.waiting.lock().unsaved.as_ref().map_or(0, Vec::len)
     }
@@ -239,7 +239,7 @@ mod tests {
     #[test]
     fn due_messages_come_in_order_and_make_room() {
         let now = Instant::now();
-        let delayed = Delayed::new(3, usize::MAX, &BrokerMetrics::new());
+        let delayed = DelayedMessages::new(3, usize::MAX, &BrokerMetrics::new());
         let at = |secs| now + Duration::from_secs(secs);
         for (secs, payload) in [(2, b"c"), (1, b"a"), (1, b"b")] {
             delayed.push(at(secs), message(payload), Weak::new()).unwrap();
@@ -256,7 +256,7 @@ mod tests {
 
     #[test]
     fn bytes_are_bounded() {
-        let delayed = Delayed::new(100, 2 * message(&[0; 1000]).size(), &BrokerMetrics::new());
+        let delayed = DelayedMessages::new(100, 2 * message(&[0; 1000]).size(), &BrokerMetrics::new());
         let now = Instant::now();
         delayed.push(now, message(&[0; 1000]), Weak::new()).unwrap();
         delayed.push(now, message(&[0; 1000]), Weak::new()).unwrap();

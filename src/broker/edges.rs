@@ -9,19 +9,19 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::auth::Permissions;
-use super::client::{Client, Close};
+use super::auth::ClientAccessControl;
+use super::client::{BrokerCloseReason, Client};
 use super::context::BrokerContext;
 use super::naming::{EDGE_CONTROL, UPLINK_CLIENTS};
 use super::retained::{RetainedMessages, value};
 use super::tables::EdgeRights;
-use crate::access::acl::Refusal;
-use crate::access::lane::EdgeLane;
+use crate::access::acl::AclRefusal;
+use crate::access::lane::EdgePriorityLane;
 use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::log_throttle::LogThrottle;
 use crate::message::ApplicationMessage;
 use crate::rules::EDGE_TIME;
-use crate::sparkplug::{BIRTH_MARK, BirthWitness, certified_birth};
+use crate::sparkplug::{BIRTH_MARK, SparkplugBirthTracker, certified_birth};
 use crate::topic::{Topic, TopicFilter};
 
 /// The user property in which the hub records which edge node a message came from.
@@ -37,7 +37,7 @@ const RETAINED_BYTES: usize = 250;
 /// The open links of this node: to its edges, and to its hub.
 pub struct EdgeLinks {
     context: Arc<BrokerContext>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     retained: Arc<RetainedMessages>,
     opened: Mutex<Vec<Weak<EdgeLink>>>,
     changed: Notify,
@@ -59,18 +59,18 @@ pub struct EdgeLink {
 }
 
 /// Checks the publishes that arrive on one connection between an edge node and its hub.
-pub(super) struct EdgeGuard {
+pub(super) struct EdgePublishChecker {
     link: Arc<EdgeLink>,
     /// The change counter of the edges and grants when this edge's rights were last found unchanged.
     version: Option<u64>,
     /// The number and the bytes of the edge's retained messages, and when they were counted.
     retained: Option<(usize, usize, Instant)>,
     warnings: LogThrottle<600>,
-    births: BirthWitness,
+    births: SparkplugBirthTracker,
 }
 
-/// The decision of an [`EdgeGuard`] about a publish.
-pub(super) enum EdgeVerdict<'a> {
+/// The decision of an [`EdgePublishChecker`] about a publish.
+pub(super) enum EdgePublishVerdict<'a> {
     /// The message is published as it is.
     Unchanged,
     /// The message is published with these properties and this retain flag.
@@ -82,7 +82,7 @@ pub(super) enum EdgeVerdict<'a> {
 impl EdgeLinks {
     pub(super) fn new(
         context: Arc<BrokerContext>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         retained: Arc<RetainedMessages>,
     ) -> EdgeLinks {
         EdgeLinks {
@@ -102,7 +102,7 @@ impl EdgeLinks {
         epoch: u64,
         rights: Option<Box<EdgeRights>>,
         has_urgent_lane: bool,
-    ) -> Option<Box<EdgeGuard>> {
+    ) -> Option<Box<EdgePublishChecker>> {
         if rights.is_none() && !client.id().starts_with(UPLINK_CLIENTS) {
             return None;
         }
@@ -117,12 +117,12 @@ impl EdgeLinks {
         });
         self.opened.lock().push(Arc::downgrade(&link));
         self.changed.notify_one();
-        Some(Box::new(EdgeGuard {
+        Some(Box::new(EdgePublishChecker {
             link,
             version: None,
             retained: None,
             warnings: LogThrottle::default(),
-            births: BirthWitness::default(),
+            births: SparkplugBirthTracker::default(),
         }))
     }
 
@@ -169,14 +169,14 @@ impl EdgeLinks {
 
 impl EdgeLink {
     /// Returns whether this connection carries the edge's ordinary or its urgent topics.
-    pub fn lane(&self) -> EdgeLane {
-        EdgeLane::of_session(self.client.id()).0
+    pub fn lane(&self) -> EdgePriorityLane {
+        EdgePriorityLane::of_session(self.client.id()).0
     }
 
     /// Returns the filters that the edge's ordinary session has to leave to its urgent session. Returns `None` unless
     /// this is the current connection of the ordinary session, at the hub.
     pub fn diverted(&self) -> Option<Vec<String>> {
-        let is_current = self.lane() == EdgeLane::Ordinary && self.client.lock().epoch == self.epoch;
+        let is_current = self.lane() == EdgePriorityLane::Ordinary && self.client.lock().epoch == self.epoch;
         let rights = self.rights.as_ref().filter(|_| is_current)?;
         Some(if self.has_urgent_lane { rights.topics.urgent_downward() } else { Vec::new() })
     }
@@ -193,11 +193,11 @@ impl EdgeLink {
             .attachment
             .iter()
             .filter(|_| state.epoch == self.epoch)
-            .for_each(|it| it.signal.close(Close::Forbidden));
+            .for_each(|it| it.signal.close(BrokerCloseReason::Forbidden));
     }
 }
 
-impl EdgeGuard {
+impl EdgePublishChecker {
     pub fn link(&self) -> &EdgeLink {
         &self.link
     }
@@ -223,8 +223,8 @@ impl EdgeGuard {
         message: &ApplicationMessage<'a>,
         is_aware: bool,
         now: Instant,
-    ) -> EdgeVerdict<'a> {
-        let EdgeGuard { link, retained, warnings, births, .. } = self;
+    ) -> EdgePublishVerdict<'a> {
+        let EdgePublishChecker { link, retained, warnings, births, .. } = self;
         if message.topic.as_str() == EDGE_CONTROL {
             let (bytes, inbox) = &mut *link.inbox.lock();
             if *bytes < INBOX_MAX.0 && inbox.len() < INBOX_MAX.1 {
@@ -232,7 +232,7 @@ impl EdgeGuard {
                 inbox.push(message.payload.to_vec());
             }
             links.changed.notify_one();
-            return EdgeVerdict::Answered(ReasonCode::Success);
+            return EdgePublishVerdict::Answered(ReasonCode::Success);
         }
         let published_ms =
             || message.properties.user_properties.iter().find(|it| it.0 == EDGE_TIME)?.1.parse().ok();
@@ -243,17 +243,19 @@ impl EdgeGuard {
             set
         };
         let Some(rights) = &link.rights else {
-            return birth.map_or(EdgeVerdict::Unchanged, |_| EdgeVerdict::Stamped(marked(), message.retain));
+            return birth.map_or(EdgePublishVerdict::Unchanged, |_| {
+                EdgePublishVerdict::Stamped(marked(), message.retain)
+            });
         };
         let (edge, topic) = (&*rights.name, message.topic.as_str());
         let certified = certified_birth(topic).and_then(|birth| Topic::new(birth).ok());
         if !rights.topics.goes_up(certified.unwrap_or(message.topic)) {
             links.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
-            links.permissions.report_denied(&link.client, "publish", topic, Refusal::NotGranted);
-            return EdgeVerdict::Answered(ReasonCode::NotAuthorized);
+            links.permissions.report_denied(&link.client, "publish", topic, AclRefusal::NotGranted);
+            return EdgePublishVerdict::Answered(ReasonCode::NotAuthorized);
         }
         if certified.is_some() && !is_aware {
-            return EdgeVerdict::Answered(ReasonCode::Success);
+            return EdgePublishVerdict::Answered(ReasonCode::Success);
         }
         let mut set = marked();
         set.user_properties.retain(|(name, _)| *name != EDGE_MARK);
@@ -283,7 +285,7 @@ impl EdgeGuard {
                 );
             }
         }
-        EdgeVerdict::Stamped(set, retain)
+        EdgePublishVerdict::Stamped(set, retain)
     }
 }
 

@@ -5,15 +5,17 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
-use super::client::{Client, ClientGuard, ClientState, Close};
-use super::context::{BrokerContext, TurnBatch};
+use super::client::{BrokerCloseReason, Client, ClientGuard, ClientState};
+use super::context::{BrokerContext, FlushAndMetricsBatch};
 use super::naming::is_of_edge_link;
-use super::publish::Publishing;
-use super::record::{OwedRetained, SessionTimerKind};
+use super::publish::PublishPipeline;
+use super::record::{PendingRetainedDeliveries, SessionTimerKind};
 use super::routing::Routing;
 use super::sessions::Sessions;
 use super::shared::ShareGroups;
-use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason, Publishes};
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
+};
 use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
@@ -39,27 +41,27 @@ pub enum Kick {
 }
 
 /// Ends sessions, and publishes their wills.
-pub struct SessionEndings {
+pub struct SessionTerminator {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     routing: Arc<Routing>,
     shares: Arc<ShareGroups>,
-    publishing: Arc<Publishing>,
+    publishing: Arc<PublishPipeline>,
 }
 
-impl SessionEndings {
+impl SessionTerminator {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
         routing: Arc<Routing>,
         shares: Arc<ShareGroups>,
-        publishing: Arc<Publishing>,
-    ) -> SessionEndings {
-        SessionEndings { context, sessions, routing, shares, publishing }
+        publishing: Arc<PublishPipeline>,
+    ) -> SessionTerminator {
+        SessionTerminator { context, sessions, routing, shares, publishing }
     }
 
     /// Handles all timers of clients that are due.
-    pub(crate) fn handle_timers(&self, batch: &mut TurnBatch) {
+    pub(crate) fn handle_timers(&self, batch: &mut FlushAndMetricsBatch) {
         loop {
             let Some((key, due, client)) = self.sessions.pop_timer(batch.now) else { break };
             let Some(client) = client.upgrade() else { continue };
@@ -104,7 +106,7 @@ impl SessionEndings {
                 SessionTimerKind::TokenExpiry if state.record.timers.token == Some(key) => {
                     state.record.timers.allocate().token = None;
                     if let Some(attachment) = &state.attachment {
-                        attachment.signal.close(Close::TokenExpired);
+                        attachment.signal.close(BrokerCloseReason::TokenExpired);
                     }
                 }
                 SessionTimerKind::Will | SessionTimerKind::SessionExpiry | SessionTimerKind::TokenExpiry => {}
@@ -114,18 +116,20 @@ impl SessionEndings {
 
     /// Ends a session that has expired. Other nodes that have the session as of the client's last connection keep it
     /// until their own timers fire, because that connection may still be open across a partition.
-    fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut TurnBatch) {
+    fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut FlushAndMetricsBatch) {
         let (blocks, receiver) = (&self.context.blocks, BacklogReceiver::Client(client.id()));
         if is_of_edge_link(client.id()) {
             // Messages published after the expiry will not reach the other end either. They count as one more loss.
             let mut owed = state.session.owed();
-            owed.add(&Publishes::unnamed(1));
-            blocks.note_exit(Exit::Loss(LossReason::Grant), receiver, || owed);
+            owed.add(&CountedPublishIds::unnamed(1));
+            blocks.note_exit(BacklogRemovalReason::Loss(LossReason::Grant), receiver, || owed);
         } else if state.record.expiry >= self.context.limits().max_session_expiry {
             // The expiry is the operator's limit and not the client's choice, so the waiting messages count as lost.
-            blocks.note_exit(Exit::Loss(LossReason::Abandoned), receiver, || state.session.owed());
+            blocks.note_exit(BacklogRemovalReason::Loss(LossReason::Abandoned), receiver, || {
+                state.session.owed()
+            });
         }
-        self.note_session_end(client, &state, EndReason::SessionEnded);
+        self.note_session_end(client, &state, NoLongerOwedReason::SessionEnded);
         let connected = state.connected(client);
         self.end_holding(client, state, Some(connected), batch);
     }
@@ -148,43 +152,50 @@ impl SessionEndings {
     }
 
     /// Records, for the accounting of losses, that a session's undelivered messages end with it and do not move on.
-    pub(crate) fn note_session_end(&self, client: &Client, state: &ClientState, reason: EndReason) {
+    pub(crate) fn note_session_end(&self, client: &Client, state: &ClientState, reason: NoLongerOwedReason) {
         self.shares.note_leaving(state, false);
         self.note_exits(client, state, reason);
     }
 
-    /// Like [`SessionEndings::note_session_end`], for a session that ends with its connection.
+    /// Like [`SessionTerminator::note_session_end`], for a session that ends with its connection.
     pub(crate) fn note_closed_session(&self, client: &Client, state: &ClientState, has_disconnected: bool) {
         self.shares.note_leaving(state, has_disconnected);
-        self.note_exits(client, state, EndReason::SessionEnded);
+        self.note_exits(client, state, NoLongerOwedReason::SessionEnded);
     }
 
-    fn note_exits(&self, client: &Client, state: &ClientState, reason: EndReason) {
-        self.context
-            .blocks
-            .note_exit(Exit::End(reason), BacklogReceiver::Client(client.id()), || state.session.owed());
+    fn note_exits(&self, client: &Client, state: &ClientState, reason: NoLongerOwedReason) {
+        self.context.blocks.note_exit(
+            BacklogRemovalReason::End(reason),
+            BacklogReceiver::Client(client.id()),
+            || state.session.owed(),
+        );
         // Shared messages that are bound to this member may go to no other [MQTT-4.8.2-5]. The client may have them.
         for (share, queued) in state.session.bound_shares() {
             let (exit, lost) =
-                (self.shares.exit_without_member(share), || Publishes::one(queued.message.publish));
+                (self.shares.exit_without_member(share), || CountedPublishIds::one(queued.message.publish));
             self.context.blocks.note_exit(exit, BacklogReceiver::Group(share), lost);
         }
     }
 
     /// Ends the session whose lock is `state`. Its subscriptions are removed, and if its will still waits, it is
     /// published now [MQTT-3.1.2-8]. After this, no connection can open on the session.
-    pub(crate) fn end_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut TurnBatch) {
+    pub(crate) fn end_session(
+        &self,
+        client: &Arc<Client>,
+        state: ClientGuard<'_>,
+        batch: &mut FlushAndMetricsBatch,
+    ) {
         self.end_holding(client, state, None, batch);
     }
 
-    /// Like [`SessionEndings::end_session`]. Another node keeps its state of the session if that has the claim
+    /// Like [`SessionTerminator::end_session`]. Another node keeps its state of the session if that has the claim
     /// `spares`, or a later one.
     fn end_holding(
         &self,
         client: &Arc<Client>,
         mut state: ClientGuard<'_>,
         spares: Option<Stamp>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         state.record.ended = true;
         state.note_record_unsaved();
@@ -193,7 +204,7 @@ impl SessionEndings {
         let for_others = self.shares.take_shared(&mut state);
         // Cached matches may keep the client in memory for some time. Free the memory of its session now.
         state.session = Session::new(self.context.limits().session.clone());
-        state.record.owed_retained = OwedRetained::default();
+        state.record.owed_retained = PendingRetainedDeliveries::default();
         state.owes_retained = false;
         state.record.readings.take();
         let will = state.record.will.take();
@@ -216,7 +227,8 @@ impl SessionEndings {
     /// Ends the sessions that are unchanged since they were restored from disk, unless another node owns them. See
     /// [`ReplicaHost::end_restored_sessions`](crate::cluster::host::ReplicaHost::end_restored_sessions).
     pub(super) fn end_restored_sessions(&self) {
-        let (Some(cluster), mut batch) = (self.context.cluster(), TurnBatch::new(clock::now())) else {
+        let (Some(cluster), mut batch) = (self.context.cluster(), FlushAndMetricsBatch::new(clock::now()))
+        else {
             return;
         };
         for client in self.sessions.clients() {
@@ -247,12 +259,14 @@ impl SessionEndings {
         match kick {
             Kick::Connection => match &state.attachment {
                 None => return false,
-                Some(attachment) => attachment.signal.close(Close::Kicked { between_frames: true }),
+                Some(attachment) => {
+                    attachment.signal.close(BrokerCloseReason::Kicked { between_frames: true })
+                }
             },
             Kick::Session => {
-                let mut batch = TurnBatch::new(clock::now());
+                let mut batch = FlushAndMetricsBatch::new(clock::now());
                 state.kick();
-                self.note_session_end(&client, &state, EndReason::Discarded);
+                self.note_session_end(&client, &state, NoLongerOwedReason::Discarded);
                 self.end_session(&client, state, &mut batch);
                 batch.finish(&self.context.metrics);
             }

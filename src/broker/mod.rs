@@ -12,23 +12,23 @@
 //! |---|---|---|
 //! | `host`, [`connection`] | | pass the calls of the cluster and of connections to the parts |
 //! | `edges` | `EdgeLinks` | holds the connections of edges to their grants |
-//! | `backlogs` | `BudgetWatch` | keeps backlogs within their budgets, and reports losses |
-//! | `backup` | `Imports` | writes and takes backups |
+//! | `backlogs` | `BacklogBudgetEnforcer` | keeps backlogs within their budgets, and reports losses |
+//! | `backup` | `BackupImporter` | writes and takes backups |
 //! | `connect` | `ClientAdmission`, `ClientConnector` | accepts or refuses connections, and opens and closes them |
-//! | `handover` | `Installer`, `SessionDepartures` | takes sessions from other nodes, disks and replicas, and gives them to other nodes |
+//! | `handover` | `SessionInstaller`, `OutgoingHandovers` | takes sessions from other nodes, disks and replicas, and gives them to other nodes |
 //! | `subscribe` | `SubscriptionManager` | adds and ends subscriptions |
-//! | `endings` | `SessionEndings` | ends sessions |
-//! | `system` | `SystemTopics`, `CensusTaker` | publishes numbers and events below `$SYS` |
-//! | `publish` | `Publishing` | takes a new message to its subscribers |
+//! | `endings` | `SessionTerminator` | ends sessions |
+//! | `system` | `SystemTopics`, `BrokerGaugeCollector` | publishes numbers and events below `$SYS` |
+//! | `publish` | `PublishPipeline` | takes a new message to its subscribers |
 //! | `shared` | `ShareGroups` | gives each message of a shared subscription to one member |
 //! | `queues` | `JobQueues` | lends each job of a queue to one worker, until it is done or a dead letter |
 //! | `histories` | `Histories` | records publishes, ends old records, and gives records to their readers |
 //! | `delivery` | `Deliverer`, `Corrector` | gives a client its copy of a message, and the last retained one after a partition |
 //! | `rules` | `RuleRunner` | makes rows of messages and events, and keeps them for the sinks |
 //! | `persistence` | `BrokerStorage` | collects changes for the disk and the keeper, and has the replicas of other nodes |
-//! | `delayed`, `retained` | `Delayed`, `RetainedMessages` | keep these messages |
+//! | `delayed`, `retained` | `DelayedMessages`, `RetainedMessages` | keep these messages |
 //! | `routing` | `Routing` | changes the routes of subscriptions |
-//! | `auth` | `Permissions` | decides about clients by users, rules and bans |
+//! | `auth` | `ClientAccessControl` | decides about clients by users, rules and bans |
 //! | `tables` | `ClusterTables` | has the replicated tables: users, bans, operators, edges, invitations and the configuration |
 //! | `sessions` | `Sessions` | has the sessions of this node, and their timers |
 //! | `context` | `BrokerContext` | has what all parts use: limits, cluster, blocks, metrics and traces |
@@ -71,46 +71,48 @@ pub(crate) mod tests;
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::access::{Access, AccessConfig};
+use crate::access::{AccessConfig, AccessControl};
 use crate::cluster::Cluster;
 use crate::cluster::host::Host;
 use crate::custody::NodePhase;
 use crate::router::Router;
 use crate::store::{StateFile, StoreError};
-pub use auth::{ConnectRefused, Permissions};
-use backlogs::BudgetWatch;
-use backup::Imports;
+pub use auth::{ClientAccessControl, ConnectRefused};
+use backlogs::BacklogBudgetEnforcer;
+use backup::BackupImporter;
 pub use backup::{
-    ForeignSession, NotRestored, RestoredMessages, SessionsBackup, retained_backup, session_beginning,
+    OtherBrokerSession, RestoreSkipReason, RestoredMessages, SessionsBackup, retained_backup,
+    session_beginning,
 };
 use client::Subscriber;
-pub use client::{ClientSummary, DurabilityGate, Lag};
+pub use client::{ClientBacklogLag, ClientSummary, DurabilityGate};
 use connect::ClientConnector;
 pub use connect::{
-    BRIDGE_MARK, COMPRESSION, ClientAdmission, ConnectProgress, ConnectRequest, Connected, ConnectionEnding,
-    EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, Load, PendingConnect, Whereabouts,
-    asks_for_compression,
+    AcceptedConnection, BRIDGE_MARK, COMPRESSION, ClientAdmission, ClientDrainState, ConnectProgress,
+    ConnectRequest, ConnectionEnding, EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, PendingConnect,
+    ProcessLoadSample, asks_for_compression,
 };
-use context::TurnBatch;
+use context::FlushAndMetricsBatch;
 pub use context::{BrokerContext, DisconnectReason, Disconnected, Incident, IncidentKind};
-pub use delayed::Delayed;
+pub use delayed::DelayedMessages;
 use delivery::Deliverer;
 pub use edges::{EdgeLink, EdgeLinks};
 pub use endings::Kick;
-use endings::SessionEndings;
-use handover::{Installer, SessionDepartures};
+use endings::SessionTerminator;
+use handover::{OutgoingHandovers, SessionInstaller};
 pub use histories::{Histories, HistoryReader, HistorySize, ReplayOutcome};
 use host::ClusterHost;
-use naming::Rewrite;
+use naming::TopicRewriteRules;
 pub(crate) use naming::bridge_state_name;
 pub use naming::{BRIDGE_CLIENTS, EDGE_CONTROL, RewriteRule, edge_topic};
-use persistence::Restored;
+use persistence::RestoredEntryCounts;
 pub use persistence::{
-    BatchCompletion, BatchWaiters, BrokerStorage, CollectedBatch, FullSync, write_blocks, write_changes,
+    AfterSaveActions, BrokerStorage, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters, write_blocks,
+    write_changes,
 };
-use publish::Publishing;
-pub use publish::{NotPublished, Published, RouteBarrier, TopicResolver, Unpublished};
-pub use queues::{JobQueues, QueueNumbers, ShownJob};
+use publish::PublishPipeline;
+pub use publish::{DetailedPublishError, Published, RouteBarrier, TopicResolver, Unpublished};
+pub use queues::{InspectedJob, JobQueues, LocalQueueStats};
 pub use record::ConnectionRecord;
 pub use retained::RetainedMessages;
 pub use routing::Routing;
@@ -118,16 +120,16 @@ use rules::RuleRunner;
 pub use rules::StoredRow;
 pub use sessions::Sessions;
 pub use settings::{
-    AutoSubscription, Capabilities, Extras, Limits, OverlappingSubscriptions, QueueConfig, QueueTerms,
-    RateLimits, ResponseTopic, ServerReference,
+    AutoSubscription, Capabilities, Extras, Limits, OverlappingSubscriptions, QueueConfig,
+    QueueFilterAndLimits, RateLimits, ResponseTopic, ServerReference,
 };
 pub use shared::ShareGroups;
 use subscribe::SubscriptionManager;
-pub use system::Census;
-use system::{CensusTaker, SystemTopics};
+pub use system::BrokerGauges;
+use system::{BrokerGaugeCollector, SystemTopics};
 pub use tables::{
-    AccessNotRestored, BackupKey, BansFull, ClusterTables, EdgeRefused, EdgeRights, InvitationRecord,
-    KnownEdge, Revision, UserEdit, UserRefused, UserRights, UsersRefused,
+    AddEdgeError, BackupKeyKind, BansFull, ClusterConfigRevision, ClusterTables, EdgeRights,
+    InvitationRecord, UnrevokedEdge, UserEdit, UserEditError, UserOrBanRestoreError, UserRefused, UserRights,
 };
 
 /// The broker of one node. It only composes its parts. Each part has private state, and uses only parts before it.
@@ -140,18 +142,18 @@ pub struct Broker {
     pub sessions: Arc<Sessions>,
     /// The tables that are replicated to all nodes, such as users and bans.
     pub tables: Arc<ClusterTables>,
-    pub permissions: Arc<Permissions>,
+    pub permissions: Arc<ClientAccessControl>,
     /// Adds and removes the routes for this node's subscriptions.
     pub routing: Arc<Routing>,
     pub retained: Arc<RetainedMessages>,
-    pub delayed: Arc<Delayed>,
+    pub delayed: Arc<DelayedMessages>,
     /// Collects changes for the disk and the keeper, and holds the replicas of other nodes.
     pub storage: Arc<BrokerStorage>,
     /// Runs the SQL rules, and has the backlogs of their sinks.
     pub rules: Arc<RuleRunner>,
     /// Puts messages into the sessions of subscribers.
     pub delivery: Arc<Deliverer>,
-    corrector: delivery::Corrector,
+    corrector: delivery::MissedRetainedResender,
     /// The recorded publishes.
     pub histories: Arc<Histories>,
     /// The declared queues.
@@ -163,27 +165,27 @@ pub struct Broker {
     /// Holds publishes back while this node lacks routes of a peer.
     pub route_barrier: Arc<RouteBarrier>,
     /// Takes new messages to their subscribers.
-    pub publishing: Arc<Publishing>,
+    pub publishing: Arc<PublishPipeline>,
     /// Counts sessions, subscriptions and messages.
-    pub census: Arc<CensusTaker>,
+    pub census: Arc<BrokerGaugeCollector>,
     /// The topics below `$SYS`.
     pub system: Arc<SystemTopics>,
     /// Ends sessions, and publishes their wills.
-    pub endings: Arc<SessionEndings>,
+    pub endings: Arc<SessionTerminator>,
     /// Adds and ends subscriptions.
     pub subscriptions: Arc<SubscriptionManager>,
     /// Installs sessions that come from another node, the disk, a replica or a backup.
-    pub installer: Arc<Installer>,
+    pub installer: Arc<SessionInstaller>,
     /// Gives up sessions that move to other nodes.
-    pub departures: Arc<SessionDepartures>,
+    pub departures: Arc<OutgoingHandovers>,
     /// Decides whether the node accepts further clients.
     pub intake: Arc<ClientAdmission>,
     /// Opens and closes the connections of clients.
     pub connector: Arc<ClientConnector>,
     /// Sessions and messages from backups.
-    pub imports: Arc<Imports>,
+    pub imports: Arc<BackupImporter>,
     /// Keeps the backlogs within their budgets of memory and disk.
-    pub budgets: Arc<BudgetWatch>,
+    pub budgets: Arc<BacklogBudgetEnforcer>,
     /// The links to edges, and to the hub.
     pub edges: EdgeLinks,
 }
@@ -196,18 +198,18 @@ impl Broker {
 
     /// Creates a broker with features beyond the specification.
     pub fn with_extras(limits: Limits, extras: Extras) -> Broker {
-        Broker::with_access(limits, extras, Access::new(AccessConfig::default()))
+        Broker::with_access(limits, extras, AccessControl::new(AccessConfig::default()))
     }
 
     /// Creates a broker with users and access rules.
-    pub fn with_access(limits: Limits, mut extras: Extras, access: Access) -> Broker {
-        let rewrite = Arc::new(Rewrite::new(std::mem::take(&mut extras.rewrite)));
+    pub fn with_access(limits: Limits, mut extras: Extras, access: AccessControl) -> Broker {
+        let rewrite = Arc::new(TopicRewriteRules::new(std::mem::take(&mut extras.rewrite)));
         let context = Arc::new(BrokerContext::new(limits));
         let router = Arc::new(Router::new());
         let sessions = Arc::new(Sessions::new(context.clone()));
         let tables = Arc::new(ClusterTables::new(context.clone()));
         let permissions =
-            Arc::new(Permissions::new(context.clone(), sessions.clone(), tables.clone(), access));
+            Arc::new(ClientAccessControl::new(context.clone(), sessions.clone(), tables.clone(), access));
         let routing = Arc::new(Routing::new(
             context.clone(),
             permissions.clone(),
@@ -216,8 +218,11 @@ impl Broker {
             extras.clone(),
         ));
         let retained = Arc::new(RetainedMessages::new(context.clone()));
-        let delayed =
-            Arc::new(Delayed::new(extras.max_delayed_messages, extras.max_delayed_bytes, &context.metrics));
+        let delayed = Arc::new(DelayedMessages::new(
+            extras.max_delayed_messages,
+            extras.max_delayed_bytes,
+            &context.metrics,
+        ));
         let storage = Arc::new(BrokerStorage::new(
             context.clone(),
             router.clone(),
@@ -258,7 +263,7 @@ impl Broker {
             extras.sparkplug_aware,
         ));
         let route_barrier = Arc::new(RouteBarrier::new(context.clone()));
-        let publishing = Arc::new(Publishing::new(
+        let publishing = Arc::new(PublishPipeline::new(
             context.clone(),
             router.clone(),
             permissions.clone(),
@@ -272,7 +277,7 @@ impl Broker {
             shares.clone(),
             route_barrier.clone(),
         ));
-        let census = Arc::new(CensusTaker::new(
+        let census = Arc::new(BrokerGaugeCollector::new(
             context.clone(),
             router.clone(),
             sessions.clone(),
@@ -291,7 +296,7 @@ impl Broker {
             census.clone(),
             extras.sys_interval,
         ));
-        let endings = Arc::new(SessionEndings::new(
+        let endings = Arc::new(SessionTerminator::new(
             context.clone(),
             sessions.clone(),
             routing.clone(),
@@ -309,7 +314,7 @@ impl Broker {
             system.clone(),
             histories.clone(),
         ));
-        let installer = Arc::new(Installer::new(
+        let installer = Arc::new(SessionInstaller::new(
             context.clone(),
             sessions.clone(),
             permissions.clone(),
@@ -321,7 +326,7 @@ impl Broker {
             endings.clone(),
             subscriptions.clone(),
         ));
-        let departures = Arc::new(SessionDepartures::new(
+        let departures = Arc::new(OutgoingHandovers::new(
             context.clone(),
             sessions.clone(),
             routing.clone(),
@@ -344,7 +349,7 @@ impl Broker {
             subscriptions.clone(),
             intake.clone(),
         ));
-        let imports = Arc::new(Imports::new(
+        let imports = Arc::new(BackupImporter::new(
             context.clone(),
             sessions.clone(),
             retained.clone(),
@@ -352,7 +357,7 @@ impl Broker {
             shares.clone(),
             installer.clone(),
         ));
-        let budgets = Arc::new(BudgetWatch::new(
+        let budgets = Arc::new(BacklogBudgetEnforcer::new(
             context.clone(),
             sessions.clone(),
             storage.clone(),
@@ -360,7 +365,7 @@ impl Broker {
             histories.clone(),
         ));
         Broker {
-            corrector: delivery::Corrector::new(router.clone(), delivery.clone()),
+            corrector: delivery::MissedRetainedResender::new(router.clone(), delivery.clone()),
             edges: EdgeLinks::new(context.clone(), permissions.clone(), retained.clone()),
             context,
             router,
@@ -402,7 +407,11 @@ impl Broker {
     ///
     /// # Errors
     /// The file cannot be read.
-    pub fn restore(&self, state: &Arc<StateFile>, configure: impl FnOnce()) -> Result<Restored, StoreError> {
+    pub fn restore(
+        &self,
+        state: &Arc<StateFile>,
+        configure: impl FnOnce(),
+    ) -> Result<RestoredEntryCounts, StoreError> {
         let configure = || {
             // Discard the pending changes of user rights: each session gets the current rights when it is restored.
             self.tables.take_changed_rights();
@@ -425,7 +434,7 @@ impl Broker {
     /// Does the work that is due. Call this about ten times a second, or every half second if the broker is
     /// [idle](Broker::is_idle).
     pub fn handle_tick(&self, now: Instant) {
-        let mut batch = TurnBatch::new(now);
+        let mut batch = FlushAndMetricsBatch::new(now);
         self.retained.tidy(now);
         self.context.tracer.tidy(now);
         self.context.top_topics.tidy(now);

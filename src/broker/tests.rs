@@ -11,21 +11,23 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Entry, Stamp};
 
 use super::Broker;
-use super::client::{Attachment, Client, OutputSource, Signal};
+use super::client::{AttachedConnection, Client, ConnectionSignal, OutputSourceConnection};
 use super::connect::{ConnectProgress, ConnectRequest, ConnectionEnding};
 use super::connection::ClientConnection;
-use super::context::TurnBatch;
-use super::persistence::FullSync;
+use super::context::FlushAndMetricsBatch;
+use super::persistence::ReplicaFullSync;
 use super::retained::value;
 use super::settings::Limits;
-use crate::cluster::host::{ClaimPurpose, Departing, HybridTime, RetainedSource, SessionPortion};
-use crate::cluster::wire::forward::Addressees;
+use crate::cluster::host::{
+    ClaimPurpose, DepartingSessionHandle, HybridTime, RetainedSource, SessionPortion,
+};
+use crate::cluster::wire::forward::ForwardRecipients;
 use crate::codec;
 use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
     RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe, Will,
 };
-use crate::custody::SessionPart;
+use crate::custody::SessionCatchUpRange;
 use crate::message::{ApplicationMessage, OtherNode, PortableMessage, PublishId};
 use crate::store::StoreChanges;
 use crate::topic::Topic;
@@ -36,8 +38,8 @@ pub fn broker() -> Arc<Broker> {
     Arc::new(Broker::new(Limits::default()))
 }
 
-pub fn batch() -> TurnBatch {
-    TurnBatch::new(Instant::now())
+pub fn batch() -> FlushAndMetricsBatch {
+    FlushAndMetricsBatch::new(Instant::now())
 }
 
 /// Connects with a session that expires after this time.
@@ -77,9 +79,9 @@ fn connect_by(broker: &Broker, connect: Connect<'_>) -> ClientConnection {
 /// Only a connect that has to wait needs its `frame`.
 fn request_connect(broker: &Broker, connect: &Connect<'_>, frame: &[u8]) -> ConnectProgress {
     // Without a direct writer, all packets stay in the outbox, where the test looks for them.
-    let attachment = Attachment {
+    let attachment = AttachedConnection {
         direct: None,
-        signal: Arc::new(Signal::default()),
+        signal: Arc::new(ConnectionSignal::default()),
         peer: None,
         listener: None,
         port: None,
@@ -280,7 +282,7 @@ fn concurrent_connections_leave_no_subscriptions_behind() {
 }
 
 /// Returns a session with this subscription, as its node hands it over.
-fn departing(filter: &str) -> Box<dyn Departing> {
+fn departing(filter: &str) -> Box<dyn DepartingSessionHandle> {
     let broker = broker();
     let mut connection = connect(&broker, false, 100);
     handle(&broker, &mut connection, subscribe_to(filter));
@@ -293,7 +295,7 @@ fn departing(filter: &str) -> Box<dyn Departing> {
 fn a_session_that_arrives_does_not_undo_a_clean_start() {
     let (broker, departing) = (broker(), departing("t"));
     let state = departing
-        .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+        .state(&mut SessionCatchUpRange::default(), &[], SessionPortion::Whole, false)
         .expect("it is not over");
     let expect = || broker.installer.admit("c", &departing.record()).expect("a record");
     let arriving = expect();
@@ -325,12 +327,12 @@ fn a_newer_session_takes_the_messages_of_an_older_one() {
         handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
         if was_sent {
             waiting
-                .state(&mut SessionPart::default(), &[], SessionPortion::StaleSession, false)
+                .state(&mut SessionCatchUpRange::default(), &[], SessionPortion::StaleSession, false)
                 .expect("it is not over");
         }
         waiting.keep();
         let state = newer
-            .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+            .state(&mut SessionCatchUpRange::default(), &[], SessionPortion::Whole, false)
             .expect("it is not over");
         let arriving = broker.installer.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
@@ -359,7 +361,7 @@ fn a_newer_session_sends_again_what_was_not_acknowledged_in_an_older_one() {
             .expect("it outlives its connection")
             .keep();
         let state = newer
-            .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+            .state(&mut SessionCatchUpRange::default(), &[], SessionPortion::Whole, false)
             .expect("it is not over");
         let arriving = broker.installer.admit("c", &newer.record()).expect("a record");
         drop(arriving.finish(&state, Stamp(7), &[]).expect("the older one gives way"));
@@ -411,7 +413,7 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
     for has_gone in [true, false] {
         let (node, kept) = vanished(ClaimPurpose::Keep);
         let (state, other) = (
-            kept.state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+            kept.state(&mut SessionCatchUpRange::default(), &[], SessionPortion::Whole, false)
                 .expect("it is not over"),
             Watched::new(),
         );
@@ -427,7 +429,7 @@ fn a_delayed_will_moves_with_its_session_unless_its_client_connects() {
     }
 
     let (node, kept) = vanished(ClaimPurpose::Keep);
-    kept.state(&mut SessionPart::default(), &[], SessionPortion::StaleSession, false)
+    kept.state(&mut SessionCatchUpRange::default(), &[], SessionPortion::StaleSession, false)
         .expect("it is not over");
     kept.forget();
     assert!(!node.is_told(), "its client has another one");
@@ -463,7 +465,7 @@ fn messages_held_for_a_session_that_does_not_arrive_reach_other_members() {
     let mut member = connect_as(&broker, "m", true, PropertySet::EMPTY);
     handle(&broker, &mut member, subscribe_to("$share/g/t"));
     assert_eq!(written(&member.client), ["CONNACK", "SUBACK"]);
-    member.client.flush(Instant::now(), false, OutputSource::NONE); // As its own connection would.
+    member.client.flush(Instant::now(), false, OutputSourceConnection::NONE); // As its own connection would.
     drop(arriving);
     assert_eq!(written(&member.client), ["PUBLISH"]);
     assert!(member.client.lock().touch(), "nobody still promises to flush it");
@@ -487,7 +489,7 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
             properties: &none,
             expires_at: None,
         };
-        let to = Addressees::plain(1);
+        let to = ForwardRecipients::plain(1);
         inbound.deliver(PublishId { origin: 1, number: 5 }, &application, None, to);
         inbound.finish();
     };
@@ -500,7 +502,7 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
     let departing =
         former.departures.release("c", Stamp(1), ClaimPurpose::Resume).expect("it outlives its connection");
     let state = departing
-        .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+        .state(&mut SessionCatchUpRange::default(), &[], SessionPortion::Whole, false)
         .expect("it is not over");
     let arrive = |claim| {
         let arriving = broker.installer.admit("c", &departing.record()).expect("a record");
@@ -536,7 +538,7 @@ fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
     let leaving =
         broker.departures.release("c", Stamp(9), ClaimPurpose::Resume).expect("it has no connection");
     leaving
-        .state(&mut SessionPart::default(), &[], SessionPortion::StaleSession, false)
+        .state(&mut SessionCatchUpRange::default(), &[], SessionPortion::StaleSession, false)
         .expect("it is not over");
     leaving.keep();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
@@ -550,7 +552,7 @@ fn a_late_receipt_leaves_the_newer_messages_of_a_group_to_other_members() {
 fn a_session_that_stays_after_all_keeps_its_positions() {
     let (broker, departing) = (broker(), departing("t"));
     let state = departing
-        .state(&mut SessionPart::default(), &[], SessionPortion::Whole, false)
+        .state(&mut SessionCatchUpRange::default(), &[], SessionPortion::Whole, false)
         .expect("it is not over");
     let arriving = broker.installer.admit("c", &departing.record()).expect("a record");
     drop(arriving.finish(&state, Stamp(7), &[1]).expect("a session"));
@@ -559,7 +561,9 @@ fn a_session_that_stays_after_all_keeps_its_positions() {
     assert_eq!(awaited(), Some(vec![1]));
     let leaving =
         broker.departures.release("c", Stamp(9), ClaimPurpose::Resume).expect("it has no connection");
-    leaving.state(&mut SessionPart::default(), &[], SessionPortion::Whole, false).expect("it is not over");
+    leaving
+        .state(&mut SessionCatchUpRange::default(), &[], SessionPortion::Whole, false)
+        .expect("it is not over");
     assert_eq!(awaited(), None);
     leaving.keep();
     assert_eq!(awaited(), Some(vec![1]));
@@ -607,7 +611,8 @@ fn output_waits_for_the_disk() {
     broker.storage.note_unsaved();
     broker.storage.gate.wait_for_disk();
     let save = |succeeds| {
-        let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut StoreChanges::default());
+        let saving =
+            broker.storage.take_unsaved(&mut ReplicaFullSync::default(), &mut StoreChanges::default());
         broker.storage.note_disk(succeeds);
         match succeeds {
             true => broker.storage.release_waiting(saving.waiting),

@@ -10,9 +10,9 @@ use super::failure::CommandFailure;
 use super::remote::ask::{print, tell as tell_line};
 use super::run::{StopSignals, runtime_with};
 use super::table::TextTable;
-use crate::bench::fleet::{Fleet, FleetStep};
+use crate::bench::fleet::{FleetBench, FleetBenchStep};
 use crate::bench::report::LatencyPercentiles;
-use crate::bench::{self, BenchReport, LoadShape, Plan, RunProgress};
+use crate::bench::{self, BenchPlan, BenchProgress, BenchReport, BenchTopology};
 use crate::codec::packet::{ProtocolVersion, QoS};
 use crate::pki;
 use crate::text_file;
@@ -20,10 +20,10 @@ use crate::unit::duration;
 
 /// Arguments of `rumormq bench`.
 #[derive(Debug, Args)]
-pub(super) struct Bench {
+pub(super) struct BenchArgs {
     /// The senders and receivers
     #[arg(value_enum, default_value = "pairs")]
-    shape: LoadShape,
+    shape: BenchTopology,
     /// Brokers to connect to, in turn; for subscribers as well, unless --subscribe-at is given
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', default_value = "127.0.0.1:1883")]
     at: Vec<String>,
@@ -47,7 +47,7 @@ pub(super) struct Bench {
     broadcasts: u32,
     /// The steps of a fleet that this run does
     #[arg(long, value_enum, value_delimiter = ',', default_value = "enroll,command,broadcast,return")]
-    steps: Vec<FleetStep>,
+    steps: Vec<FleetBenchStep>,
     /// Quality of service of messages and subscriptions
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=2))]
     qos: u8,
@@ -123,16 +123,16 @@ enum MqttVersionArg {
     V500,
 }
 
-impl Bench {
+impl BenchArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
         let plan = self.plan()?;
         let runtime = runtime_with(Some(self.threads as usize))?;
-        if self.shape == LoadShape::Fleet {
+        if self.shape == BenchTopology::Fleet {
             return runtime.block_on(self.run_fleet(plan));
         }
         let report = runtime.block_on(async {
             let mut stop = StopSignals::new(false)?;
-            let tell = |progress: &RunProgress| {
+            let tell = |progress: &BenchProgress| {
                 if !self.json {
                     tell_line(&line(progress));
                 }
@@ -151,9 +151,9 @@ impl Bench {
         }
     }
 
-    async fn run_fleet(&self, mut plan: Plan) -> Result<(), CommandFailure> {
+    async fn run_fleet(&self, mut plan: BenchPlan) -> Result<(), CommandFailure> {
         plan.session_expiry.get_or_insert(Duration::from_secs(86_400));
-        let fleet = Arc::new(Fleet { plan, commands: self.commands, broadcasts: self.broadcasts });
+        let fleet = Arc::new(FleetBench { plan, commands: self.commands, broadcasts: self.broadcasts });
         let (mut reports, mut table) =
             (Vec::new(), TextTable::new(&["", "COUNT", "SECONDS", "P50", "P99", "LONGEST"]));
         for step in &self.steps {
@@ -175,15 +175,15 @@ impl Bench {
         if broken.is_empty() { Ok(()) } else { Err(CommandFailure::Bench(broken.join("\n"))) }
     }
 
-    fn plan(&self) -> Result<Plan, CommandFailure> {
+    fn plan(&self) -> Result<BenchPlan, CommandFailure> {
         let shape = self.shape;
         let run = getrandom::u32()
             .map_err(|error| CommandFailure::System("the system gives no random numbers", error.into()))?;
         let topic = match (&self.topic, shape) {
-            (None, LoadShape::Subscribe) => {
+            (None, BenchTopology::Subscribe) => {
                 return Err(CommandFailure::Usage("give the filter to subscribe to with --topic".to_owned()));
             }
-            (None, LoadShape::Fleet) => "fleet".to_owned(),
+            (None, BenchTopology::Fleet) => "fleet".to_owned(),
             (None, _) => format!("bench/{run:08x}"),
             (Some(topic), _) => topic.clone(),
         };
@@ -201,8 +201,8 @@ impl Bench {
             let authorities = authorities.map_err(|error| CommandFailure::Usage(error.to_string()))?;
             bench::plan::tls(authorities).map_err(|error| CommandFailure::Usage(error.to_string()))
         });
-        let has_both_numbers = matches!(shape, LoadShape::FanOut | LoadShape::Share);
-        let plan = Plan {
+        let has_both_numbers = matches!(shape, BenchTopology::FanOut | BenchTopology::Share);
+        let plan = BenchPlan {
             shape,
             publish_at: self.at.clone(),
             subscribe_at: if self.subscribe_at.is_empty() {
@@ -244,8 +244,8 @@ impl Bench {
 }
 
 /// Returns the line that is printed every second.
-fn line(progress: &RunProgress) -> String {
-    let RunProgress { elapsed, connections, published, received, latency, outstanding } = progress;
+fn line(progress: &BenchProgress) -> String {
+    let BenchProgress { elapsed, connections, published, received, latency, outstanding } = progress;
     let mut line = format!("{:4} s  {connections} connections", elapsed.as_secs());
     if elapsed.is_zero() {
         return format!("connecting: {connections} so far");
@@ -263,7 +263,7 @@ fn line(progress: &RunProgress) -> String {
     line
 }
 
-fn table(plan: &Plan, report: &BenchReport) -> String {
+fn table(plan: &BenchPlan, report: &BenchReport) -> String {
     let mut table = TextTable::new(&["", "COUNT", "A SECOND", "P50", "P99", "P99.9", "LONGEST"]);
     let mut row = |what: &str, count: u64, rate: f64, times: Option<&LatencyPercentiles>| {
         let rate = if rate > 0.0 { short(rate) } else { String::new() };
@@ -272,7 +272,7 @@ fn table(plan: &Plan, report: &BenchReport) -> String {
         table.push([vec![what.to_owned(), count.to_string(), rate], times.to_vec()].concat());
     };
     row("connected", report.connections, report.connections_per_second, Some(&report.connect_us));
-    let publishes = !matches!(plan.shape, LoadShape::Subscribe | LoadShape::Idle);
+    let publishes = !matches!(plan.shape, BenchTopology::Subscribe | BenchTopology::Idle);
     if publishes {
         row("published", report.published, report.published_per_second, None);
     }
@@ -281,7 +281,7 @@ fn table(plan: &Plan, report: &BenchReport) -> String {
             report.acknowledged as f64 * report.published_per_second / (report.published as f64).max(1.0);
         row("acknowledged", report.acknowledged, rate, Some(&report.acknowledged_us));
     }
-    let receives = plan.receivers() > 0 || plan.shape == LoadShape::Subscribe;
+    let receives = plan.receivers() > 0 || plan.shape == BenchTopology::Subscribe;
     if receives {
         row("received", report.received, report.received_per_second, Some(&report.latency_us));
     }

@@ -9,7 +9,7 @@ use tracing::level_filters::LevelFilter;
 
 use super::client::runtime;
 use super::failure::CommandFailure;
-use super::given::Given;
+use super::given::NodeConfigArgs;
 use super::logging;
 use super::permissions::{self, PermissionQuestion};
 use super::remote::ask::print;
@@ -37,12 +37,12 @@ pub(super) struct CheckArgs {
     #[command(flatten)]
     question: PermissionQuestion,
     #[command(flatten)]
-    given: Given,
+    given: NodeConfigArgs,
 }
 
 /// The result in JSON.
 #[derive(Serialize)]
-struct CheckReport {
+struct ConfigCheckReport {
     /// Whether a node would start with this configuration and each rule can give a row, as far as that can be known.
     valid: bool,
     settings: Vec<SettingRow>,
@@ -94,7 +94,7 @@ impl CheckArgs {
                 tracing::warn!("{advice}");
             }
         }
-        let report = CheckReport { valid: errors.is_empty(), settings: rows(&resolution), errors };
+        let report = ConfigCheckReport { valid: errors.is_empty(), settings: rows(&resolution), errors };
         if self.json {
             // The report has only texts, so it can always be written.
             print(&serde_json::to_string(&report).unwrap_or_default())?;

@@ -23,13 +23,13 @@ use crate::admin::{ListPage, MAX_LIMIT};
 use crate::config::unquoted;
 use crate::http_client::{HttpClient, HttpError, ServiceUrl, read_body};
 use crate::text_file::{self, TextFileKind};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The node that is asked, and the format of the output.
 #[derive(Debug, Args)]
 pub(super) struct ApiClient {
     #[command(flatten)]
-    pub(super) target: AskedNode,
+    pub(super) target: NodeApiEndpoint,
     /// Print the answer unchanged, in JSON
     #[arg(long)]
     pub(super) json: bool,
@@ -37,25 +37,25 @@ pub(super) struct ApiClient {
 
 /// The node that is asked. [`super::local_node`] has its flags.
 #[derive(Clone, Debug)]
-pub(super) struct AskedNode {
+pub(super) struct NodeApiEndpoint {
     pub(super) http: String,
     pub(super) http_token_file: Option<PathBuf>,
 }
 
 /// The nodes that a request is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum AskedNodes {
+pub(super) enum RequestNodeScope {
     /// Only the node that is asked
     Node,
     /// All nodes of the cluster
     Cluster,
 }
 
-impl AskedNodes {
+impl RequestNodeScope {
     pub(super) fn name(self) -> &'static str {
         match self {
-            AskedNodes::Node => "node",
-            AskedNodes::Cluster => "cluster",
+            RequestNodeScope::Node => "node",
+            RequestNodeScope::Cluster => "cluster",
         }
     }
 }
@@ -98,7 +98,7 @@ impl ApiClient {
     }
 }
 
-impl AskedNode {
+impl NodeApiEndpoint {
     /// Requests a path with parameters. Returns the answer unchanged.
     pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, CommandFailure> {
         self.ask_after(Duration::ZERO, path, parameters)
@@ -132,7 +132,7 @@ impl AskedNode {
     /// Requests an answer that comes as a stream. This needs permission to make changes.
     pub(super) fn stream(&self, path: &str, body: &str) -> Result<impl Read + use<>, CommandFailure> {
         let body = self.wait(ANSWER_MAX, self.accepted(Method::POST, path, body))?;
-        Ok(AnswerStream { runtime: runtime()?, body, unread: Bytes::new() })
+        Ok(ApiResponseStream { runtime: runtime()?, body, unread: Bytes::new() })
     }
 
     /// Requests a removal. Returns the answer unchanged.
@@ -246,13 +246,13 @@ impl AskedNode {
 }
 
 /// The body of an answer, which is read as it arrives.
-struct AnswerStream {
+struct ApiResponseStream {
     runtime: &'static Runtime,
     body: Incoming,
     unread: Bytes,
 }
 
-impl Read for AnswerStream {
+impl Read for ApiResponseStream {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         while self.unread.is_empty() {
             let Some(frame) = self.runtime.block_on(self.body.frame()) else { break };
@@ -329,7 +329,7 @@ mod tests {
             ("https://ann:se/cret@host/x", "https://...@host/x"),
             ("ann:s@ec/ret@host", "http://...@host"),
         ] {
-            assert_eq!(AskedNode { http: http.to_owned(), http_token_file: None }.base(), shown);
+            assert_eq!(NodeApiEndpoint { http: http.to_owned(), http_token_file: None }.base(), shown);
         }
     }
 
@@ -344,7 +344,7 @@ mod tests {
             stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}").expect("written");
             head
         });
-        let answer = AskedNode { http, http_token_file: None }.ask("/x", &[("filter", "a/+ &")]);
+        let answer = NodeApiEndpoint { http, http_token_file: None }.ask("/x", &[("filter", "a/+ &")]);
         assert_eq!(answer.expect("an answer"), "{}");
         let head = proxy.join().expect("no panic");
         assert_eq!(head[0], "GET /a@b/x?filter=a%2F%2B%20%26 HTTP/1.1");

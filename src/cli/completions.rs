@@ -9,13 +9,13 @@ use super::remote::ask::print;
 
 /// Arguments of `rumormq completions`.
 #[derive(Debug, Args)]
-pub(super) struct Completions {
+pub(super) struct ShellCompletionsArgs {
     /// The shell
     #[arg(value_enum)]
     shell: Shell,
 }
 
-impl Completions {
+impl ShellCompletionsArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut Arguments::command(), "rumormq", &mut script);

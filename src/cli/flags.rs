@@ -8,30 +8,30 @@ use crate::config::{Config, SETTINGS, Section, Setting};
 
 /// The values of settings that were given as flags, by name. If a flag is repeated, its values are separated by commas.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Flags(pub(super) BTreeMap<&'static str, String>);
+pub(super) struct SettingFlags(pub(super) BTreeMap<&'static str, String>);
 
-impl Args for Flags {
+impl Args for SettingFlags {
     fn augment_args(command: Command) -> Command {
         let defaults = Config::default();
         command.args(SETTINGS.iter().map(|setting| arg(setting, &defaults)))
     }
 
     fn augment_args_for_update(command: Command) -> Command {
-        Flags::augment_args(command)
+        SettingFlags::augment_args(command)
     }
 }
 
-impl FromArgMatches for Flags {
-    fn from_arg_matches(matches: &ArgMatches) -> Result<Flags, clap::Error> {
+impl FromArgMatches for SettingFlags {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<SettingFlags, clap::Error> {
         let value = |setting: &Setting| {
             let values: Vec<&str> = matches.get_many::<String>(setting.name)?.map(String::as_str).collect();
             Some((setting.name, values.join(",")))
         };
-        Ok(Flags(SETTINGS.iter().filter_map(value).collect()))
+        Ok(SettingFlags(SETTINGS.iter().filter_map(value).collect()))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        *self = Flags::from_arg_matches(matches)?;
+        *self = SettingFlags::from_arg_matches(matches)?;
         Ok(())
     }
 }
@@ -84,7 +84,8 @@ mod tests {
             for (rest, value) in [(" false", "false"), ("=false", "false"), (" true", "true"), ("", "true")] {
                 let line = format!("rumormq {name} {}{rest} --node n1", switch.flag());
                 let matches = command.try_get_matches_from_mut(line.split(' ')).expect(&line);
-                let flags = Flags::from_arg_matches(matches.subcommand_matches(name).unwrap()).unwrap();
+                let flags =
+                    SettingFlags::from_arg_matches(matches.subcommand_matches(name).unwrap()).unwrap();
                 assert_eq!((&*flags.0[switch.name], &*flags.0["node"]), (value, "n1"), "{line}");
             }
         }

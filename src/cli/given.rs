@@ -4,20 +4,20 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::flags::Flags;
+use super::flags::SettingFlags;
 use crate::config::{Resolution, Sources};
 
 /// Arguments of the subcommands that run or check a node.
 #[derive(Debug, Args)]
-pub(super) struct Given {
+pub(super) struct NodeConfigArgs {
     /// Read settings from this TOML file [environment: RUMORMQ_CONFIG]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     #[command(flatten)]
-    flags: Flags,
+    flags: SettingFlags,
 }
 
-impl Given {
+impl NodeConfigArgs {
     /// Logs a warning for each misspelt environment variable.
     pub(super) fn warn_of_misspelled(&self) {
         let names = std::env::vars_os().filter_map(|(name, _)| name.into_string().ok());

@@ -9,18 +9,18 @@ use std::path::{Path, PathBuf};
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
-use super::client::AskedNode;
+use super::client::NodeApiEndpoint;
 use crate::config::{Config, Sources, unquoted};
 use crate::text_file::{self, TextFileKind};
 
 const ADDRESS_FILE: &str = "http-address";
 
 /// The file with the HTTP address of a running node. It is removed when this is dropped.
-pub(super) struct AddressFile(PathBuf);
+pub(super) struct HttpAddressFile(PathBuf);
 
 /// The flags that name a node.
 #[derive(Args)]
-struct NodeFlags {
+struct TargetNodeFlags {
     /// HTTP address of the node to ask [environment: RUMORMQ_HTTP] [default: http://127.0.0.1:18083]
     #[arg(long, value_name = "URL")]
     http: Option<String>,
@@ -35,9 +35,9 @@ struct NodeFlags {
     http_token_file: Option<PathBuf>,
 }
 
-impl AddressFile {
-    pub fn write(dir: &Path, http: SocketAddr) -> io::Result<AddressFile> {
-        let this = AddressFile(dir.join(ADDRESS_FILE));
+impl HttpAddressFile {
+    pub fn write(dir: &Path, http: SocketAddr) -> io::Result<HttpAddressFile> {
+        let this = HttpAddressFile(dir.join(ADDRESS_FILE));
         let mut file =
             OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&this.0)?;
         file.write_all(format!("{http}\n").as_bytes()).map(|()| this)
@@ -51,22 +51,22 @@ impl AddressFile {
     }
 }
 
-impl Drop for AddressFile {
+impl Drop for HttpAddressFile {
     fn drop(&mut self) {
         // The next start replaces a file that stays.
         let _ = fs::remove_file(&self.0);
     }
 }
 
-impl NodeFlags {
+impl TargetNodeFlags {
     /// Returns the node. A flag that leads to none is an error, and a variable that leads to none is skipped.
-    fn find(self) -> Result<AskedNode, String> {
+    fn find(self) -> Result<NodeApiEndpoint, String> {
         let (http, token_file) = match (self.http, self.data_dir, self.config) {
-            (Some(http), ..) => return Ok(AskedNode { http, http_token_file: self.http_token_file }),
+            (Some(http), ..) => return Ok(NodeApiEndpoint { http, http_token_file: self.http_token_file }),
             (None, None, None) => {
                 let of_file = variable(Sources::FILE_VARIABLE).and_then(|it| read_config(it.as_ref()).ok());
                 let (http, token_file) = of_file.unwrap_or_default();
-                let of_dir = || AddressFile::read(variable("RUMORMQ_DATA_DIR")?.as_ref()).ok();
+                let of_dir = || HttpAddressFile::read(variable("RUMORMQ_DATA_DIR")?.as_ref()).ok();
                 match variable("RUMORMQ_HTTP") {
                     // That may be another node, which must not get this one's token.
                     Some(http) => (Some(http), None),
@@ -75,14 +75,14 @@ impl NodeFlags {
             }
             (None, dir, config) => {
                 let (http, token_file) = config.as_deref().map(read_config).transpose()?.unwrap_or_default();
-                (dir.as_deref().map(AddressFile::read).transpose()?.or(http), token_file)
+                (dir.as_deref().map(HttpAddressFile::read).transpose()?.or(http), token_file)
             }
         };
         // A user who may not read the token can still ask for what needs none.
         let token_file = token_file
             .filter(|it| variable("RUMORMQ_HTTP_TOKEN_FILE").is_none() && fs::File::open(it).is_ok());
         let http = http.map_or_else(|| Config::default().http.to_string(), reachable);
-        Ok(AskedNode { http, http_token_file: self.http_token_file.or(token_file) })
+        Ok(NodeApiEndpoint { http, http_token_file: self.http_token_file.or(token_file) })
     }
 }
 
@@ -94,7 +94,7 @@ fn read_config(path: &Path) -> Result<(Option<String>, Option<PathBuf>), String>
     let file: toml::Table =
         text.parse().map_err(|_| format!("{name} is not valid TOML: `rumormq check` says why"))?;
     let listen = |key: &str| file.get("listen")?.get(key)?.as_str().filter(|it| !it.is_empty());
-    let running = file.get("data_dir").and_then(|dir| AddressFile::read(dir.as_str()?.as_ref()).ok());
+    let running = file.get("data_dir").and_then(|dir| HttpAddressFile::read(dir.as_str()?.as_ref()).ok());
     Ok((running.or(listen("http").map(str::to_owned)), listen("http_token_file").map(PathBuf::from)))
 }
 
@@ -112,22 +112,22 @@ fn variable(name: &str) -> Option<String> {
     Some(unquoted(&std::env::var(name).ok()?).to_owned()).filter(|value| !value.is_empty())
 }
 
-impl Args for AskedNode {
+impl Args for NodeApiEndpoint {
     fn augment_args(command: Command) -> Command {
-        NodeFlags::augment_args(command)
+        TargetNodeFlags::augment_args(command)
     }
 
     fn augment_args_for_update(command: Command) -> Command {
-        NodeFlags::augment_args_for_update(command)
+        TargetNodeFlags::augment_args_for_update(command)
     }
 }
 
-impl FromArgMatches for AskedNode {
-    fn from_arg_matches(matches: &ArgMatches) -> Result<AskedNode, clap::Error> {
-        NodeFlags::from_arg_matches(matches)?.find().map_err(|why| clap::Error::raw(ErrorKind::Io, why))
+impl FromArgMatches for NodeApiEndpoint {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<NodeApiEndpoint, clap::Error> {
+        TargetNodeFlags::from_arg_matches(matches)?.find().map_err(|why| clap::Error::raw(ErrorKind::Io, why))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        AskedNode::from_arg_matches(matches).map(|node| *self = node)
+        NodeApiEndpoint::from_arg_matches(matches).map(|node| *self = node)
     }
 }

@@ -118,15 +118,15 @@ enum Command {
     /// Check a configuration, and print each setting with its value and its source
     Check(check::CheckArgs),
     /// Run a cluster of nodes on this machine, to try things out
-    Dev(dev::Dev),
+    Dev(dev::DevArgs),
     /// Show the state of a node and its cluster
     Status(remote::ask::StatusArgs),
     /// List the members of the cluster
     Nodes(remote::ask::NodesArgs),
     /// Watch the cluster in the terminal
-    Top(top::Top),
+    Top(top::TopCommandArgs),
     /// List the topic filters of the cluster, each with the nodes that have subscribers
-    Routes(remote::lists::Routes),
+    Routes(remote::lists::RoutesArgs),
     /// Show the filters that match a topic, and the nodes that would get a publish to it
     Match(remote::lists::MatchArgs),
     /// List the clients with a session
@@ -134,33 +134,33 @@ enum Command {
     /// List the clients' subscriptions
     Subscriptions(remote::lists::SubscriptionsArgs),
     /// Set access rules, SQL rules, sinks, bridges, queues, grants and limits for all nodes
-    Apply(remote::configuration::Apply),
+    Apply(remote::configuration::ApplyConfigArgs),
     /// Print the cluster's configuration, as set by `apply`
-    Get(remote::configuration::Get),
+    Get(remote::configuration::GetConfigArgs),
     /// List the latest revisions of the cluster's configuration, or compare two
     Revisions(remote::revisions::RevisionsArgs),
     /// Undo the last apply, or restore an earlier revision
-    Rollback(remote::revisions::Rollback),
+    Rollback(remote::revisions::RollbackArgs),
     /// Add, remove and list the people and programs that operate the cluster
     Operators(remote::operators::OperatorsArgs),
     /// Print the audit log: changes, publishes, traces, exports, logins and refused requests
-    Audit(remote::audit::Audit),
+    Audit(remote::audit::AuditArgs),
     /// List the histories, or print the messages that a history has recorded
     History(remote::history::HistoryArgs),
     /// List the other sites, and the WAN links to them
-    Sites(remote::sites::Sites),
+    Sites(remote::sites::SitesArgs),
     /// List, add and revoke the edges of this cluster
-    Edges(remote::edges::Edges),
+    Edges(remote::edges::EdgesArgs),
     /// List the queues, show their jobs and dead letters, or purge a queue
     Queues(remote::queues::QueuesArgs),
     /// List a node's backlogs: the messages that wait for each client, group, node or sink
-    Backlogs(remote::backlogs::Backlogs),
+    Backlogs(remote::backlogs::BacklogsArgs),
     /// List the sinks and the SQL rules; show, retry or drop dead letters
     Sinks(remote::sinks::SinksArgs),
     /// Test the statement of an SQL rule
     Rules(rules::RulesArgs),
     /// List the clients that are slow to acknowledge messages
-    Slow(remote::slow::Slow),
+    Slow(remote::slow::SlowClientsArgs),
     /// Count publishes by topic
     Topics(remote::topics::TopicsArgs),
     /// Disconnect a client and delete its session
@@ -168,7 +168,7 @@ enum Command {
     /// Ban a client, a user or an address on all nodes
     Ban(remote::ban::BanArgs),
     /// Lift a ban
-    Unban(remote::ban::Unban),
+    Unban(remote::ban::UnbanArgs),
     /// List the bans
     Bans(remote::ban::BansArgs),
     /// Show a live trace of a client, or of the publishes to a topic
@@ -176,31 +176,31 @@ enum Command {
     /// Reload a node's settings and files, as SIGHUP does
     Reload(remote::reload::ReloadArgs),
     /// Remove a node from its cluster permanently, and stop it
-    Leave(remote::leave::Leave),
+    Leave(remote::leave::LeaveArgs),
     /// Remove a node that will not come back; its sessions are restored from their replica
-    Forget(remote::forget::Forget),
+    Forget(remote::forget::ForgetNodeArgs),
     /// Print an invitation with which a new node joins; list and revoke invitations
-    Invite(remote::invite::Invite),
+    Invite(remote::invite::InviteArgs),
     /// Change the cookie on all nodes; nodes that are down then need a new invitation
-    RotateCookie(remote::invite::RotateCookie),
+    RotateCookie(remote::invite::RotateCookieArgs),
     /// Create a cookie, the secret that the nodes of a cluster share
     Cookie(cookie::CookieArgs),
     /// Add a user and its password to a password file, or remove a user
-    Passwd(passwd::Passwd),
+    Passwd(passwd::PasswdArgs),
     /// Add, remove and list users on all nodes, give them roles, or disable them
-    Users(remote::users::Users),
+    Users(remote::users::UsersArgs),
     /// Save sessions and retained messages to a file
-    Export(backup::Export),
+    Export(backup::ExportBackupArgs),
     /// Restore a backup from `export`, or convert the files of another broker
-    Import(import::Import),
+    Import(import::ImportArgs),
     /// Print a shell completion script
-    Completions(completions::Completions),
+    Completions(completions::ShellCompletionsArgs),
     /// Write the manual as man pages
     #[command(hide = true)]
-    Man(man::Man),
+    Man(man::ManPageArgs),
     /// Put load on a broker, and measure the result
     #[command(after_help = bench::AFTER_HELP)]
-    Bench(Box<bench::Bench>),
+    Bench(Box<bench::BenchArgs>),
 }
 
 /// Returns the version with what an upgrade depends on. It is one line, so scripts still find the version as its second word.

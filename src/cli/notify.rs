@@ -26,7 +26,7 @@ pub(super) struct ServiceManager {
 }
 
 /// Asks the service manager for more time until it is dropped.
-pub(super) struct MoreTime {
+pub(super) struct SystemdTimeoutExtender {
     _until_dropped: mpsc::Sender<()>,
 }
 
@@ -48,7 +48,7 @@ impl ServiceManager {
 
     /// Keeps the manager from killing a node that reads or writes a large data directory. The requests have their own
     /// thread, because that work may keep the runtime busy.
-    pub(super) fn extend_timeout(&self) -> MoreTime {
+    pub(super) fn extend_timeout(&self) -> SystemdTimeoutExtender {
         let (sender, dropped) = mpsc::channel();
         if let Some(socket) = self.socket.clone() {
             let began = Instant::now();
@@ -60,7 +60,7 @@ impl ServiceManager {
                 }
             });
         }
-        MoreTime { _until_dropped: sender }
+        SystemdTimeoutExtender { _until_dropped: sender }
     }
 
     /// Reports that clients may connect.

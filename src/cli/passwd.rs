@@ -17,7 +17,7 @@ use crate::text_file::{self, TextFileKind, TextLines};
 /// Arguments of `rumormq passwd`. The password is not one of them, because other users of the machine can read
 /// arguments.
 #[derive(Debug, Args)]
-pub(super) struct Passwd {
+pub(super) struct PasswdArgs {
     /// The password file; it is created if it does not exist
     file: PathBuf,
     /// The name of the user
@@ -30,7 +30,7 @@ pub(super) struct Passwd {
     delete: bool,
 }
 
-impl Passwd {
+impl PasswdArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
         check_name(&self.user).map_err(|error| CommandFailure::Usage(error.to_string()))?;
         let content = match text_file::read(&self.file, TextFileKind::PASSWORDS) {

@@ -10,8 +10,8 @@ use serde::Serialize;
 use super::failure::CommandFailure;
 use super::table::TextTable;
 use crate::access::acl::Acl;
-use crate::access::explanation::{AccessAttempt, Explanation, RuleSource, TopicAction};
-use crate::access::origin::ClientOrigin;
+use crate::access::explanation::{AccessAttempt, AccessExplanation, AccessRuleSource, TopicAction};
+use crate::access::origin::ClientConnectionInfo;
 use crate::config::Resolution;
 use crate::text_file::{self, TextFileKind};
 use crate::topic::TopicFilter;
@@ -69,11 +69,11 @@ pub(super) struct ExplainedPermission {
     allowed: bool,
     reason: String,
     /// The rule that decides. `None` if no single rule does.
-    rule: Option<RulePlace>,
+    rule: Option<AccessRuleLocation>,
 }
 
 /// The origin of the decisions about a client.
-struct DecisionSource {
+struct AccessDecisionSource {
     acl: Option<Arc<Acl>>,
     /// The path of the ACL file.
     path: String,
@@ -82,7 +82,7 @@ struct DecisionSource {
 }
 
 #[derive(Debug, Serialize)]
-struct RulePlace {
+struct AccessRuleLocation {
     file: String,
     line: usize,
     text: String,
@@ -97,10 +97,12 @@ impl PermissionQuestion {
         let Some(topic) = &self.topic else { return Ok(None) };
         let filter =
             TopicFilter::parse(topic).map_err(|error| CommandFailure::Usage(format!("--topic: {error}")))?;
-        let DecisionSource { acl, path, asks_service } = self.source(resolution)?;
+        let AccessDecisionSource { acl, path, asks_service } = self.source(resolution)?;
         let Some(acl) = &acl else {
-            let reason =
-                format!("there is no ACL file{}", if asks_service { RuleSource::BUT_SERVICE } else { "" });
+            let reason = format!(
+                "there is no ACL file{}",
+                if asks_service { AccessRuleSource::BUT_SERVICE } else { "" }
+            );
             let action = self.action.unwrap_or(PermissionAction::Everything);
             return Ok(Some(vec![ExplainedPermission { action, allowed: true, reason, rule: None }]));
         };
@@ -110,7 +112,7 @@ impl PermissionQuestion {
             client_id: &self.client_id,
             username: self.username.as_deref(),
             roles: self.role.iter().map(Into::into).collect(),
-            origin: ClientOrigin {
+            origin: ClientConnectionInfo {
                 address: self.address,
                 certificate: self.certificate.as_deref().map(Into::into),
             },
@@ -119,9 +121,9 @@ impl PermissionQuestion {
             retain: self.retain,
         };
         let refuses_wide = resolution.config.refuse_wide_subscriptions;
-        let source = RuleSource { acl, text: Some(&content), refuses_wide, asks_service };
+        let source = AccessRuleSource { acl, text: Some(&content), refuses_wide, asks_service };
         let explain = |&asked: &TopicAction| {
-            let Explanation { allowed, reason, line } = source.explain(&attempt, asked);
+            let AccessExplanation { allowed, reason, line } = source.explain(&attempt, asked);
             let action = match asked {
                 TopicAction::Publish => PermissionAction::Publish,
                 TopicAction::Receive => PermissionAction::Receive,
@@ -131,7 +133,7 @@ impl PermissionQuestion {
                 action,
                 allowed,
                 reason,
-                rule: line.map(|(line, text)| RulePlace { file: path.clone(), line, text }),
+                rule: line.map(|(line, text)| AccessRuleLocation { file: path.clone(), line, text }),
             }
         };
         let mut permissions: Vec<_> = attempt.actions().iter().map(explain).collect();
@@ -145,7 +147,7 @@ impl PermissionQuestion {
     }
 
     /// Returns the rules that apply on the client's listener.
-    fn source(&self, resolution: &Resolution) -> Result<DecisionSource, CommandFailure> {
+    fn source(&self, resolution: &Resolution) -> Result<AccessDecisionSource, CommandFailure> {
         let mut config = resolution.config.clone();
         let mut own_path = None;
         if let Some(name) = &self.listener {
@@ -158,7 +160,7 @@ impl PermissionQuestion {
             config = listener.ok_or_else(|| CommandFailure::Usage(unknown()))?.config;
         }
         let node_path = || resolution.given.get("acl_file").map(|(_, path)| path.clone());
-        Ok(DecisionSource {
+        Ok(AccessDecisionSource {
             acl: config.acl_file,
             path: own_path.or_else(node_path).unwrap_or_default(),
             asks_service: config.acl_url.is_some(),
@@ -178,8 +180,9 @@ pub(super) fn table(permissions: Vec<ExplainedPermission>) -> String {
     for ExplainedPermission { action, allowed, reason, rule } in permissions {
         let action =
             action.to_possible_value().map_or("everything".to_owned(), |value| value.get_name().to_owned());
-        let rule =
-            rule.map_or("-".to_owned(), |RulePlace { file, line, text }| format!("{file}:{line}: {text}"));
+        let rule = rule.map_or("-".to_owned(), |AccessRuleLocation { file, line, text }| {
+            format!("{file}:{line}: {text}")
+        });
         table.push(vec![action, if allowed { "yes" } else { "no" }.to_owned(), reason, rule]);
     }
     table.to_string()

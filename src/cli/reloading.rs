@@ -5,7 +5,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use super::given::Given;
+use super::given::NodeConfigArgs;
 use super::logging::ProcessLog;
 use crate::admin::view::{ReloadAnswer, ReloadedView};
 use crate::config::{Change, Config, ConfigErrors, Counts, Setting};
@@ -37,7 +37,7 @@ struct FileWatch {
 
 impl LoadedSettings {
     /// Reads all sources.
-    pub fn read(given: &Given) -> Result<LoadedSettings, ConfigErrors> {
+    pub fn read(given: &NodeConfigArgs) -> Result<LoadedSettings, ConfigErrors> {
         let began = std::time::SystemTime::now();
         let resolution = given.explain();
         let secret_files = resolution.secret_files();
@@ -52,7 +52,7 @@ impl LoadedSettings {
     }
 
     /// Reads all sources again, and applies what can change on a running node.
-    pub async fn reload(&mut self, given: &Given, node: &Node, log: &ProcessLog) -> ReloadAnswer {
+    pub async fn reload(&mut self, given: &NodeConfigArgs, node: &Node, log: &ProcessLog) -> ReloadAnswer {
         let reloaded = async {
             let next = LoadedSettings::read(given)
                 .map_err(|errors| Vec::from_iter(errors.0.iter().map(ToString::to_string)))?;

@@ -11,7 +11,7 @@ use super::failure::CommandFailure;
 use super::remote::ask::{print, tell};
 use super::table::printable;
 use crate::machine::clock;
-use crate::rules::{TrialError, TrialMessage};
+use crate::rules::{RuleTrialError, TrialMessage};
 use crate::text_file::{self, TextFileKind};
 
 /// Arguments of `rumormq rules`.
@@ -24,11 +24,11 @@ pub(super) struct RulesArgs {
 #[derive(Debug, Subcommand)]
 enum RulesCommand {
     /// Print the rows that an SQL statement makes from a message; no node is needed
-    Test(RuleTest),
+    Test(SqlRuleTestArgs),
 }
 
 #[derive(Debug, Args)]
-struct RuleTest {
+struct SqlRuleTestArgs {
     /// The statement
     #[arg(long, allow_hyphen_values = true)]
     sql: String,
@@ -70,7 +70,7 @@ impl RulesArgs {
             clock::cluster_ns(),
         );
         let rows = rows.map_err(|error| match &error {
-            TrialError::Sql(mistake) => {
+            RuleTrialError::Sql(mistake) => {
                 let line = test.sql.lines().nth(mistake.line - 1).unwrap_or_default().replace('\t', " ");
                 CommandFailure::Usage(format!(
                     "{error}\n{}\n{}^",
@@ -78,8 +78,8 @@ impl RulesArgs {
                     " ".repeat(mistake.column - 1)
                 ))
             }
-            TrialError::Message(_) => CommandFailure::Usage(format!("{error}: check --topic and --qos")),
-            TrialError::Failed(_) => CommandFailure::Answer(error.to_string()),
+            RuleTrialError::Message(_) => CommandFailure::Usage(format!("{error}: check --topic and --qos")),
+            RuleTrialError::Failed(_) => CommandFailure::Answer(error.to_string()),
         })?;
         match &rows {
             None => tell("no filter in FROM matches the topic"),

@@ -9,8 +9,8 @@ use tokio::sync::oneshot;
 use tokio::time::MissedTickBehavior;
 
 use super::failure::CommandFailure;
-use super::given::Given;
-use super::local_node::AddressFile;
+use super::given::NodeConfigArgs;
+use super::local_node::HttpAddressFile;
 use super::logging::{self, ProcessLog};
 use super::notify::ServiceManager;
 use super::open_files;
@@ -32,7 +32,7 @@ pub(super) struct RunArgs {
     #[arg(long, hide = true)]
     until_stdin_ends: bool,
     #[command(flatten)]
-    given: Given,
+    given: NodeConfigArgs,
 }
 
 impl RunArgs {
@@ -63,7 +63,7 @@ impl RunArgs {
         };
         drop(more_time);
         let address_file =
-            settings.config.data_dir.as_ref().map(|dir| AddressFile::write(dir, node.http_addr()));
+            settings.config.data_dir.as_ref().map(|dir| HttpAddressFile::write(dir, node.http_addr()));
         if let Some(Err(error)) = &address_file {
             tracing::warn!(%error, "commands cannot find this node by its data directory: give them --http");
         }

@@ -12,29 +12,29 @@ use crate::machine::clock;
 
 /// A signal that periodic tasks may have work: a publish, a frame of a peer, a change that is to be saved.
 #[derive(Debug, Default)]
-pub struct Activity {
+pub struct PeriodicWorkSignal {
     /// A counter that a note of activity makes odd, and that the next task to begin a round makes even again. Notes
     /// leave an odd value alone, so a busy node writes it only a few times in a round.
     epoch: AtomicU64,
     noted: Notify,
 }
 
-/// One task's view of the [`Activity`].
+/// One task's view of the [`PeriodicWorkSignal`].
 #[derive(Debug)]
-pub struct ActivityWatch {
-    activity: Arc<Activity>,
+pub struct PeriodicWorkWatch {
+    activity: Arc<PeriodicWorkSignal>,
     seen: u64,
     lingers: bool,
 }
 
-impl Activity {
+impl PeriodicWorkSignal {
     /// Signals activity, which wakes the sleeping periodic tasks. On a busy node, this costs one atomic load.
     #[inline(always)]
     pub fn note(&self) {
         self.note_if(|| true);
     }
 
-    /// Like [`Activity::note`], if `has_work` returns `true`. `has_work` is not called while a signal is pending.
+    /// Like [`PeriodicWorkSignal::note`], if `has_work` returns `true`. `has_work` is not called while a signal is pending.
     #[inline(always)]
     pub fn note_if(&self, has_work: impl FnOnce() -> bool) {
         // `Relaxed` is enough: the data that the woken tasks read is behind locks.
@@ -49,8 +49,8 @@ impl Activity {
     }
 
     /// Returns a watch for one periodic task. It starts out active, so that the task runs at least once.
-    pub fn watch(self: &Arc<Self>) -> ActivityWatch {
-        ActivityWatch { activity: self.clone(), seen: 0, lingers: true }
+    pub fn watch(self: &Arc<Self>) -> PeriodicWorkWatch {
+        PeriodicWorkWatch { activity: self.clone(), seen: 0, lingers: true }
     }
 
     #[cold]
@@ -60,7 +60,7 @@ impl Activity {
     }
 }
 
-impl ActivityWatch {
+impl PeriodicWorkWatch {
     /// Returns whether the periodic task has to run. A signal causes two runs, so a caller may signal just before it
     /// makes its change.
     pub fn is_active(&self) -> bool {
@@ -109,9 +109,9 @@ mod tests {
 
     #[test]
     fn each_watch_makes_two_rounds_for_a_note() {
-        let activity = Arc::<Activity>::default();
+        let activity = Arc::<PeriodicWorkSignal>::default();
         let mut watches = [activity.watch(), activity.watch()];
-        let rounds = |watch: &mut ActivityWatch| (0..5).filter(|_| watch.begin_round()).count();
+        let rounds = |watch: &mut PeriodicWorkWatch| (0..5).filter(|_| watch.begin_round()).count();
         assert_eq!(watches.each_mut().map(rounds), [1, 1]);
         activity.note();
         activity.note();
@@ -123,7 +123,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_note_ends_a_long_pause() {
         let (busy, idle) = (Duration::from_millis(100), Duration::from_millis(500));
-        let activity = Arc::<Activity>::default();
+        let activity = Arc::<PeriodicWorkSignal>::default();
         let mut watch = activity.watch();
         watch.begin_round();
         let first = watch.pause(busy, idle).await;

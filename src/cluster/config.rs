@@ -7,13 +7,13 @@ use std::time::Duration;
 use rumormq_gossip::IncarnationId;
 use rumormq_gossip::seal::ClusterKeys;
 
-use super::addresses::Addressing;
-use super::link::{Addresses, LinkTls, SUPPORTED_PROTOCOLS};
+use super::addresses::OwnAddressSettings;
+use super::link::{AdvertisedAddresses, LinkTls, SUPPORTED_PROTOCOLS};
 use super::link_state::TransportChoice;
 use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
 use super::wire::{DISKLESS, PROTOCOL, STATUS, ZONE};
-use crate::backlog::Blocks;
+use crate::backlog::BlockStore;
 use crate::store::KnownPeer;
 
 /// The settings of the cluster, resolved.
@@ -24,21 +24,21 @@ pub struct ClusterConfig {
     /// This incarnation of this node.
     pub incarnation_id: IncarnationId,
     /// The addresses that this node announces to others.
-    pub advertise: Addresses,
+    pub advertise: AdvertisedAddresses,
     /// The announced address for other nodes, resolved.
     pub advertise_socket: SocketAddr,
     /// How the node follows its addresses, and finds those of others.
-    pub addressing: Addressing,
+    pub addressing: OwnAddressSettings,
     /// The members to contact first, each `HOST:PORT`.
     pub seeds: Vec<String>,
     /// Members that this node met before it was restarted.
     pub known: Vec<KnownPeer>,
     /// For each member in `known`: its further addresses, and whether it has a data directory.
-    pub hints: std::collections::BTreeMap<rumormq_gossip::NodeName, crate::store::MemberHints>,
+    pub hints: std::collections::BTreeMap<rumormq_gossip::NodeName, crate::store::MemberDiscoveryHints>,
     /// Whether this node has no data directory.
     pub is_diskless: bool,
     /// The data directory's record of this node's previous incarnation.
-    pub last_run: crate::store::LastRun,
+    pub last_run: crate::store::LastIncarnationState,
     /// When this node's cluster was founded, as stored before the restart, in milliseconds since 1970.
     pub founded: Option<u64>,
     /// Whether all other members had left the cluster before this node was restarted.
@@ -79,7 +79,7 @@ pub struct ClusterConfig {
     /// the message.
     pub max_shared_bytes: usize,
     /// The blocks of this node's backlogs, which the broker has, too.
-    pub blocks: Arc<Blocks>,
+    pub blocks: Arc<BlockStore>,
 }
 
 impl ClusterConfig {

@@ -12,8 +12,8 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::context::ClusterContext;
-use super::forward::Streams;
-use super::sets::{LOCAL_RETAINED, RETAINED, Sets};
+use super::forward::ForwardStreams;
+use super::sets::{LOCAL_RETAINED, RETAINED, ReplicatedSets};
 use super::stream::grace_period;
 use super::wire::handover::HandoverMessage;
 use super::wire::origin_of;
@@ -24,7 +24,7 @@ pub(super) const CHECK_EVERY: Duration = Duration::from_millis(50);
 
 /// An origin's answer to a fence, which asks how much the origin has sent to this node so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Fenced {
+pub struct PublishFenceReply {
     /// The number of the last publish in the origin's stream to this node.
     pub sequence: u64,
     /// How many publishes the origin had numbered when it knew the routes of the session's new owner. Those of them
@@ -34,7 +34,7 @@ pub struct Fenced {
 
 /// The result of waiting for the publishes that all peers had in flight to this node.
 #[derive(Debug, Default)]
-pub struct FenceResult {
+pub struct InFlightPublishWaitResult {
     /// The origins from which everything has arrived, as in [`PublishId::origin`](crate::message::PublishId::origin).
     /// Each has the number of its first publish that need not have come here.
     pub received: Vec<(u64, u64)>,
@@ -43,17 +43,21 @@ pub struct FenceResult {
 }
 
 /// Waits for publishes in flight from other nodes (a fence), and answers the nodes that wait for this node's.
-pub struct Fences {
+pub struct InFlightPublishFences {
     context: Arc<ClusterContext>,
-    streams: Arc<Streams>,
-    sets: Arc<Sets>,
+    streams: Arc<ForwardStreams>,
+    sets: Arc<ReplicatedSets>,
     /// The unanswered fence requests of this node, by request number.
-    open: Mutex<HashMap<u64, oneshot::Sender<Fenced>>>,
+    open: Mutex<HashMap<u64, oneshot::Sender<PublishFenceReply>>>,
 }
 
-impl Fences {
-    pub(crate) fn new(context: Arc<ClusterContext>, streams: Arc<Streams>, sets: Arc<Sets>) -> Fences {
-        Fences { context, streams, sets, open: Mutex::default() }
+impl InFlightPublishFences {
+    pub(crate) fn new(
+        context: Arc<ClusterContext>,
+        streams: Arc<ForwardStreams>,
+        sets: Arc<ReplicatedSets>,
+    ) -> InFlightPublishFences {
+        InFlightPublishFences { context, streams, sets, open: Mutex::default() }
     }
 
     /// Waits, for at most `patience`, until the publishes in flight to this node have been delivered.
@@ -64,13 +68,13 @@ impl Fences {
     /// or if publishers wait for them anyway.
     pub(in crate::cluster) async fn fence(
         self: &Arc<Self>,
-        asked: Option<(IncarnationId, Fenced)>,
+        asked: Option<(IncarnationId, PublishFenceReply)>,
         to: Option<(IncarnationId, u64)>,
         patience: Duration,
         afar: bool,
-    ) -> FenceResult {
+    ) -> InFlightPublishWaitResult {
         let missing = self.sets.possible_origins().into_keys().collect();
-        let mut result = FenceResult { received: Vec::new(), missing };
+        let mut result = InFlightPublishWaitResult { received: Vec::new(), missing };
         let mut nodes = JoinSet::new();
         for peer in self.context.peers.all() {
             // A dead peer may still have a link.
@@ -186,7 +190,7 @@ impl Fences {
         &self,
         incarnation_id: &IncarnationId,
         to: Option<(IncarnationId, u64)>,
-    ) -> Option<Fenced> {
+    ) -> Option<PublishFenceReply> {
         let token = self.context.number();
         let (asker, mut answer) = oneshot::channel();
         self.open.lock().insert(token, asker);
@@ -210,7 +214,7 @@ impl Fences {
         }
     }
 
-    pub(super) fn handle_fenced(&self, token: u64, fenced: Fenced) {
+    pub(super) fn handle_fenced(&self, token: u64, fenced: PublishFenceReply) {
         if let Some(asker) = self.open.lock().remove(&token) {
             let _ = asker.send(fenced);
         }
@@ -219,7 +223,7 @@ impl Fences {
 
 /// A guard that removes an unanswered fence request from the table when the asking task stops waiting.
 struct FenceRequestGuard<'a> {
-    fences: &'a Fences,
+    fences: &'a InFlightPublishFences,
     token: u64,
 }
 

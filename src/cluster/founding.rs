@@ -1,4 +1,4 @@
-//! Tells the other nodes when this node's cluster was [founded](Founding). If the node finds that it has served clients
+//! Tells the other nodes when this node's cluster was [founded](ClusterFoundingTime). If the node finds that it has served clients
 //! apart from an older cluster, it reports the publishes of that time as a possible loss.
 
 use parking_lot::Mutex;
@@ -7,18 +7,18 @@ use rumormq_gossip::IncarnationId;
 use super::context::ClusterContext;
 use super::transport::ClusterTransport;
 use super::wire::FOUNDED;
-use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
-use crate::custody::{Founding, MemberAge};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
+use crate::custody::{ClusterFoundingTime, MemberClusterAge};
 
 /// The age of this node's cluster.
 #[derive(Debug)]
 pub struct ClusterAge {
-    founding: Mutex<Founding>,
+    founding: Mutex<ClusterFoundingTime>,
 }
 
 impl ClusterAge {
     pub(super) fn new(stored: Option<u64>) -> ClusterAge {
-        ClusterAge { founding: Mutex::new(Founding::new(stored)) }
+        ClusterAge { founding: Mutex::new(ClusterFoundingTime::new(stored)) }
     }
 
     /// Returns when the cluster was founded, in milliseconds since 1970, unless the node is still joining.
@@ -29,7 +29,7 @@ impl ClusterAge {
     /// Returns whether this node is still joining, and lacks the founding time of a reachable member.
     pub(super) fn awaits_announcement(&self, context: &ClusterContext) -> bool {
         self.founded().is_none()
-            && context.reachable().iter().any(|it| age_of(context, it) == MemberAge::Unheard)
+            && context.reachable().iter().any(|it| age_of(context, it) == MemberClusterAge::Unheard)
     }
 
     /// Returns whether this node has met an older cluster, and has still to ask its members what they hold.
@@ -62,9 +62,11 @@ impl ClusterAge {
         drop(founding);
         if let Some((count, member)) = missed {
             let receiver = BacklogReceiver::Node(members[member].name.as_str());
-            context
-                .blocks()
-                .note_exit(Exit::PossibleLoss(LossReason::Unjoined), receiver, || Publishes::unnamed(count));
+            context.blocks().note_exit(
+                BacklogRemovalReason::PossibleLoss(LossReason::Unjoined),
+                receiver,
+                || CountedPublishIds::unnamed(count),
+            );
         }
         if let Some(founded) = founded.filter(|_| founded != before || !transport.has_announced(FOUNDED)) {
             transport.announce(FOUNDED, founded.to_string());
@@ -73,10 +75,10 @@ impl ClusterAge {
     }
 }
 
-fn age_of(context: &ClusterContext, member: &IncarnationId) -> MemberAge {
+fn age_of(context: &ClusterContext, member: &IncarnationId) -> MemberClusterAge {
     match context.members.founded(member) {
-        None => MemberAge::Unheard,
-        Some(None) => MemberAge::Joining(member.incarnation.0),
-        Some(Some(founded)) => MemberAge::Founded(founded),
+        None => MemberClusterAge::Unheard,
+        Some(None) => MemberClusterAge::Joining(member.incarnation.0),
+        Some(Some(founded)) => MemberClusterAge::Founded(founded),
     }
 }

@@ -14,38 +14,38 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use super::context::ClusterContext;
-use super::forward::{StreamName, Streams};
-use super::link::HeldAck;
-use super::readers::Readers;
-use super::sets::Sets;
+use super::forward::{ForwardStreamId, ForwardStreams};
+use super::link::ForwardAckThrottle;
+use super::readers::CatchUpReaders;
+use super::sets::ReplicatedSets;
 use super::transport::ClusterTransport;
 use super::wire::custody::{CustodyMessage, HeirForward, HeirMessage};
-use super::wire::forward::{Addressees, Publication};
+use super::wire::forward::{ForwardRecipients, PublishNumberAndStamp};
 use super::wire::origin_of;
 use crate::machine::{clock, spawn};
-use crate::message::{PublishId, ShareOutcome, TokenOrigin};
+use crate::message::{DeliveryTokenOrigin, PublishId, SharedDeliveryOutcome};
 
 /// The time between two checks whether subscribers have taken a batch.
 const CHECK_EVERY: Duration = Duration::from_millis(5);
 
 /// Sends the undelivered messages of ended origins in their place, and receives such messages from other nodes.
-pub struct Heirs {
+pub struct EndedOriginForwarder {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
-    streams: Arc<Streams>,
-    sets: Arc<Sets>,
-    readers: Arc<Readers>,
+    streams: Arc<ForwardStreams>,
+    sets: Arc<ReplicatedSets>,
+    readers: Arc<CatchUpReaders>,
 }
 
-impl Heirs {
+impl EndedOriginForwarder {
     pub(crate) fn new(
         context: Arc<ClusterContext>,
         transport: Arc<ClusterTransport>,
-        streams: Arc<Streams>,
-        sets: Arc<Sets>,
-        readers: Arc<Readers>,
-    ) -> Heirs {
-        Heirs { context, transport, streams, sets, readers }
+        streams: Arc<ForwardStreams>,
+        sets: Arc<ReplicatedSets>,
+        readers: Arc<CatchUpReaders>,
+    ) -> EndedOriginForwarder {
+        EndedOriginForwarder { context, transport, streams, sets, readers }
     }
 
     /// Handles a batch of messages that `from` delivers in place of their origin, or the acknowledgement of such a
@@ -54,7 +54,7 @@ impl Heirs {
         match message {
             HeirMessage::Forwards(origin, forwards) => self.take_from_heir(from, origin, forwards),
             HeirMessage::Ack(origin, sequence, released) => {
-                let name = StreamName { origin, to: from.name.clone() };
+                let name = ForwardStreamId { origin, to: from.name.clone() };
                 self.streams.handle_heir_ack(&name, from, sequence, released);
                 self.send_inherited(&name, from, clock::now());
                 self.streams.keep_order(&self.context.me(), clock::now());
@@ -83,23 +83,23 @@ impl Heirs {
             self.readers.meet_origins([origin_of(&origin)]);
         }
         let (received, now) = (self.streams.inbound().stream(&origin), clock::now());
-        let mut inbound = self.context.host.open_inbound(Arc::new(Inherited(origin.clone())));
+        let mut inbound = self.context.host.open_inbound(Arc::new(InheritedStreamOrigin(origin.clone())));
         inbound.begin(now);
         inbound.expect_late();
-        for (sequence, Publication { number, retained }, message) in forwards {
+        for (sequence, PublishNumberAndStamp { number, retained }, message) in forwards {
             let mut received = received.lock();
             if received.admit_from_heir(sequence, number)
                 && let Some(message) = message.into_message(now).filter(|message| !message.is_expired(now))
             {
                 let (publish, to) =
-                    (PublishId { origin: origin_of(&origin), number }, Addressees::plain(sequence));
+                    (PublishId { origin: origin_of(&origin), number }, ForwardRecipients::plain(sequence));
                 message.with_application(|application| inbound.deliver(publish, application, retained, to));
             }
         }
         inbound.finish();
         let (heirs, heir) = (self.clone(), heir.clone());
         spawn(async move {
-            let mut held = HeldAck::default();
+            let mut held = ForwardAckThrottle::default();
             while !held.may_send(inbound.crowd(), clock::now()) {
                 tokio::time::sleep(CHECK_EVERY).await;
             }
@@ -136,7 +136,7 @@ impl Heirs {
     }
 
     /// Sends the next batch of an inherited stream, if one is due.
-    fn send_inherited(self: &Arc<Self>, name: &StreamName, to: &IncarnationId, now: Instant) {
+    fn send_inherited(self: &Arc<Self>, name: &ForwardStreamId, to: &IncarnationId, now: Instant) {
         let load = |run| {
             let (heirs, name, to) = (self.clone(), name.clone(), to.clone());
             spawn(async move {
@@ -152,10 +152,10 @@ impl Heirs {
 
 /// An origin whose messages another node delivers in its place. None of them is for a shared subscription, so no
 /// outcome is reported back.
-struct Inherited(IncarnationId);
+struct InheritedStreamOrigin(IncarnationId);
 
-impl TokenOrigin for Inherited {
-    fn report(&self, _replica: u64, _outcome: ShareOutcome) {}
+impl DeliveryTokenOrigin for InheritedStreamOrigin {
+    fn report(&self, _replica: u64, _outcome: SharedDeliveryOutcome) {}
 
     fn incarnation_id(&self) -> &IncarnationId {
         &self.0

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::chitchat::StartError;
 
-use super::connections::Endpoint;
+use super::connections::ClusterSockets;
 use super::membership::Peer;
 use super::readers::keep_reading;
 use super::replicas::{await_successors, collect_blocks, fetch_blocks, watch_pulse};
@@ -20,7 +20,7 @@ const PEER_SYNC_MAX: Duration = Duration::from_secs(2);
 
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
-    pub async fn start(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
+    pub async fn start(self: &Arc<Self>, endpoint: ClusterSockets) -> Result<(), StartError> {
         self.streams.keep_order(&self.context.me(), clock::now());
         self.sets.review_heirs();
         let had = self.streams.inbound().received();

@@ -11,15 +11,15 @@
 //! | `lifecycle`, `tick`, `timekeeping`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
 //! | `replicas` | `Replicas` | lets sessions survive the loss of their machine |
 //! | `handover` | `Handovers` | moves sessions between nodes |
-//! | `heirs` | `Heirs` | delivers the streams of origins that have ended |
-//! | `readers` | `Readers` | fetches the messages that moved sessions have missed |
-//! | `pins` | `Pins` | makes origins keep the messages that moved sessions have still to fetch |
-//! | `fences` | `Fences` | waits for publishes that are on their way |
-//! | `requests` | `Requests` | sends requests to other nodes, and answers theirs |
-//! | `shared` | `SharedCopies` | keeps messages of shared subscriptions until a member has them |
+//! | `heirs` | `EndedOriginForwarder` | delivers the streams of origins that have ended |
+//! | `readers` | `CatchUpReaders` | fetches the messages that moved sessions have missed |
+//! | `pins` | `MovedSessionPins` | makes origins keep the messages that moved sessions have still to fetch |
+//! | `fences` | `InFlightPublishFences` | waits for publishes that are on their way |
+//! | `requests` | `InterNodeRequests` | sends requests to other nodes, and answers theirs |
+//! | `shared` | `SharedMessageStore` | keeps messages of shared subscriptions until a member has them |
 //! | `paths` | `PeerPaths` | publishes this node's links, and gives each peer its path |
-//! | `sets` | `Sets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
-//! | `forward` | `Streams` | sends publishes to other nodes, and keeps them until these have them |
+//! | `sets` | `ReplicatedSets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
+//! | `forward` | `ForwardStreams` | sends publishes to other nodes, and keeps them until these have them |
 //! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
 //! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and decides when to dial |
 //! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the paths to them |
@@ -79,25 +79,25 @@ use std::sync::{Arc, Weak};
 use rumormq_gossip::Winner;
 
 pub use config::ClusterConfig;
-pub use connections::Endpoint;
-use connections::SiteReview;
+pub use connections::ClusterSockets;
+use connections::LastSeenSiteTopology;
 pub use context::ClusterContext;
-use fences::Fences;
-pub use forward::{SavedStreams, Streams};
+use fences::InFlightPublishFences;
+pub use forward::{ForwardStreams, SavedForwardPositions};
 use founding::ClusterAge;
 use handover::Handovers;
-use heirs::Heirs;
+use heirs::EndedOriginForwarder;
 use host::Host;
-pub use host::Retained;
+pub use host::RetainedWrite;
 pub use membership::Peer;
 use paths::PeerPaths;
-use pins::Pins;
-use readers::Readers;
+use pins::MovedSessionPins;
+use readers::CatchUpReaders;
 use replicas::Replicas;
-use requests::Requests;
+use requests::InterNodeRequests;
 use sets::SetWatcher;
-pub use sets::{AccessWatermark, ClusterStatus, RetainAt, Sets, state_label};
-use shared::SharedCopies;
+pub use sets::{AccessWatermark, ClusterStatus, ReplicatedSets, RetainedWriteOrder, state_label};
+use shared::SharedMessageStore;
 pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
 pub use wire::origin_of;
 
@@ -109,31 +109,31 @@ pub struct Cluster {
     /// The settings, the broker, the other nodes, the counters and the events.
     pub context: Arc<ClusterContext>,
     /// The data that all nodes have.
-    pub sets: Arc<Sets>,
+    pub sets: Arc<ReplicatedSets>,
     /// The links to other nodes, and the means to find these.
     pub transport: Arc<ClusterTransport>,
     paths: PeerPaths,
     /// Publishes on their way from and to other nodes.
-    pub streams: Arc<Streams>,
+    pub streams: Arc<ForwardStreams>,
     /// Messages of shared subscriptions that no member has acknowledged.
-    pub shared: Arc<SharedCopies>,
+    pub shared: Arc<SharedMessageStore>,
     /// Moves sessions between nodes.
     pub handovers: Arc<Handovers>,
     /// Fetches missed messages from their origins, for sessions that have moved to this node.
-    pub readers: Arc<Readers>,
+    pub readers: Arc<CatchUpReaders>,
     /// Makes origins keep the messages that sessions which have moved off this node have still to fetch.
-    pub pins: Arc<Pins>,
+    pub pins: Arc<MovedSessionPins>,
     /// Waits for publishes that are on their way.
-    pub fences: Arc<Fences>,
-    heirs: Arc<Heirs>,
+    pub fences: Arc<InFlightPublishFences>,
+    heirs: Arc<EndedOriginForwarder>,
     /// Sends this node's replica to its keeper, and holds the replicas of other nodes.
     pub replicas: Arc<Replicas>,
     /// When the cluster was founded.
     pub age: Arc<ClusterAge>,
     /// Requests between nodes.
-    pub requests: Arc<Requests>,
+    pub requests: Arc<InterNodeRequests>,
     /// The sites as last reviewed. The lock of the replicated sets is taken under this one.
-    site_review: parking_lot::Mutex<SiteReview>,
+    site_review: parking_lot::Mutex<LastSeenSiteTopology>,
 }
 
 impl Cluster {
@@ -144,16 +144,20 @@ impl Cluster {
         Arc::new_cyclic(|cluster: &Weak<Cluster>| {
             let transport = Arc::new(ClusterTransport::new(context.clone(), keys, tls));
             let age = Arc::new(ClusterAge::new(context.config.founded));
-            let streams = Arc::new(Streams::new(context.clone()));
-            let sets =
-                Arc::new(Sets::new(context.clone(), transport.clone(), streams.clone(), cluster.clone()));
-            let shared = Arc::new(SharedCopies::new(context.clone(), sets.clone()));
-            let requests = Arc::new(Requests::new(context.clone(), transport.clone(), sets.clone()));
-            let fences = Arc::new(Fences::new(context.clone(), streams.clone(), sets.clone()));
-            let pins = Arc::new(Pins::new(context.clone(), streams.clone(), sets.clone()));
+            let streams = Arc::new(ForwardStreams::new(context.clone()));
+            let sets = Arc::new(ReplicatedSets::new(
+                context.clone(),
+                transport.clone(),
+                streams.clone(),
+                cluster.clone(),
+            ));
+            let shared = Arc::new(SharedMessageStore::new(context.clone(), sets.clone()));
+            let requests = Arc::new(InterNodeRequests::new(context.clone(), transport.clone(), sets.clone()));
+            let fences = Arc::new(InFlightPublishFences::new(context.clone(), streams.clone(), sets.clone()));
+            let pins = Arc::new(MovedSessionPins::new(context.clone(), streams.clone(), sets.clone()));
             let readers =
-                Arc::new(Readers::new(context.clone(), streams.clone(), sets.clone(), pins.clone()));
-            let heirs = Arc::new(Heirs::new(
+                Arc::new(CatchUpReaders::new(context.clone(), streams.clone(), sets.clone(), pins.clone()));
+            let heirs = Arc::new(EndedOriginForwarder::new(
                 context.clone(),
                 transport.clone(),
                 streams.clone(),

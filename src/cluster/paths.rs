@@ -7,17 +7,19 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::probe::{Conditions, MemberConnection, WayKind};
+use rumormq_gossip::probe::{MemberConnection, MemberConnectionKind, NetworkConditions};
 use rumormq_gossip::{IncarnationId, MemberState, Node};
 
 use super::context::ClusterContext;
-use super::link_state::{Delay, Graph, LinkEntries, LinkEntry, LinkReading, Path, UNMEASURED, is_slow};
+use super::link_state::{
+    LinkEntries, LinkMeasurements, LinkStateGraph, Path, PathDelay, PublishedLinkQuality, UNMEASURED, is_slow,
+};
 use super::membership::{Link, Peer, RelayPath};
-use super::sets::{LINKS, Replication, Sets};
+use super::sets::{LINKS, ReplicatedSets, SetReplication};
 use super::transport::ClusterTransport;
 use super::wire::origin_of;
 use super::wire::relay::RoutedHead;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The longest time for which a slow network holds the publication of a link back.
 const HOLD_MAX: Duration = Duration::from_secs(5);
@@ -26,7 +28,7 @@ const HOLD_MAX: Duration = Duration::from_secs(5);
 pub struct PeerPaths {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
-    sets: Arc<Sets>,
+    sets: Arc<ReplicatedSets>,
     /// The locks of the replicated sets and of peers are taken under this one.
     state: Mutex<PathsState>,
     /// The working paths, as last given to the membership protocol. Only a link's `pings` is locked under this lock.
@@ -35,7 +37,7 @@ pub struct PeerPaths {
 
 #[derive(Default)]
 struct PathsState {
-    graph: Graph,
+    graph: LinkStateGraph,
     /// This node's current links. `published` has them as they were last written to the replicated set.
     own: LinkEntries,
     published: LinkEntries,
@@ -54,7 +56,7 @@ impl PeerPaths {
     pub(super) fn new(
         context: Arc<ClusterContext>,
         transport: Arc<ClusterTransport>,
-        sets: Arc<Sets>,
+        sets: Arc<ReplicatedSets>,
     ) -> PeerPaths {
         PeerPaths { context, transport, sets, state: Mutex::default(), ways: Mutex::default() }
     }
@@ -122,11 +124,20 @@ impl PeerPaths {
             let is_relay = relays.contains(&link.origin);
             (
                 link.incarnation_id.clone(),
-                MemberConnection { id: link.id, kind: WayKind::Link, is_relay, round_trip: Duration::ZERO },
+                MemberConnection {
+                    id: link.id,
+                    kind: MemberConnectionKind::Link,
+                    is_relay,
+                    round_trip: Duration::ZERO,
+                },
             )
         });
         let further = routed().filter(|(_, path)| path.is_sound).map(|(to, path)| {
-            let kind = if links.contains_key(&origin_of(to)) { WayKind::Detour } else { WayKind::Path };
+            let kind = if links.contains_key(&origin_of(to)) {
+                MemberConnectionKind::Detour
+            } else {
+                MemberConnectionKind::Path
+            };
             (
                 (*to).clone(),
                 MemberConnection { id: path.id, kind, is_relay: false, round_trip: path.delay.total() },
@@ -135,7 +146,8 @@ impl PeerPaths {
         let (ways, mut shared) = (Vec::from_iter(direct.chain(further)), self.ways.lock());
         if *shared != ways {
             // Ping each link that a new detour avoids: its other end may have found it silent.
-            let detoured = ways.iter().filter(|way| way.1.kind == WayKind::Detour && !shared.contains(way));
+            let detoured =
+                ways.iter().filter(|way| way.1.kind == MemberConnectionKind::Detour && !shared.contains(way));
             detoured.filter_map(|(to, _)| links.get(&origin_of(to))).for_each(|link| link.test(now));
             *shared = ways;
             drop(shared);
@@ -160,9 +172,9 @@ impl PeerPaths {
     pub(super) fn judge(
         &self,
         peer: &Peer,
-        network: Conditions,
+        network: NetworkConditions,
         now: Instant,
-    ) -> Option<(Arc<Link>, LinkEntry)> {
+    ) -> Option<(Arc<Link>, PublishedLinkQuality)> {
         let Some(link) = peer.link() else {
             peer.gauge.lock().handle_reading(None, now);
             return None;
@@ -174,7 +186,7 @@ impl PeerPaths {
             link.test(now);
         }
         let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
-        let reading = LinkReading {
+        let reading = LinkMeasurements {
             is_busy: is_slow(network) && link.is_busy(Some(peer), network.is_thin, now),
             id: link.id,
             end: link.origin,
@@ -196,7 +208,7 @@ impl PeerPaths {
         me: &IncarnationId,
         members: &[MemberPath],
         links: &BTreeMap<u64, Arc<Link>>,
-        network: Conditions,
+        network: NetworkConditions,
         now: Instant,
     ) {
         let queueing = if network.is_strained() { network.queueing } else { Duration::ZERO };
@@ -229,7 +241,7 @@ impl PeerPaths {
                 is_sound: path.is_sound,
                 convoy: None,
             });
-            let mut delay = Delay { queue: queueing, is_thin: network.is_thin, ..path.delay };
+            let mut delay = PathDelay { queue: queueing, is_thin: network.is_thin, ..path.delay };
             // A node that starts on a congested network has no published round trip yet. It uses the shortest one
             // measured on the first link, although that includes queueing.
             let on_link =
@@ -261,12 +273,12 @@ impl PeerPaths {
 
 impl PathsState {
     /// Stores this node's current links, and reads the changed links of other nodes. Returns whether any link changed.
-    fn read(&mut self, replication: &mut Replication, own: LinkEntries) -> bool {
+    fn read(&mut self, replication: &mut SetReplication, own: LinkEntries) -> bool {
         let (changed, node) = (std::mem::take(&mut replication.changed_links), &mut replication.node);
         for incarnation_id in &changed {
             let links = node
                 .elements_of(LINKS, incarnation_id)
-                .filter_map(|it| LinkEntry::read(it.key(), it.value()));
+                .filter_map(|it| PublishedLinkQuality::read(it.key(), it.value()));
             self.graph.set(origin_of(incarnation_id), incarnation_id.name.clone(), links.collect());
         }
         std::mem::replace(&mut self.own, own) != self.own || !changed.is_empty()
@@ -274,7 +286,7 @@ impl PathsState {
 
     /// Writes this node's links to the set, if a path may depend on their changes. Each change goes to all nodes, so a
     /// slow network gets several together. Returns the time until which changes are held back.
-    fn publish(&mut self, node: &mut Node, network: Conditions, now: Instant) -> Option<Instant> {
+    fn publish(&mut self, node: &mut Node, network: NetworkConditions, now: Instant) -> Option<Instant> {
         let (own, published) = (&self.own, &self.published);
         if own == published
             || own.keys().eq(published.keys()) && self.graph.is_flat(own, published, is_slow(network))
@@ -283,7 +295,7 @@ impl PathsState {
         }
         let is_urgent = published
             .iter()
-            .any(|(end, link)| link.is_sound() != own.get(end).is_some_and(LinkEntry::is_sound));
+            .any(|(end, link)| link.is_sound() != own.get(end).is_some_and(PublishedLinkQuality::is_sound));
         let is_all_direct =
             || own.keys().eq(published.keys()) && self.paths.values().all(|path| path.through.is_empty());
         let hold = match is_urgent {
@@ -297,10 +309,10 @@ impl PathsState {
         self.published_at = Some(now);
         let former = std::mem::replace(&mut self.published, self.own.clone());
         for (end, entry) in self.own.iter().filter(|(end, entry)| former.get(end) != Some(entry)) {
-            node.insert(LINKS, &LinkEntry::key(*end), &entry.value(), now);
+            node.insert(LINKS, &PublishedLinkQuality::key(*end), &entry.value(), now);
         }
         for end in former.keys().filter(|end| !self.own.contains_key(end)) {
-            node.remove(LINKS, &LinkEntry::key(*end), now);
+            node.remove(LINKS, &PublishedLinkQuality::key(*end), now);
         }
         None
     }

@@ -1,6 +1,6 @@
 //! Sets and ends pins. A *pin* marks a position in an origin's stream to this node, after which a session that has
 //! moved off this node has still to fetch its messages. The origin keeps the stream from the lowest pin, the
-//! [floor](crate::custody::Floors).
+//! [floor](crate::custody::StreamRetentionPins).
 //!
 //! A moving session gets a pin for each origin that this node could not reach, or whose messages the session still
 //! lacks. While it has pins, this node keeps the session's routes, also through a restart, because the origin may not
@@ -14,15 +14,18 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId};
 
 use super::context::ClusterContext;
-use super::fences::FenceResult;
-use super::forward::Streams;
-use super::host::{Departing, SessionPortion};
-use super::sets::Sets;
+use super::fences::InFlightPublishWaitResult;
+use super::forward::ForwardStreams;
+use super::host::{DepartingSessionHandle, SessionPortion};
+use super::sets::ReplicatedSets;
 use super::wire::handover::{HandoverMessage, PINS_MAX};
 use crate::cluster::wakeups::next_slow_round;
-use crate::custody::{Pin, PinId, ReleasedPart, SessionPart, SessionStreamPosition};
+use crate::custody::{
+    FinishedCatchUpRange, SessionCatchUpRange, SessionStreamPosition, StreamRetentionPin,
+    StreamRetentionPinId,
+};
 use crate::machine::clock;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// How often this node asks the new owners of moved sessions whether messages must still be kept for them, and about
@@ -32,7 +35,7 @@ const ASK_EVERY: (Duration, usize) = (Duration::from_secs(1), 10 * PINS_MAX);
 const PAUSE_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Default)]
-struct PinsState {
+struct MovedSessionPinsState {
     /// The restored filters of sessions that have moved off this node, while it keeps its own publishes for them.
     own_routes: Vec<TopicFilter>,
     asked: Option<Instant>,
@@ -42,19 +45,23 @@ struct PinsState {
 
 /// Keeps messages available for sessions that have moved off this node. It holds their routes, and their *pins*: the
 /// stream positions after which origins must keep messages for them.
-pub struct Pins {
+pub struct MovedSessionPins {
     context: Arc<ClusterContext>,
-    streams: Arc<Streams>,
-    sets: Arc<Sets>,
-    table: Mutex<PinsState>,
+    streams: Arc<ForwardStreams>,
+    sets: Arc<ReplicatedSets>,
+    table: Mutex<MovedSessionPinsState>,
 }
 
-impl Pins {
-    pub(crate) fn new(context: Arc<ClusterContext>, streams: Arc<Streams>, sets: Arc<Sets>) -> Pins {
-        Pins { context, streams, sets, table: Mutex::default() }
+impl MovedSessionPins {
+    pub(crate) fn new(
+        context: Arc<ClusterContext>,
+        streams: Arc<ForwardStreams>,
+        sets: Arc<ReplicatedSets>,
+    ) -> MovedSessionPins {
+        MovedSessionPins { context, streams, sets, table: Mutex::default() }
     }
 
-    /// Returns when to call [`Pins::handle_tick`].
+    /// Returns when to call [`MovedSessionPins::handle_tick`].
     pub(super) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         (!self.streams.floors().is_empty()).then(|| next_slow_round(now))
     }
@@ -78,7 +85,8 @@ impl Pins {
         let (presence, me) = (self.sets.presence(now), self.context.me());
         self.sets.want_heirs(&presence, pins.iter().map(|pin| pin.origin));
         let is_current = self.sets.is_current(&presence);
-        let (mut not_needed, mut questions) = (Vec::new(), BTreeMap::<IncarnationId, Vec<PinId>>::new());
+        let (mut not_needed, mut questions) =
+            (Vec::new(), BTreeMap::<IncarnationId, Vec<StreamRetentionPinId>>::new());
         for pin in pins {
             match self.sets.session_owner(&pin.client) {
                 _ if presence.is_gone(pin.origin) && pin.origin != self.streams.number() => {
@@ -121,11 +129,11 @@ impl Pins {
     pub(super) fn freeze(
         &self,
         client: &str,
-        session: &dyn Departing,
-        fence: FenceResult,
+        session: &dyn DepartingSessionHandle,
+        fence: InFlightPublishWaitResult,
         portion: SessionPortion,
         owner: &IncarnationId,
-    ) -> Option<(Vec<u8>, Vec<PinId>)> {
+    ) -> Option<(Vec<u8>, Vec<StreamRetentionPinId>)> {
         let (present, me, behind) = (self.sets.possible_origins(), self.streams.number(), session.behind());
         let open = fence.missing.iter().chain(&behind);
         let open: BTreeMap<&IncarnationId, u64> =
@@ -137,7 +145,7 @@ impl Pins {
             open.keys().map(|incarnation_id| self.streams.inbound().stream(incarnation_id)).collect();
         let streams: Vec<_> = streams.iter().map(|stream| stream.lock()).collect();
         let positions = open.values().zip(&streams).map(|(origin, stream)| (*origin, stream.position()));
-        let mut own = SessionPart {
+        let mut own = SessionCatchUpRange {
             former: self.context.name_of_node().as_str().to_owned(),
             claim: session.claim(),
             filters: session.filters(),
@@ -147,15 +155,15 @@ impl Pins {
         let (mut floors, claim) = (self.streams.floors(), own.claim);
         self.context.activity.note();
         let pins = own.after.into_iter().map(|(origin, position)| {
-            floors.pin(client, Pin { claim, origin, position: position.sequence });
-            PinId { client: client.into(), origin, claim }
+            floors.pin(client, StreamRetentionPin { claim, origin, position: position.sequence });
+            StreamRetentionPinId { client: client.into(), origin, claim }
         });
         Some((state, pins.collect()))
     }
 
     /// Keeps a moved session's filters as routes to this node while the session has pins (marked stream positions). An
     /// origin that does not know the new owner yet then goes on keeping messages for the session.
-    pub(super) fn keep_routes(&self, client: &str, pins: &[PinId], filters: Vec<TopicFilter>) {
+    pub(super) fn keep_routes(&self, client: &str, pins: &[StreamRetentionPinId], filters: Vec<TopicFilter>) {
         let present = if pins.is_empty() { return } else { self.sets.possible_origins() };
         if pins.iter().filter_map(|pin| present.get(&pin.origin)).any(|origin| self.sets.is_member(origin)) {
             self.sets.add_interest(&unshared(&filters), &[], true, clock::now());
@@ -204,7 +212,7 @@ impl Pins {
 
     /// Removes pins (marked stream positions) that moved sessions no longer need. In the next round, the origins learn
     /// that they may drop the messages.
-    pub(super) fn release_pins(&self, not_needed: &[PinId]) {
+    pub(super) fn release_pins(&self, not_needed: &[StreamRetentionPinId]) {
         for pins in not_needed.chunk_by(|one, next| one.client == next.client) {
             pins.iter().for_each(|pin| self.streams.floors().unpin(pin));
             self.drop_routes_without_pins(&pins[0].client);
@@ -222,7 +230,11 @@ impl Pins {
 
     /// Tells a session's former owners which origins need no longer keep messages for it. Waits until the session's
     /// progress is stored.
-    pub(in crate::cluster) fn tell_not_needed(self: &Arc<Self>, client: &str, not_needed: Vec<ReleasedPart>) {
+    pub(in crate::cluster) fn tell_not_needed(
+        self: &Arc<Self>,
+        client: &str,
+        not_needed: Vec<FinishedCatchUpRange>,
+    ) {
         if not_needed.is_empty() {
             return;
         }
@@ -232,9 +244,9 @@ impl Pins {
             if this.sets.is_owned_elsewhere(&client) {
                 return;
             }
-            for ReleasedPart { former, claim, origin } in not_needed {
+            for FinishedCatchUpRange { former, claim, origin } in not_needed {
                 // If the former owner misses the message, it asks.
-                this.tell_pins(&former, vec![PinId { client: client.clone(), origin, claim }]);
+                this.tell_pins(&former, vec![StreamRetentionPinId { client: client.clone(), origin, claim }]);
             }
         }));
     }
@@ -244,7 +256,7 @@ impl Pins {
     pub(super) fn answer_needs(
         self: &Arc<Self>,
         former: &str,
-        mut pins: Vec<PinId>,
+        mut pins: Vec<StreamRetentionPinId>,
         is_known: impl Fn(u64) -> bool,
     ) {
         pins.retain(|pin| {
@@ -258,7 +270,7 @@ impl Pins {
         }
     }
 
-    fn tell_pins(&self, former: &str, pins: Vec<PinId>) {
+    fn tell_pins(&self, former: &str, pins: Vec<StreamRetentionPinId>) {
         if former == self.context.name_of_node().as_str() {
             self.release_pins(&pins);
         } else if let Some(incarnation_id) = self.context.peers.destination(former) {

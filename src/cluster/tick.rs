@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
 use super::activity::report_missed;
-use super::sets::HealthWatch;
+use super::sets::ClusterStatusWatcher;
 use super::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use super::wire::{FULL, WORK_LEFT};
 use super::{Cluster, wakeups};
@@ -55,7 +55,7 @@ const PARTS: [(PeriodicJob, &str, Option<Duration>); 9] = [
 struct TickDriver {
     cluster: Arc<Cluster>,
     deadlines: [Option<Instant>; PARTS.len()],
-    health: HealthWatch,
+    health: ClusterStatusWatcher,
     /// The earliest time for the next check of the health.
     next_health_check: Instant,
     /// The last announced counts of sessions to replicate and to take over, and the earliest time to announce again.
@@ -69,7 +69,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
     let mut driver = TickDriver {
         cluster: cluster.clone(),
         deadlines: Default::default(),
-        health: HealthWatch::default(),
+        health: ClusterStatusWatcher::default(),
         next_health_check: now,
         progress: ([0; 2], now),
     };

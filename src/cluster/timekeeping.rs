@@ -14,7 +14,7 @@ use crate::backlog::default_at_end;
 use crate::backoff::Backoff;
 use crate::custody::NodePhase;
 use crate::machine::clock;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The growing pauses between two polls of the members' clocks, while the clocks disagree on the cluster's time.
 const CONTESTED: Backoff = Backoff::from_millis(2_000, 300_000);

@@ -41,12 +41,12 @@ impl ChangeSignal {
 
 /// A condition variable for tasks. While no task waits, a notification is one load.
 #[derive(Debug, Default)]
-pub struct Condition {
+pub struct AsyncCondvar {
     is_awaited: AtomicBool,
     notified: Notify,
 }
 
-impl Condition {
+impl AsyncCondvar {
     /// Wakes the waiting tasks to check their conditions. Call this after the change, or under the lock that guards it.
     #[inline]
     pub fn notify(&self) {
@@ -102,7 +102,7 @@ pub async fn sleep(period: Duration) {
 }
 
 /// Polls `is_waiting` with growing pauses, at most until `deadline`. This is for rare waits that span many parts, such
-/// as those of a stop. Other waits use a [`Condition`].
+/// as those of a stop. Other waits use a [`AsyncCondvar`].
 pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
     let began = clock::now();
     while is_waiting() && clock::now() < deadline {

@@ -10,10 +10,10 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::Message;
-use rumormq_gossip::probe::{Conditions, ConditionsMeter};
+use rumormq_gossip::probe::{NetworkConditions, NetworkConditionsMeter};
 
 use crate::cluster::hop::WanControl;
-use crate::cluster::link_state::LinkGauge;
+use crate::cluster::link_state::LinkQualityGauge;
 use crate::cluster::membership::Link;
 use crate::cluster::sites::{SiteName, WanLinkEntry};
 use crate::cluster::wire::relay::RoutedHead;
@@ -39,9 +39,9 @@ pub struct WanLink {
     /// The counters that all successive WAN links to the other site share.
     pub counters: Arc<WanLinkCounters>,
     /// Measures round trips and loss to the other site, and picks TCP or QUIC. No other lock is taken under this one.
-    pub(super) gauge: Arc<Mutex<LinkGauge>>,
+    pub(super) gauge: Arc<Mutex<LinkQualityGauge>>,
     /// The estimator of queueing in the network, and the bytes sent and received up to the last round-trip sample.
-    meter: Mutex<(ConditionsMeter, u64)>,
+    meter: Mutex<(NetworkConditionsMeter, u64)>,
     /// The round trip that other nodes were told, in milliseconds. It changes only by large steps.
     told_ms: AtomicU32,
 }
@@ -75,7 +75,7 @@ impl WanLink {
         id: u64,
         rate: Option<u64>,
         counters: Arc<WanLinkCounters>,
-        gauge: Arc<Mutex<LinkGauge>>,
+        gauge: Arc<Mutex<LinkQualityGauge>>,
     ) -> WanLink {
         WanLink { link, site, id, rate, counters, gauge, meter: Mutex::default(), told_ms: 0.into() }
     }
@@ -120,7 +120,7 @@ impl WanLink {
         let round_trip = round_trip.clamp(Duration::from_micros(1), Duration::from_secs(60));
         self.measure_queue(round_trip, now);
         let round_trips = &mut self.gauge.lock().round_trips;
-        round_trips.handle_answer(round_trip, Conditions::default(), now);
+        round_trips.handle_answer(round_trip, NetworkConditions::default(), now);
         self.counters.round_trip_micros.store(round_trips.smoothed().as_micros() as u64, Ordering::Relaxed);
         self.link.shortest_round_trip.store(round_trips.shortest().as_micros() as u64, Ordering::Relaxed);
     }
@@ -138,7 +138,7 @@ impl WanLink {
 
     /// Returns the network's delay and queueing, as measured by pings. Unlike probes, pings also wait for
     /// retransmissions.
-    pub(super) fn conditions(&self) -> Conditions {
+    pub(super) fn conditions(&self) -> NetworkConditions {
         self.meter.lock().0.conditions
     }
 

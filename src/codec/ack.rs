@@ -3,7 +3,7 @@
 use super::error::{DecodeError, EncodeError};
 use super::fixed_header::PacketType;
 use super::packet::{Ack, Properties, ProtocolVersion, ReasonCode};
-use super::property::{self, Omit};
+use super::property::{self, OmittedProperties};
 use super::reader::PacketReader;
 use super::reason_code;
 use super::writer::{frame, put_u16};
@@ -42,7 +42,7 @@ pub(super) fn encode(
     packet_type: PacketType,
     ack: &Ack<'_>,
     version: ProtocolVersion,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     frame(packet_type, out, |out| {
@@ -57,7 +57,7 @@ pub(super) fn encode_reason(
     reason: ReasonCode,
     properties: &Properties<'_>,
     version: ProtocolVersion,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     if version != ProtocolVersion::V500 {

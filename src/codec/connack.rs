@@ -3,7 +3,7 @@
 use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{CONNACK, PacketType};
 use super::packet::{ConnAck, ProtocolVersion, ReasonCode};
-use super::property::{self, Omit};
+use super::property::{self, OmittedProperties};
 use super::reader::PacketReader;
 use super::reason_code;
 use super::writer::frame;
@@ -36,7 +36,7 @@ pub(super) fn decode(
 pub(super) fn encode(
     connack: &ConnAck<'_>,
     version: ProtocolVersion,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     let reason = match version {

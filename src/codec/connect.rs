@@ -3,7 +3,7 @@
 use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{CONNECT, FixedHeader, PacketType, WILL};
 use super::packet::{Connect, ProtocolVersion, QoS, Will};
-use super::property::{self, Omit};
+use super::property::{self, OmittedProperties};
 use super::reader::PacketReader;
 use super::variable_byte_integer::variable_byte_integer;
 use super::writer::{frame, put_binary, put_string, put_u16};
@@ -171,10 +171,10 @@ pub(super) fn encode(connect: &Connect<'_>, out: &mut Vec<u8>) -> Result<(), Enc
         put_string(if version == ProtocolVersion::V310 { "MQIsdp" } else { "MQTT" }, out)?;
         out.extend_from_slice(&[version as u8, flags(connect)]);
         put_u16(connect.keep_alive_secs, out);
-        property::encode(&connect.properties, CONNECT, version, Omit::Nothing, out)?;
+        property::encode(&connect.properties, CONNECT, version, OmittedProperties::Nothing, out)?;
         put_string(connect.client_id, out)?;
         if let Some(will) = &connect.will {
-            property::encode(&will.properties, WILL, version, Omit::Nothing, out)?;
+            property::encode(&will.properties, WILL, version, OmittedProperties::Nothing, out)?;
             put_string(will.topic.as_str(), out)?;
             put_binary(will.payload, out)?;
         }

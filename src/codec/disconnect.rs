@@ -4,7 +4,7 @@ use super::ack::{decode_reason, encode_reason};
 use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{AUTH, PacketType};
 use super::packet::{Auth, Disconnect, ProtocolVersion, ReasonCode};
-use super::property::{self, Omit};
+use super::property::{self, OmittedProperties};
 use super::reader::PacketReader;
 use super::reason_code;
 use super::writer::frame;
@@ -22,7 +22,7 @@ pub(super) fn decode_disconnect(
 pub(super) fn encode_disconnect(
     disconnect: &Disconnect<'_>,
     version: ProtocolVersion,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     if version != ProtocolVersion::V500 && disconnect.reason != ReasonCode::Success {
@@ -50,7 +50,7 @@ pub(super) fn decode_auth(mut body: PacketReader<'_>) -> Result<Auth<'_>, Decode
 pub(super) fn encode_auth(
     auth: &Auth<'_>,
     version: ProtocolVersion,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     if version != ProtocolVersion::V500 {

@@ -37,7 +37,7 @@ pub use publish::{PublishHead, encode_publish_head};
 
 use fixed_header::{FixedHeader, PacketType};
 use packet::ProtocolVersion;
-use property::Omit;
+use property::OmittedProperties;
 
 #[cfg(test)]
 mod tests;
@@ -75,7 +75,7 @@ pub fn decode(frame: &[u8], version: ProtocolVersion) -> Result<Packet<'_>, Deco
 /// MQTT-3.2.2-20 and the like].
 ///
 /// # Errors
-/// The caller's fault, except for [`EncodeError::TooLarge`]: that results from the receiver's limit, and
+/// The caller's fault, except for [`EncodeError::UnsendablePacket`]: that results from the receiver's limit, and
 /// [MQTT-3.1.2-25] says what to do then. After an error `out` is unchanged.
 #[inline(always)]
 pub fn encode(
@@ -108,7 +108,7 @@ fn append_within(
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     let start = out.len();
-    for &omit in &Omit::STEPS {
+    for &omit in &OmittedProperties::STEPS {
         let result = append(packet, version, limit, omit, out);
         if result.is_ok() && out.len() - start <= limit {
             return Ok(());
@@ -125,7 +125,7 @@ fn append(
     packet: &Packet<'_>,
     version: ProtocolVersion,
     limit: usize,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     match packet {

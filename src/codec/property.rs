@@ -45,7 +45,7 @@ macro_rules! properties {
         fn write(
             set: &PropertySet<'_>,
             carrier: Carriers,
-            omit: Omit,
+            omit: OmittedProperties,
             out: &mut Vec<u8>,
         ) -> Result<(), EncodeError> {
             $(if $carriers & carrier != 0 && !omit.omits($id) {
@@ -88,22 +88,25 @@ properties! {
 
 /// The properties that are omitted from a packet so that it fits the receiver's limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Omit {
+pub(super) enum OmittedProperties {
     Nothing,
     ReasonString,
     ReasonStringAndUserProperties,
 }
 
-impl Omit {
+impl OmittedProperties {
     /// All steps, in the order in which they are tried.
-    pub(super) const STEPS: [Omit; 3] =
-        [Omit::Nothing, Omit::ReasonString, Omit::ReasonStringAndUserProperties];
+    pub(super) const STEPS: [OmittedProperties; 3] = [
+        OmittedProperties::Nothing,
+        OmittedProperties::ReasonString,
+        OmittedProperties::ReasonStringAndUserProperties,
+    ];
 
     fn omits(self, id: u8) -> bool {
         match self {
-            Omit::Nothing => false,
-            Omit::ReasonString => id == REASON_STRING,
-            Omit::ReasonStringAndUserProperties => id == REASON_STRING || id == USER_PROPERTY,
+            OmittedProperties::Nothing => false,
+            OmittedProperties::ReasonString => id == REASON_STRING,
+            OmittedProperties::ReasonStringAndUserProperties => id == REASON_STRING || id == USER_PROPERTY,
         }
     }
 }
@@ -148,7 +151,7 @@ pub(super) fn encode(
     properties: &Properties<'_>,
     carrier: Carriers,
     version: ProtocolVersion,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     if version != ProtocolVersion::V500 {
@@ -165,7 +168,7 @@ pub(super) fn encode(
 fn write_with_length(
     properties: &Properties<'_>,
     carrier: Carriers,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     length_prefixed(out, |out| write(properties, carrier, omit, out))

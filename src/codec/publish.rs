@@ -3,7 +3,7 @@
 use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{PUBLISH, PacketType};
 use super::packet::{PacketId, ProtocolVersion, Publish, QoS};
-use super::property::{self, Omit};
+use super::property::{self, OmittedProperties};
 use super::reader::PacketReader;
 use super::writer::{put_length, put_string, put_u16, set_length};
 
@@ -109,7 +109,7 @@ fn append_head(
     if acknowledged {
         put_u16(publish.packet_id.map_or(0, PacketId::get), out);
     }
-    property::encode(&publish.properties, PUBLISH, version, Omit::Nothing, out)?;
+    property::encode(&publish.properties, PUBLISH, version, OmittedProperties::Nothing, out)?;
     let remaining = out.len() - start - 1 - reserved + publish.payload.len();
     let width =
         if remaining == expected { reserved } else { set_length(out, start + 1, reserved, remaining)? };

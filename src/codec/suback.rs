@@ -3,7 +3,7 @@
 use super::error::{DecodeError, EncodeError};
 use super::fixed_header::PacketType;
 use super::packet::{ProtocolVersion, ReasonCode, ReasonCodes};
-use super::property::{self, Omit};
+use super::property::{self, OmittedProperties};
 use super::reader::PacketReader;
 use super::reason_code;
 use super::writer::{frame, put_u16};
@@ -33,7 +33,7 @@ pub(super) fn encode(
     packet_type: PacketType,
     answer: &ReasonCodes<'_>,
     version: ProtocolVersion,
-    omit: Omit,
+    omit: OmittedProperties,
     out: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     frame(packet_type, out, |out| {

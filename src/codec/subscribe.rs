@@ -3,7 +3,7 @@
 use super::error::{DecodeError, EncodeError};
 use super::fixed_header::{PacketType, SUBSCRIBE, UNSUBSCRIBE};
 use super::packet::{ProtocolVersion, QoS, RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe};
-use super::property::{self, Omit};
+use super::property::{self, OmittedProperties};
 use super::reader::PacketReader;
 use super::writer::{frame, put_string, put_u16};
 
@@ -62,7 +62,7 @@ pub(super) fn encode_subscribe(
     }
     frame(PacketType::Subscribe, out, |out| {
         put_u16(subscribe.packet_id.get(), out);
-        property::encode(&subscribe.properties, SUBSCRIBE, version, Omit::Nothing, out)?;
+        property::encode(&subscribe.properties, SUBSCRIBE, version, OmittedProperties::Nothing, out)?;
         for (filter, options) in &subscribe.filters {
             put_string(filter, out)?;
             out.push(encode_options(*options, version));
@@ -111,7 +111,7 @@ pub(super) fn encode_unsubscribe(
     }
     frame(PacketType::Unsubscribe, out, |out| {
         put_u16(unsubscribe.packet_id.get(), out);
-        property::encode(&unsubscribe.properties, UNSUBSCRIBE, version, Omit::Nothing, out)?;
+        property::encode(&unsubscribe.properties, UNSUBSCRIBE, version, OmittedProperties::Nothing, out)?;
         unsubscribe.filters.iter().try_for_each(|filter| put_string(filter, out))
     })
 }

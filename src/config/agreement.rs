@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Acl, ClientListener, Config, SETTINGS, Section, Setting};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The limits and settings that suit one machine.
 const OF_ONE_NODE: [&str; 15] = [

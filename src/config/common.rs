@@ -14,7 +14,7 @@ pub(crate) use self::texts::{TextChanges, joined, merged, widenings, without_sec
 use super::file::ConfigFile;
 use super::table_edit::multiline_string;
 use super::{Acl, BridgeConfig, Config, Counts, SETTINGS, Section, Setting};
-use crate::sink::SecretGate;
+use crate::sink::SecretAccessPolicy;
 use crate::text_file::{self, TextFileKind};
 
 /// The most bytes of the text, with its access rules.
@@ -108,7 +108,7 @@ impl CommonConfig {
     }
 
     /// Has the sinks pass this gate whenever they read their files and variables.
-    pub fn confine(&mut self, gate: Arc<dyn SecretGate>) {
+    pub fn confine(&mut self, gate: Arc<dyn SecretAccessPolicy>) {
         self.values.sink.iter_mut().for_each(|sink| sink.confine(gate.clone()));
     }
 

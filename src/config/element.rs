@@ -11,27 +11,27 @@ use crate::text_file::without_rust_type;
 pub(super) type TomlElement<'a> = Spanned<DeValue<'a>>;
 
 /// A mistake in a table.
-pub(super) struct Mistake {
+pub(super) struct ConfigTableError {
     /// The position in the file; `None` for that of the table.
     pub(super) span: Option<Range<usize>>,
     pub(super) reason: String,
 }
 
-impl Mistake {
-    pub(super) fn at(span: Range<usize>, reason: String) -> Mistake {
-        Mistake { span: Some(span), reason }
+impl ConfigTableError {
+    pub(super) fn at(span: Range<usize>, reason: String) -> ConfigTableError {
+        ConfigTableError { span: Some(span), reason }
     }
 }
 
-impl From<String> for Mistake {
-    fn from(reason: String) -> Mistake {
-        Mistake { span: None, reason }
+impl From<String> for ConfigTableError {
+    fn from(reason: String) -> ConfigTableError {
+        ConfigTableError { span: None, reason }
     }
 }
 
-impl From<Error> for Mistake {
-    fn from(error: Error) -> Mistake {
-        Mistake { span: error.span(), reason: without_rust_type(error.message()) }
+impl From<Error> for ConfigTableError {
+    fn from(error: Error) -> ConfigTableError {
+        ConfigTableError { span: error.span(), reason: without_rust_type(error.message()) }
     }
 }
 

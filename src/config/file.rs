@@ -12,7 +12,7 @@ use super::list::{LISTS, TableArraySpec};
 use super::not_toml::{advice, other_broker};
 use super::{Config, ConfigError, Origin, Place, SETTINGS, Section, Setting};
 use crate::text_file::{self, TextFileKind};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// Most errors that are reported for a file that is not valid TOML.
 const MAX_ERRORS: usize = 20;

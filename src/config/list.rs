@@ -6,7 +6,7 @@ use serde::de::{DeserializeOwned, Deserializer, Visitor};
 use toml::Spanned;
 use toml::de::{DeValue, ValueDeserializer};
 
-use super::element::Mistake;
+use super::element::ConfigTableError;
 use super::{Config, ListenerConfig, listener};
 
 /// An array of tables in the file, and the field it fills.
@@ -18,7 +18,7 @@ pub(super) struct TableArraySpec {
     /// Returns a text of the field's content. It differs if the content differs.
     pub(super) show: fn(&Config) -> String,
     /// Adds the content of a table.
-    pub(super) read: fn(&mut Config, Spanned<DeValue<'_>>) -> Result<(), Mistake>,
+    pub(super) read: fn(&mut Config, Spanned<DeValue<'_>>) -> Result<(), ConfigTableError>,
     /// A table as an example for the default file; empty if `docs` has one.
     pub(super) example: &'static [&'static str],
 }
@@ -75,7 +75,7 @@ pub(super) const LISTS: &[TableArraySpec] = &[
             )
         },
         read: |config, table| {
-            let table = crate::bridge::BridgeTable::deserialize(ValueDeserializer::from(table))?;
+            let table = crate::bridge::BridgeConfigEntry::deserialize(ValueDeserializer::from(table))?;
             if table.options != super::BridgeOptions::default() {
                 config.bridge_options.insert(table.config.name.clone(), table.options);
             }
@@ -121,7 +121,7 @@ pub(super) const LISTS: &[TableArraySpec] = &[
     },
 ];
 
-fn push<T: DeserializeOwned>(list: &mut Vec<T>, table: Spanned<DeValue<'_>>) -> Result<(), Mistake> {
+fn push<T: DeserializeOwned>(list: &mut Vec<T>, table: Spanned<DeValue<'_>>) -> Result<(), ConfigTableError> {
     list.push(T::deserialize(ValueDeserializer::from(table))?);
     Ok(())
 }

@@ -8,8 +8,8 @@ use parking_lot::Mutex;
 use toml::Spanned;
 use toml::de::DeValue;
 
-use super::element::{Mistake, text_of};
-use super::value::Text;
+use super::element::{ConfigTableError, text_of};
+use super::value::TextSettingValue;
 use super::{Authenticator, Config, SETTINGS, Setting};
 use crate::access::mountpoint::Mountpoint;
 
@@ -102,49 +102,58 @@ impl ListenerConfig {
     }
 
     /// Reads a table. Its keys are known to be in [`KEYS`].
-    pub(super) fn read(table: &Spanned<DeValue<'_>>) -> Result<ListenerConfig, Mistake> {
+    pub(super) fn read(table: &Spanned<DeValue<'_>>) -> Result<ListenerConfig, ConfigTableError> {
         let mut texts = BTreeMap::new();
         for (key, value) in table.get_ref().as_table().into_iter().flatten() {
             let (key, at) = (key.get_ref().as_ref(), value.span());
             let text = text_of(value)
-                .ok_or_else(|| Mistake::at(at.clone(), format!("{key}: a string is expected")))?;
+                .ok_or_else(|| ConfigTableError::at(at.clone(), format!("{key}: a string is expected")))?;
             // An empty text is as if the key were not there, but an empty list is a value.
             if !text.is_empty() || value.get_ref().is_array() {
                 texts.insert(key, (text, at));
             }
         }
         let take = |key: &str, example: &str| {
-            let missing = || Mistake::from(format!("{key} is missing, such as {key} = \"{example}\""));
+            let missing =
+                || ConfigTableError::from(format!("{key} is missing, such as {key} = \"{example}\""));
             texts.get(key).ok_or_else(missing)
         };
         let (name, at) = take("name", "sensors")?;
         let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
         if name.len() > 64 || !name.bytes().all(fits) {
-            return Err(Mistake::at(
+            return Err(ConfigTableError::at(
                 at.clone(),
                 format!("name {name:?} is not 1 to 64 letters, digits, -, _ and ."),
             ));
         }
         let (protocol, at) = take("protocol", "mqtts")?;
         let known = ListenerProtocol::ALL.into_iter().find(|it| it.name() == protocol);
-        let unknown =
-            || Mistake::at(at.clone(), format!("protocol {protocol:?} is not one of mqtt, mqtts, ws, wss"));
+        let unknown = || {
+            ConfigTableError::at(
+                at.clone(),
+                format!("protocol {protocol:?} is not one of mqtt, mqtts, ws, wss"),
+            )
+        };
         let protocol = known.ok_or_else(unknown)?;
         let (text, at) = take("address", "0.0.0.0:8883")?;
         let mut address = SocketAddr::from(([0, 0, 0, 0], 0));
-        address.read(text).map_err(|reason| Mistake::at(at.clone(), format!("address: {reason}")))?;
+        address
+            .read(text)
+            .map_err(|reason| ConfigTableError::at(at.clone(), format!("address: {reason}")))?;
         let mut listener = ListenerConfig::new(name, protocol, address);
         if let Some((text, at)) = texts.get("mountpoint") {
             let mountpoint =
-                text.parse().map_err(|why| Mistake::at(at.clone(), format!("mountpoint: {why}")))?;
+                text.parse().map_err(|why| ConfigTableError::at(at.clone(), format!("mountpoint: {why}")))?;
             listener.mountpoint = Some(mountpoint);
         }
         if let Some((text, at)) = texts.get("separate_client_ids") {
             let read = listener.separate_client_ids.read(text);
-            read.map_err(|why| Mistake::at(at.clone(), format!("separate_client_ids: {why}")))?;
+            read.map_err(|why| ConfigTableError::at(at.clone(), format!("separate_client_ids: {why}")))?;
         }
         for (key, (text, at)) in texts.iter().filter(|(key, _)| KEYS[OF_LISTENER..].contains(*key)) {
-            listener.set(key, text).map_err(|reason| Mistake::at(at.clone(), format!("{key}: {reason}")))?;
+            listener
+                .set(key, text)
+                .map_err(|reason| ConfigTableError::at(at.clone(), format!("{key}: {reason}")))?;
         }
         Ok(listener)
     }

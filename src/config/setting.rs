@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use super::Config;
-use super::value::{Number, Text};
+use super::value::{NumericSettingValue, TextSettingValue};
 use crate::sensitive::Sensitive;
 use crate::unit::Unit;
 
@@ -41,8 +41,8 @@ pub enum Section {
 
 /// The field of [`Config`], and how its value is written.
 pub(super) enum SettingField {
-    Text(fn(&mut Config) -> &mut dyn Text),
-    Number(fn(&mut Config) -> &mut dyn Number, Unit, RangeInclusive<u64>),
+    Text(fn(&mut Config) -> &mut dyn TextSettingValue),
+    Number(fn(&mut Config) -> &mut dyn NumericSettingValue, Unit, RangeInclusive<u64>),
 }
 
 impl Setting {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::Config;
 use super::setting::Section::{self, Access, Broker, Cluster, Limits, Listen, Tls, Top};
 use super::setting::{Setting, SettingField};
-use super::value::{Number, Text};
+use super::value::{NumericSettingValue, TextSettingValue};
 use crate::session::SessionLimits;
 use crate::unit::Unit::{self, Bytes, Count, Millis};
 
@@ -15,7 +15,7 @@ const fn text(
     name: &'static str,
     value_name: &'static str,
     help: &'static str,
-    field: fn(&mut Config) -> &mut dyn Text,
+    field: fn(&mut Config) -> &mut dyn TextSettingValue,
 ) -> Setting {
     Setting { name, section, value_name, help, field: SettingField::Text(field) }
 }
@@ -26,7 +26,7 @@ const fn number(
     unit: Unit,
     range: RangeInclusive<u64>,
     help: &'static str,
-    field: fn(&mut Config) -> &mut dyn Number,
+    field: fn(&mut Config) -> &mut dyn NumericSettingValue,
 ) -> Setting {
     let value_name = match unit {
         Count => "N",

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use toml::de::DeTable;
 
 use super::element::TomlElement;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// A table of TOML, as JSON.
 pub type JsonTable = Map<String, Value>;

@@ -32,7 +32,7 @@ impl Config {
                 format!("{:?} is not 1 to 255 printable ASCII characters without spaces", self.cluster_name);
             found.push(field("cluster_name", reason));
         }
-        if !crate::cluster::sites::SiteGreeting::is_name(&self.site) {
+        if !crate::cluster::sites::SiteHandshakeSettings::is_name(&self.site) {
             found.push(field(
                 "site",
                 format!("{:?} is not 1 to 63 small letters, digits, '-', '_' and '.'", self.site),

@@ -45,7 +45,7 @@ impl<T: Any + Clone + PartialEq> FieldValue for T {
 }
 
 /// A value that is given by a text as a whole.
-pub(super) trait Text: FieldValue {
+pub(super) trait TextSettingValue: FieldValue {
     /// Parses the text. The error says what is wrong with it.
     fn read(&mut self, text: &str) -> Result<(), String>;
     /// Returns the text that gives this value; empty if there is none.
@@ -53,16 +53,16 @@ pub(super) trait Text: FieldValue {
 }
 
 /// A number with a unit and a range.
-pub(super) trait Number: FieldValue {
+pub(super) trait NumericSettingValue: FieldValue {
     fn value(&self) -> u64;
     /// Sets the value. If it is out of the range of the type, the nearest value is used.
     fn set(&mut self, value: u64);
 }
 
-/// Implements [`Text`] for each type from two functions: one reads a text, and one shows a value.
+/// Implements [`TextSettingValue`] for each type from two functions: one reads a text, and one shows a value.
 macro_rules! texts {
     ($($type:ty: $read:expr, $show:expr;)*) => {$(
-        impl Text for $type {
+        impl TextSettingValue for $type {
             fn read(&mut self, text: &str) -> Result<(), String> {
                 let read: fn(&str) -> Result<$type, String> = $read;
                 read(text).map(|value| *self = value)
@@ -238,7 +238,7 @@ fn read_binary_file<T, E: Display>(
     parse(&content).map_err(|error| format!("{path}: {error}"))
 }
 
-impl Number for QoS {
+impl NumericSettingValue for QoS {
     fn value(&self) -> u64 {
         *self as u64
     }
@@ -248,10 +248,10 @@ impl Number for QoS {
     }
 }
 
-/// Implements [`Number`] for integers.
+/// Implements [`NumericSettingValue`] for integers.
 macro_rules! integers {
     ($($type:ty),*) => {$(
-        impl Number for $type {
+        impl NumericSettingValue for $type {
             fn value(&self) -> u64 {
                 *self as u64
             }
@@ -265,7 +265,7 @@ macro_rules! integers {
 
 integers!(u16, u32, usize);
 
-impl Number for NonZeroU16 {
+impl NumericSettingValue for NonZeroU16 {
     fn value(&self) -> u64 {
         u64::from(self.get())
     }
@@ -276,7 +276,7 @@ impl Number for NonZeroU16 {
 }
 
 /// The value is in milliseconds.
-impl Number for Duration {
+impl NumericSettingValue for Duration {
     fn value(&self) -> u64 {
         u64::try_from(self.as_millis()).unwrap_or(u64::MAX)
     }

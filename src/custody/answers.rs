@@ -7,7 +7,7 @@ use rumormq_gossip::NodeName;
 
 use super::RoundAnswers;
 use crate::store::KnownPeer;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 use crate::topic::SubscriptionFilter;
 
 /// A node's answer to the request to take over another node: what it still holds or needs of that node's state.
@@ -43,7 +43,7 @@ pub struct RecoveryAnswer {
 
 /// A node's answer to a stopping node that asks whether it can safely exit.
 #[derive(Clone, Copy, Debug)]
-pub struct StopAnswer {
+pub struct SafeToStopAnswer {
     /// Whether the answering node has just started, so that the sessions of its last incarnation may still need
     /// messages from the asker.
     pub is_returning: bool,
@@ -53,7 +53,7 @@ pub struct StopAnswer {
 
 /// A node's answer to an origin that asks whether the messages it keeps for a departed node are still needed.
 #[derive(Clone, Debug)]
-pub struct NeedsAnswer {
+pub struct MessagesNeededAnswer {
     /// What the answering node still holds or needs of the departed node's state.
     pub holdings: TakeoverAnswer,
     /// The number of other nodes that the answering node can reach.
@@ -62,7 +62,7 @@ pub struct NeedsAnswer {
 
 /// A node's answer to a search for heirs: nodes that deliver the waiting messages of an unreachable or ended origin.
 #[derive(Clone, Debug)]
-pub struct HeirsAnswer {
+pub struct HeirSearchAnswer {
     /// The origins whose waiting messages the answering node delivers in their place.
     pub origins: BTreeSet<u64>,
     /// Whether the answering node may yet take over the waiting messages of an origin that has ended.
@@ -75,7 +75,7 @@ pub struct NeededBlocks(pub BTreeSet<u64>);
 
 /// A node's answer to a leaving node that hands over its count of lost messages.
 #[derive(Clone, Copy, Debug)]
-pub struct LossesAnswer {
+pub struct LossCountHandoverAnswer {
     /// Whether the answering node reports the asker's losses from now on.
     pub has_taken: bool,
 }
@@ -91,7 +91,7 @@ pub struct ClaimsAnswer {
 
 /// The answer to the order to forget a member.
 #[derive(Clone, Copy, Debug)]
-pub struct Forgotten;
+pub struct ForgetMemberAnswer;
 
 /// The keepers that one incarnation of a node has named in gossip.
 #[derive(Clone, Debug, Default)]
@@ -133,7 +133,7 @@ impl<A: AsRef<TakeoverAnswer>> RoundAnswers<A> {
     }
 }
 
-impl RoundAnswers<NeedsAnswer> {
+impl RoundAnswers<MessagesNeededAnswer> {
     /// Returns the origins whose messages sessions still need. Returns `None` if that is uncertain: a member has not
     /// answered, is busy with a takeover, or reaches more nodes than were asked.
     pub fn confirmed_needs(&self) -> Option<BTreeSet<u64>> {
@@ -165,7 +165,7 @@ impl AsRef<TakeoverAnswer> for RecoveryAnswer {
     }
 }
 
-impl AsRef<TakeoverAnswer> for NeedsAnswer {
+impl AsRef<TakeoverAnswer> for MessagesNeededAnswer {
     fn as_ref(&self) -> &TakeoverAnswer {
         &self.holdings
     }

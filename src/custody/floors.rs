@@ -1,7 +1,7 @@
 //! Tracks how much of its message stream to this node each origin has to keep. The *floor* of a stream is the lowest
 //! position that a session may still read from.
 //!
-//! A session that still has to read a [part](super::SessionPart) of the streams to this node has a *pin* here: a mark
+//! A session that still has to read a [part](super::SessionCatchUpRange) of the streams to this node has a *pin* here: a mark
 //! at its position, which stays even if the session moves. A pin is removed only when the session's owner has stored
 //! that the part is no longer needed.
 
@@ -10,14 +10,14 @@ use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 
-use super::SessionPart;
-use crate::thin::ThinCollect;
+use super::SessionCatchUpRange;
+use crate::thin::CollectBTree;
 use crate::topic::TopicFilter;
 
 /// A session's mark in an origin's message stream to this node. The origin keeps the messages after the mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pin {
-    /// The claim that identifies the session's unread messages, as in [`SessionPart::claim`].
+pub struct StreamRetentionPin {
+    /// The claim that identifies the session's unread messages, as in [`SessionCatchUpRange::claim`].
     pub claim: u64,
     /// The origin whose stream is marked, as in [`PublishId::origin`](crate::message::PublishId::origin).
     pub origin: u64,
@@ -27,19 +27,19 @@ pub struct Pin {
 
 /// Identifies a pin: a session's mark in an origin's message stream, after which the origin keeps the messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PinId {
+pub struct StreamRetentionPinId {
     /// The client identifier.
     pub client: Box<str>,
     /// The origin whose message stream is marked.
     pub origin: u64,
-    /// The claim that identifies the session's unread messages, as in [`Pin::claim`].
+    /// The claim that identifies the session's unread messages, as in [`StreamRetentionPin::claim`].
     pub claim: u64,
 }
 
 /// All pins of a node. A pin marks the position in an origin's message stream to this node after which a session still
 /// needs the messages. The origin keeps its stream from the lowest pin on, the *floor*.
 #[derive(Debug, Default)]
-pub struct Floors {
+pub struct StreamRetentionPins {
     /// The stream positions that sessions still have to read from, by client and then by origin and claim. No inner map
     /// is empty.
     pins: BTreeMap<Box<str>, BTreeMap<(u64, u64), u64>>,
@@ -49,14 +49,14 @@ pub struct Floors {
     counts: BTreeMap<(u64, u64), usize>,
     /// The clients whose pins have changed since they were last written. `None` if there is no disk.
     unsaved: Option<BTreeSet<Box<str>>>,
-    /// The last client that [`Floors::next_pins_to_check`] has returned. The next call continues after this client.
+    /// The last client that [`StreamRetentionPins::next_pins_to_check`] has returned. The next call continues after this client.
     doubted: Option<Box<str>>,
     /// Whether this node's disk is failing. The node then takes no responsibility for forwarded messages, so origins
     /// write them to their own disks before they acknowledge them to publishers.
     pub lacks_disk: bool,
 }
 
-impl Floors {
+impl StreamRetentionPins {
     /// Returns the lowest position in an origin's message stream that any session still has to read from.
     #[inline]
     pub fn of(&self, origin: u64) -> Option<u64> {
@@ -74,7 +74,7 @@ impl Floors {
 
     /// Marks a stream position after which the client's session needs the messages. An existing pin with the same
     /// origin and claim stays unchanged, because its position is the older one.
-    pub fn pin(&mut self, client: &str, Pin { claim, origin, position }: Pin) {
+    pub fn pin(&mut self, client: &str, StreamRetentionPin { claim, origin, position }: StreamRetentionPin) {
         let pins = self.pins.entry(client.into()).or_default();
         if let std::collections::btree_map::Entry::Vacant(free) = pins.entry((origin, claim)) {
             free.insert(position);
@@ -84,7 +84,7 @@ impl Floors {
     }
 
     /// Removes a session's mark from an origin's stream, if it exists, so the origin need not keep messages for it.
-    pub fn unpin(&mut self, PinId { client, origin, claim }: &PinId) {
+    pub fn unpin(&mut self, StreamRetentionPinId { client, origin, claim }: &StreamRetentionPinId) {
         let Some(pins) = self.pins.get_mut(client) else { return };
         debug_assert!(!pins.is_empty(), "a client without pins is listed");
         let Some(position) = pins.remove(&(*origin, *claim)) else { return };
@@ -119,18 +119,20 @@ impl Floors {
         let moves =
             self.pins.iter().flat_map(|(client, pins)| pins.keys().map(move |(_, claim)| (client, *claim)));
         let moves: BTreeSet<_> =
-            moves.filter(|(_, claim)| !SessionPart::is_passed_over(*claim)).collect_set();
+            moves.filter(|(_, claim)| !SessionCatchUpRange::is_passed_over(*claim)).collect_set();
         let moves: Vec<_> = moves.into_iter().map(|(client, claim)| (client.clone(), claim)).collect();
-        moves.into_iter().for_each(|(client, claim)| self.pin(&client, Pin { claim, origin, position: 0 }));
+        moves
+            .into_iter()
+            .for_each(|(client, claim)| self.pin(&client, StreamRetentionPin { claim, origin, position: 0 }));
     }
 
     /// Returns about `count` pins (marks of unread messages), so that the caller can check whether their sessions still
     /// need them. Successive calls cycle through all clients.
-    pub fn next_pins_to_check(&mut self, count: usize) -> Vec<PinId> {
+    pub fn next_pins_to_check(&mut self, count: usize) -> Vec<StreamRetentionPinId> {
         let (after, mut doubts) = (self.doubted.take(), Vec::new());
         let from = after.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
         for (client, pins) in self.pins.range::<str, _>((from, Bound::Unbounded)) {
-            doubts.extend(pins.keys().map(|&(origin, claim)| PinId {
+            doubts.extend(pins.keys().map(|&(origin, claim)| StreamRetentionPinId {
                 client: client.clone(),
                 origin,
                 claim,
@@ -154,10 +156,10 @@ impl Floors {
     }
 
     /// Returns each client whose pins have changed since the last call, with all its pins.
-    pub fn take_unsaved(&mut self) -> Vec<(Box<str>, Vec<Pin>)> {
+    pub fn take_unsaved(&mut self) -> Vec<(Box<str>, Vec<StreamRetentionPin>)> {
         let pins_of = |client: &str| {
             let pins = self.pins.get(client).into_iter().flatten();
-            pins.map(|(&(origin, claim), &position)| Pin { claim, origin, position }).collect()
+            pins.map(|(&(origin, claim), &position)| StreamRetentionPin { claim, origin, position }).collect()
         };
         let clients = self.unsaved.as_mut().map(std::mem::take).into_iter().flatten();
         clients.map(|client| (client.clone(), pins_of(&client))).collect()
@@ -180,16 +182,17 @@ fn count_down<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) {
 mod tests {
     use super::*;
 
-    fn id(client: &str, origin: u64) -> PinId {
-        PinId { client: client.into(), origin, claim: 1 }
+    fn id(client: &str, origin: u64) -> StreamRetentionPinId {
+        StreamRetentionPinId { client: client.into(), origin, claim: 1 }
     }
 
     #[test]
     fn the_floor_is_the_lowest_pin_of_any_number_of_sessions() {
-        let mut floors = Floors::default();
-        (0..50_000)
-            .for_each(|it| floors.pin(&it.to_string(), Pin { claim: 1, origin: 7, position: 10 + it / 2 }));
-        floors.pin("0", Pin { claim: 1, origin: 7, position: 99 });
+        let mut floors = StreamRetentionPins::default();
+        (0..50_000).for_each(|it| {
+            floors.pin(&it.to_string(), StreamRetentionPin { claim: 1, origin: 7, position: 10 + it / 2 })
+        });
+        floors.pin("0", StreamRetentionPin { claim: 1, origin: 7, position: 99 });
         for (client, floor) in [("0", 10), ("1", 11), ("1", 11)] {
             floors.unpin(&id(client, 7));
             assert_eq!((floors.of(7), floors.of(8)), (Some(floor), None));
@@ -201,9 +204,9 @@ mod tests {
 
     #[test]
     fn a_new_stream_begins_with_floor_0_while_a_session_that_has_moved_is_behind() {
-        let mut floors = Floors::default();
+        let mut floors = StreamRetentionPins::default();
         floors.meet(8);
-        floors.pin("c", Pin { claim: 1, origin: 7, position: 10 });
+        floors.pin("c", StreamRetentionPin { claim: 1, origin: 7, position: 10 });
         floors.begin_saving();
         floors.meet(9);
         assert_eq!((floors.of(8), floors.of(9)), (None, Some(0)));

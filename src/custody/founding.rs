@@ -6,7 +6,7 @@
 
 /// The founding time of a node's cluster, in milliseconds since 1970.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Founding {
+pub enum ClusterFoundingTime {
     /// The node has started without state, and has not served clients outside a cluster yet.
     Joining,
     /// The node belongs to a cluster whose founding time it knows.
@@ -18,14 +18,14 @@ pub enum Founding {
         /// Whether an earlier incarnation may have accepted publishes whose possible loss was not reported.
         has_earlier: bool,
         /// How far the node is with joining an older cluster that it has met.
-        late: LateJoin,
+        late: LateClusterJoinStage,
     },
 }
 
 /// The progress of a node that joins an older cluster after it has already served clients. Until the join is complete,
 /// the node's publishes may miss subscribers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LateJoin {
+pub enum LateClusterJoinStage {
     /// The node has not met an older cluster.
     Unmet,
     /// The node still has to learn which members of the older cluster are unreachable.
@@ -36,7 +36,7 @@ pub enum LateJoin {
 
 /// What this node knows about the founding time of a reachable member's cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MemberAge {
+pub enum MemberClusterAge {
     /// The member's gossip has not arrived yet.
     Unheard,
     /// The member belongs to no cluster yet. The value is the time at which the member started.
@@ -45,34 +45,34 @@ pub enum MemberAge {
     Founded(u64),
 }
 
-impl Founding {
+impl ClusterFoundingTime {
     /// Returns the initial state of a node. `stored` is the cluster's founding time from the node's disk, if any.
-    pub fn new(stored: Option<u64>) -> Founding {
-        stored.map_or(Founding::Joining, |founded| Founding::Member {
+    pub fn new(stored: Option<u64>) -> ClusterFoundingTime {
+        stored.map_or(ClusterFoundingTime::Joining, |founded| ClusterFoundingTime::Member {
             founded,
             announced: 0,
             has_earlier: true,
-            late: LateJoin::Unmet,
+            late: LateClusterJoinStage::Unmet,
         })
     }
 
     /// Returns the founding time, unless the node is joining.
     pub fn founded(&self) -> Option<u64> {
         match self {
-            Founding::Joining => None,
-            Founding::Member { founded, .. } => Some(*founded),
+            ClusterFoundingTime::Joining => None,
+            ClusterFoundingTime::Member { founded, .. } => Some(*founded),
         }
     }
 
     /// Returns whether the node has met an older cluster, and has to ask its members.
     pub fn has_to_ask(&self) -> bool {
-        matches!(self, Founding::Member { late: LateJoin::Asking, .. })
+        matches!(self, ClusterFoundingTime::Member { late: LateClusterJoinStage::Asking, .. })
     }
 
     /// Notes that all reachable members have answered since this node met the older cluster.
     pub fn handle_answered(&mut self) {
-        if let Founding::Member { late: late @ LateJoin::Asking, .. } = self {
-            *late = LateJoin::Answered;
+        if let ClusterFoundingTime::Member { late: late @ LateClusterJoinStage::Asking, .. } = self {
+            *late = LateClusterJoinStage::Answered;
         }
     }
 
@@ -81,36 +81,46 @@ impl Founding {
     /// returns the number of publishes that may have missed subscribers, and that member's index.
     pub fn handle_members(
         &mut self,
-        members: &[MemberAge],
+        members: &[MemberClusterAge],
         serves_since: Option<u64>,
         publishes: u64,
     ) -> Option<(u64, usize)> {
         let own = self.founded().unwrap_or(u64::MAX);
-        let founded = |(index, member): (usize, &MemberAge)| match *member {
-            MemberAge::Founded(founded) => Some((founded, index)),
+        let founded = |(index, member): (usize, &MemberClusterAge)| match *member {
+            MemberClusterAge::Founded(founded) => Some((founded, index)),
             _ => None,
         };
         let oldest = members.iter().enumerate().filter_map(founded).min().filter(|(it, _)| *it < own);
-        let member =
-            |founded, announced, late| Founding::Member { founded, announced, has_earlier: false, late };
+        let member = |founded, announced, late| ClusterFoundingTime::Member {
+            founded,
+            announced,
+            has_earlier: false,
+            late,
+        };
         match (*self, oldest) {
-            (Founding::Member { announced, has_earlier, late, .. }, Some((founded, index))) => {
+            (ClusterFoundingTime::Member { announced, has_earlier, late, .. }, Some((founded, index))) => {
                 assert!(announced <= publishes, "the count of publishes has fallen");
                 *self = match late {
-                    LateJoin::Answered => member(founded, publishes, LateJoin::Unmet),
-                    _ => member(own, publishes, LateJoin::Asking),
+                    LateClusterJoinStage::Answered => member(founded, publishes, LateClusterJoinStage::Unmet),
+                    _ => member(own, publishes, LateClusterJoinStage::Asking),
                 };
                 return Some((publishes - announced + u64::from(has_earlier), index)).filter(|it| it.0 > 0);
             }
-            (Founding::Joining, Some((founded, _))) => *self = member(founded, 0, LateJoin::Unmet),
+            (ClusterFoundingTime::Joining, Some((founded, _))) => {
+                *self = member(founded, 0, LateClusterJoinStage::Unmet)
+            }
             // Nodes that start together choose the earliest start time as the founding time, whichever is ready first.
-            (Founding::Joining, None) if !members.contains(&MemberAge::Unheard) => {
-                let start = |member: &MemberAge| match member {
-                    MemberAge::Joining(start) => Some(*start),
+            (ClusterFoundingTime::Joining, None) if !members.contains(&MemberClusterAge::Unheard) => {
+                let start = |member: &MemberClusterAge| match member {
+                    MemberClusterAge::Joining(start) => Some(*start),
                     _ => None,
                 };
                 if let Some(own) = serves_since {
-                    *self = member(members.iter().filter_map(start).fold(own, u64::min), 0, LateJoin::Unmet);
+                    *self = member(
+                        members.iter().filter_map(start).fold(own, u64::min),
+                        0,
+                        LateClusterJoinStage::Unmet,
+                    );
                 }
             }
             (_, None) => {}
@@ -121,12 +131,12 @@ impl Founding {
 
 #[cfg(test)]
 mod tests {
-    use super::MemberAge::*;
+    use super::MemberClusterAge::*;
     use super::*;
 
     #[test]
     fn a_node_that_joins_before_it_serves_takes_the_time_of_its_cluster_whatever_its_clock_says() {
-        let mut founding = Founding::new(None);
+        let mut founding = ClusterFoundingTime::new(None);
         assert_eq!(founding.handle_members(&[], None, 0), None);
         assert_eq!(founding.handle_members(&[Unheard], Some(1), 5), None);
         assert_eq!(founding.handle_members(&[Founded(70)], Some(1), 9), None);
@@ -135,7 +145,7 @@ mod tests {
 
     #[test]
     fn empty_nodes_that_have_met_only_each_other_announce_their_publishes_once() {
-        let mut founding = Founding::new(None);
+        let mut founding = ClusterFoundingTime::new(None);
         assert_eq!(founding.handle_members(&[Joining(80)], Some(90), 0), None);
         assert_eq!(founding.handle_members(&[Founded(80), Founded(85)], Some(90), 4), None);
         assert_eq!(founding.handle_members(&[Founded(80), Founded(30)], Some(90), 7), Some((7, 1)));
@@ -150,7 +160,7 @@ mod tests {
 
     #[test]
     fn publishes_are_announced_until_the_older_cluster_has_answered() {
-        let mut founding = Founding::new(None);
+        let mut founding = ClusterFoundingTime::new(None);
         founding.handle_members(&[], Some(90), 0);
         assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 0), None);
         assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 2), Some((2, 0)));
@@ -162,7 +172,10 @@ mod tests {
 
     #[test]
     fn the_publishes_of_earlier_starts_count_as_one() {
-        assert_eq!(Founding::new(Some(80)).handle_members(&[Founded(30)], None, 0), Some((1, 0)));
-        assert_eq!(Founding::new(Some(30)).handle_members(&[Founded(30), Founded(80)], None, 0), None);
+        assert_eq!(ClusterFoundingTime::new(Some(80)).handle_members(&[Founded(30)], None, 0), Some((1, 0)));
+        assert_eq!(
+            ClusterFoundingTime::new(Some(30)).handle_members(&[Founded(30), Founded(80)], None, 0),
+            None
+        );
     }
 }

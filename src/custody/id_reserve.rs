@@ -13,14 +13,14 @@ const RENEW_AT: u16 = RESERVED / 4;
 
 /// The range of packet identifiers that one connection may use without saving its session first.
 #[derive(Debug, Default)]
-pub struct IdReserve {
+pub struct ReservedPacketIds {
     /// The first packet identifier of the newest reserved range that is safely saved.
     first: Option<PacketId>,
-    renewal: Renewal,
+    renewal: PacketIdRenewal,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Renewal {
+enum PacketIdRenewal {
     #[default]
     None,
     Requested,
@@ -30,7 +30,7 @@ enum Renewal {
 
 /// Whether a session has enough reserved packet identifiers left to send its messages without a save.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum IdSupply {
+pub enum PacketIdSupply {
     /// The messages may be sent.
     Enough,
     /// The messages may be sent, and the session needs a save soon. This is returned once for each save.
@@ -39,7 +39,7 @@ pub enum IdSupply {
     Exhausted,
 }
 
-impl IdReserve {
+impl ReservedPacketIds {
     /// Notes that the session is being saved in `batch`, which reserves the packet identifiers from `first` on. `safe`
     /// is the last batch that is safely saved.
     pub fn handle_collected(&mut self, batch: u64, first: PacketId, safe: u64) {
@@ -47,34 +47,34 @@ impl IdReserve {
         self.renew(safe);
         // Keep a pending reservation. If each batch replaced it, a busy session would never see one become safely
         // saved.
-        if !matches!(self.renewal, Renewal::Collected(..)) {
-            self.renewal = Renewal::Collected(batch, first);
+        if !matches!(self.renewal, PacketIdRenewal::Collected(..)) {
+            self.renewal = PacketIdRenewal::Collected(batch, first);
         }
     }
 
     /// Returns whether a save has reserved the packet identifiers before `next`, so that their messages may be sent.
     /// `safe` returns the last batch that is safely saved.
     #[inline]
-    pub fn poll(&mut self, next: PacketId, safe: impl FnOnce() -> u64) -> IdSupply {
+    pub fn poll(&mut self, next: PacketId, safe: impl FnOnce() -> u64) -> PacketIdSupply {
         if self.used(next) < RENEW_AT {
-            return IdSupply::Enough;
+            return PacketIdSupply::Enough;
         }
         self.renew(safe());
         match self.used(next) {
-            used if used > RESERVED => IdSupply::Exhausted,
-            RENEW_AT.. if self.renewal == Renewal::None => {
-                self.renewal = Renewal::Requested;
-                IdSupply::Low
+            used if used > RESERVED => PacketIdSupply::Exhausted,
+            RENEW_AT.. if self.renewal == PacketIdRenewal::None => {
+                self.renewal = PacketIdRenewal::Requested;
+                PacketIdSupply::Low
             }
-            _ => IdSupply::Enough,
+            _ => PacketIdSupply::Enough,
         }
     }
 
     fn renew(&mut self, safe: u64) {
-        if let Renewal::Collected(batch, first) = self.renewal
+        if let PacketIdRenewal::Collected(batch, first) = self.renewal
             && batch <= safe
         {
-            *self = IdReserve { first: Some(first), renewal: Renewal::None };
+            *self = ReservedPacketIds { first: Some(first), renewal: PacketIdRenewal::None };
         }
     }
 
@@ -97,26 +97,26 @@ mod tests {
 
     #[test]
     fn identifiers_count_as_reserved_only_when_their_batch_is_safe() {
-        let mut reserve = IdReserve::default();
-        assert_eq!(reserve.poll(id(2), || 0), IdSupply::Exhausted);
+        let mut reserve = ReservedPacketIds::default();
+        assert_eq!(reserve.poll(id(2), || 0), PacketIdSupply::Exhausted);
         reserve.handle_collected(1, id(2), 0);
-        assert_eq!(reserve.poll(id(3), || 0), IdSupply::Exhausted);
-        assert_eq!(reserve.poll(id(3), || 1), IdSupply::Enough);
-        assert_eq!(reserve.poll(id(2 + RENEW_AT), || 1), IdSupply::Low);
-        assert_eq!(reserve.poll(id(3 + RENEW_AT), || 1), IdSupply::Enough);
+        assert_eq!(reserve.poll(id(3), || 0), PacketIdSupply::Exhausted);
+        assert_eq!(reserve.poll(id(3), || 1), PacketIdSupply::Enough);
+        assert_eq!(reserve.poll(id(2 + RENEW_AT), || 1), PacketIdSupply::Low);
+        assert_eq!(reserve.poll(id(3 + RENEW_AT), || 1), PacketIdSupply::Enough);
         reserve.handle_collected(2, id(5000), 1);
         reserve.handle_collected(3, id(9000), 1);
-        assert_eq!(reserve.poll(id(2 + RESERVED), || 1), IdSupply::Enough);
-        assert_eq!(reserve.poll(id(3 + RESERVED), || 1), IdSupply::Exhausted);
-        assert_eq!(reserve.poll(id(3 + RESERVED), || 2), IdSupply::Low);
+        assert_eq!(reserve.poll(id(2 + RESERVED), || 1), PacketIdSupply::Enough);
+        assert_eq!(reserve.poll(id(3 + RESERVED), || 1), PacketIdSupply::Exhausted);
+        assert_eq!(reserve.poll(id(3 + RESERVED), || 2), PacketIdSupply::Low);
     }
 
     #[test]
     fn a_reserve_continues_after_the_highest_identifier() {
-        let mut reserve = IdReserve::default();
+        let mut reserve = ReservedPacketIds::default();
         reserve.handle_collected(1, id(u16::MAX), 0);
-        assert_eq!(reserve.poll(id(1), || 1), IdSupply::Enough);
-        assert_eq!(reserve.poll(id(RESERVED), || 1), IdSupply::Low);
-        assert_eq!(reserve.poll(id(RESERVED + 1), || 1), IdSupply::Exhausted);
+        assert_eq!(reserve.poll(id(1), || 1), PacketIdSupply::Enough);
+        assert_eq!(reserve.poll(id(RESERVED), || 1), PacketIdSupply::Low);
+        assert_eq!(reserve.poll(id(RESERVED + 1), || 1), PacketIdSupply::Exhausted);
     }
 }

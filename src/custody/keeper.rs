@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, IncarnationId};
 
-use super::{Outdated, ReplicaId, ReplicaStage, ReplicaSummary, StateOnDisk};
+use super::{ReplicaId, ReplicaSummary, ReplicaTakeoverStage, StateOnDisk, SupersededDiskData};
 
 /// When a node has been unreachable for this long, its keeper delivers the messages that it had for other nodes.
 const STREAMS_AFTER: Duration = Duration::from_secs(2);
@@ -24,7 +24,7 @@ const TELL_EVERY: Duration = Duration::from_millis(300);
 /// The state machine that decides when this node takes over, retires or deletes the replicas of other nodes.
 #[derive(Debug)]
 pub struct Keeper {
-    watches: BTreeMap<ReplicaId, Watch>,
+    watches: BTreeMap<ReplicaId, WatchedReplica>,
     /// The incarnations that have declared their recovery finished, unaware that this node still has a replica of one
     /// of their predecessors.
     settled_early: BTreeSet<IncarnationId>,
@@ -82,9 +82,9 @@ pub enum KeeperStep {
     SkipUnchanged(u64),
     /// Finds which data on the restarted node's disk the replica supersedes. Pass the result to
     /// [`Keeper::handle_compared`].
-    Compare(Comparison),
+    Compare(RestartedNodeDiskFacts),
     /// Tells this incarnation what the keeper has taken over, and which data on its disk is superseded by that.
-    Tell(IncarnationId, Outdated),
+    Tell(IncarnationId, SupersededDiskData),
     /// Starts to deliver, from the replica, the messages that the replicated node had for other nodes.
     InheritStreams,
     /// Publishes the replica's wills with at most this delay. Pass the shortest remaining delay to
@@ -96,7 +96,7 @@ pub enum KeeperStep {
 
 /// The facts about a restarted node's disk that the keeper compares its replica with.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Comparison {
+pub struct RestartedNodeDiskFacts {
     /// The newest incarnation whose state is on the disk, with the number of its last batch of changes.
     pub last: Option<(IncarnationId, u64)>,
     start: Incarnation,
@@ -104,7 +104,7 @@ pub struct Comparison {
 }
 
 #[derive(Debug, Default)]
-struct Watch {
+struct WatchedReplica {
     /// Since when the node does not answer.
     unreachable_since: Option<Instant>,
     /// Since when the replicated node does not answer, without the time in which this node assumed itself to be
@@ -117,7 +117,7 @@ struct Watch {
     next_will: Duration,
     /// The newest incarnation that has described its disk, and which data on that disk the replica supersedes. The
     /// result does not apply to later incarnations, whose disks also have what this incarnation has acknowledged since.
-    outdates: Option<(Incarnation, Outdated)>,
+    outdates: Option<(Incarnation, SupersededDiskData)>,
     /// Whether the replica is to be taken over now.
     is_wanted: bool,
 }
@@ -140,7 +140,7 @@ impl Keeper {
         now: Instant,
     ) -> Vec<KeeperStep> {
         let (head, mut steps) = (&replica.head, Vec::new());
-        let is_in_use = head.stage < ReplicaStage::Retired;
+        let is_in_use = head.stage < ReplicaTakeoverStage::Retired;
         let is_replaced = seen.whole > Some(head.series);
         if is_in_use && seen.whole == Some(head.series) && !head.is_complete {
             steps.push(KeeperStep::NoteWhole);
@@ -181,13 +181,19 @@ impl Keeper {
         let on_disk = disk.batch_of(&replica.head.of);
         let is_covered = if replica.batch.is_some() { on_disk >= replica.batch } else { disk.is_restored };
         let trim = if is_covered { Some(KeeperStep::Retire) } else { on_disk.map(KeeperStep::SkipUnchanged) };
-        let comparison = Comparison { last: disk.batches.iter().max().cloned(), start, is_covered };
+        let comparison =
+            RestartedNodeDiskFacts { last: disk.batches.iter().max().cloned(), start, is_covered };
         trim.filter(|_| replica.is_untaken()).into_iter().chain([KeeperStep::Compare(comparison)]).collect()
     }
 
     /// Notes which data on a restarted node's disk the replica supersedes: the result of [`KeeperStep::Compare`]. If
     /// the disk lacks changes that the replica has, the takeover becomes due.
-    pub fn handle_compared(&mut self, replica: ReplicaId, with: &Comparison, outdates: Outdated) {
+    pub fn handle_compared(
+        &mut self,
+        replica: ReplicaId,
+        with: &RestartedNodeDiskFacts,
+        outdates: SupersededDiskData,
+    ) {
         let watch = self.watches.entry(replica).or_default();
         (watch.outdates, watch.is_wanted, watch.told_at) =
             (Some((with.start, outdates)), !with.is_covered, None);
@@ -234,7 +240,7 @@ impl Keeper {
     }
 }
 
-impl Watch {
+impl WatchedReplica {
     fn note_presence(&mut self, seen: &KeeperObservation, now: Instant) {
         let is_lost = !seen.answers && (seen.duty == KeeperDuty::Answers || self.is_wanted);
         self.unreachable_since = (!seen.answers).then(|| self.unreachable_since.unwrap_or(now));
@@ -257,7 +263,7 @@ impl Watch {
         let Some(present) = seen.present.clone().filter(|_| is_due(self.told_at)) else { return };
         let is_same = present == replica.head.of;
         if is_same
-            && replica.head.stage > ReplicaStage::Intact
+            && replica.head.stage > ReplicaTakeoverStage::Intact
             && replica.head.parent.is_none()
             && is_due(self.refused_at)
         {
@@ -265,7 +271,7 @@ impl Watch {
             steps.push(KeeperStep::Refuse);
         }
         let outdates = self.outdates.filter(|(start, _)| *start == present.incarnation).map(|(_, it)| it);
-        steps.push(match outdates.or(is_same.then_some(Outdated::Nothing)) {
+        steps.push(match outdates.or(is_same.then_some(SupersededDiskData::Nothing)) {
             None => KeeperStep::AskDisk(present),
             Some(outdates) if replica.has_news() => KeeperStep::Tell(present, outdates),
             Some(_) => return,

@@ -13,7 +13,7 @@ use crate::backlog::LossReason;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IncarnationEvidence {
     /// The serial number of the incarnation's last replica, and why that replica stopped receiving changes.
-    pub replica: Option<(u64, ReplicaEnd)>,
+    pub replica: Option<(u64, ReplicationEndReason)>,
     /// How the incarnation has ended.
     pub end: IncarnationEnd,
     /// Whether the incarnation is still in the replicated sets: no successor has recovered its state or reported it
@@ -41,7 +41,7 @@ pub enum IncarnationEnd {
 
 /// How much of an ended incarnation's state is on the node's disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DiskEnd {
+pub enum DiskStateCompleteness {
     /// The disk has nothing of the incarnation.
     Missing,
     /// The disk has what was synced before a power cut. The flag says whether the incarnation had a replica then.
@@ -60,12 +60,12 @@ pub struct ReplicaEvidence {
     /// The serial number that the replicated incarnation gave the replica.
     pub series: u64,
     /// Why the replica stopped receiving changes.
-    pub end: ReplicaEnd,
+    pub end: ReplicationEndReason,
 }
 
 /// Why a replica stopped receiving changes. If nodes disagree, the later variant wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum ReplicaEnd {
+pub enum ReplicationEndReason {
     /// The keeper has ended while the node was running, or has never had all changes.
     KeeperEnded,
     /// The keeper received all changes until the replicated node stopped responding.
@@ -84,31 +84,37 @@ impl IncarnationEvidence {
 
     /// Returns why acknowledged messages may have been lost when the incarnation ended, or `None` if nothing suggests a
     /// loss.
-    pub fn possible_loss(&self, disk: DiskEnd) -> Option<LossReason> {
-        let is_replicated = self.replica.is_some_and(|(_, end)| end == ReplicaEnd::NodeSilent);
+    pub fn possible_loss(&self, disk: DiskStateCompleteness) -> Option<LossReason> {
+        let is_replicated = self.replica.is_some_and(|(_, end)| end == ReplicationEndReason::NodeSilent);
         match (disk, self.end) {
-            (DiskEnd::Whole, _) | (_, IncarnationEnd::Empty) => None,
+            (DiskStateCompleteness::Whole, _) | (_, IncarnationEnd::Empty) => None,
             // The node stopped cleanly, but its disk does not show that. So the disk is outdated, and only a replica
             // helps.
             (_, IncarnationEnd::Stopped) => (!is_replicated).then_some(LossReason::Session),
-            (DiskEnd::Running, _) => None,
-            (DiskEnd::PowerCut(had_replica), _) => {
+            (DiskStateCompleteness::Running, _) => None,
+            (DiskStateCompleteness::PowerCut(had_replica), _) => {
                 (!is_replicated || !had_replica).then_some(LossReason::Power)
             }
-            (DiskEnd::Missing, _) if !is_replicated => Some(LossReason::Session),
-            (DiskEnd::Missing, end) => (end == IncarnationEnd::Silent).then_some(LossReason::Isolated),
+            (DiskStateCompleteness::Missing, _) if !is_replicated => Some(LossReason::Session),
+            (DiskStateCompleteness::Missing, end) => {
+                (end == IncarnationEnd::Silent).then_some(LossReason::Isolated)
+            }
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::DiskEnd::*;
+    use super::DiskStateCompleteness::*;
     use super::IncarnationEnd::*;
-    use super::ReplicaEnd::*;
+    use super::ReplicationEndReason::*;
     use super::*;
 
-    fn loss(replicas: &[(u64, ReplicaEnd)], end: IncarnationEnd, disk: DiskEnd) -> Option<LossReason> {
+    fn loss(
+        replicas: &[(u64, ReplicationEndReason)],
+        end: IncarnationEnd,
+        disk: DiskStateCompleteness,
+    ) -> Option<LossReason> {
         let mut all = IncarnationEvidence { end, ..IncarnationEvidence::default() };
         replicas.iter().for_each(|replica| {
             all.merge(IncarnationEvidence { replica: Some(*replica), ..IncarnationEvidence::default() })

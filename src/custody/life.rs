@@ -16,9 +16,11 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::returning::{RecoveryRound, RecoveryRounds, RecoveryStep};
-use super::{Outdated, ProgressDeadline, RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RoundAnswers};
-use crate::thin::ThinCollect;
+use super::returning::{RecoveryRoundResult, RecoveryRounds, RecoveryStep};
+use super::{
+    ProgressDeadline, RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RoundAnswers, SupersededDiskData,
+};
+use crate::thin::CollectBTree;
 
 /// The lifecycle phase of a running node. Phases only follow each other in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,7 +49,7 @@ pub struct NodeLifecycle {
     /// Whether no session needs the messages any more that origins kept for this node's earlier incarnations.
     is_released: bool,
     is_restored: bool,
-    /// Whether a keeper's replica [outdates](Outdated::Sessions) the sessions from the disk.
+    /// Whether a keeper's replica [outdates](SupersededDiskData::Sessions) the sessions from the disk.
     is_outdated: bool,
     /// The earlier incarnations whose replicas were taken over.
     taken: BTreeSet<IncarnationId>,
@@ -232,9 +234,9 @@ impl NodeLifecycle {
 
     /// Notes that a keeper has taken over the replica of the incarnation `start`, and which data on disk that
     /// supersedes.
-    pub fn handle_taken(&mut self, start: IncarnationId, outdates: Outdated) {
+    pub fn handle_taken(&mut self, start: IncarnationId, outdates: SupersededDiskData) {
         self.taken.insert(start);
-        self.is_outdated |= outdates == Outdated::Sessions;
+        self.is_outdated |= outdates == SupersededDiskData::Sessions;
     }
 
     /// Notes that the cluster may forget the routes of a lost incarnation, because another node has started or this
@@ -423,9 +425,9 @@ fn round_of(
     answers: &RoundAnswers<RecoveryAnswer>,
     outlook: &RecoveryView,
     awaits_keeper: bool,
-) -> RecoveryRound {
+) -> RecoveryRoundResult {
     let idle = answers.others.iter().filter(|(_, it)| !it.holdings.is_busy);
-    RecoveryRound {
+    RecoveryRoundResult {
         is_quiet: answers.is_quiet(&outlook.origins.0),
         is_whole: answers.are_complete() && answers.all().all(|it| it.is_whole),
         reached: outlook.reached,

@@ -9,23 +9,23 @@
 //!
 //! 1. A timeout may start a retry or a new replica. Neither a timeout nor the size of a table deletes data, or restarts
 //!    work that makes progress. The exceptions are expiry, the week for which a node is awaited, and the budgets.
-//! 2. Each removal of an acknowledged message passes [one function](crate::backlog::Blocks::note_exit), which reports
+//! 2. Each removal of an acknowledged message passes [one function](crate::backlog::BlockStore::note_exit), which reports
 //!    losses.
 //!
 //! `handle_*` takes input, and `poll_*` gives output. Each machine asserts its invariants.
 //!
 //! | part | belongs to | decides |
 //! |---|---|---|
-//! | [`SessionPositions`] | a session | in which streams it is behind, and which publishes it takes |
-//! | [`OriginReader`] | a node, for each origin | whom it asks for which sessions, and when |
-//! | [`Floors`] | a node | what origins have to keep of their streams to it |
-//! | [`Successors`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
+//! | [`SessionCatchUpPositions`] | a session | in which streams it is behind, and which publishes it takes |
+//! | [`MissedMessageReader`] | a node, for each origin | whom it asks for which sessions, and when |
+//! | [`StreamRetentionPins`] | a node | what origins have to keep of their streams to it |
+//! | [`UnneededRoundsByOrigin`] | a node | when no session anywhere needs a stream, and when all heirs of one are known |
 //! | [`NodeLifecycle`] | an incarnation | when it accepts clients, and when earlier incarnations are recovered |
 //! | [`Rounds`] | a node that asks others | when it asks, whom it asks again, and when it has the [`RoundAnswers`] |
-//! | [`Stopping`], [`Takeover`] | a node that stops; one that leaves or is forgotten | when it may go |
+//! | [`ReplicationWaitOnStop`], [`DepartedNodeTakeover`] | a node that stops; one that leaves or is forgotten | when it may go |
 //! | [`SuspensionDetector`], [`WaitAfterSuspension`] | a process | whether it was suspended, and when it reads from its clients again |
 //! | [`Keeper`] | a node | what becomes of the replicas that it has of other nodes |
-//! | [`Founding`] | a node | whether it has served clients outside its cluster |
+//! | [`ClusterFoundingTime`] | a node | whether it has served clients outside its cluster |
 //! | [`ReplicaEvidence`] | a node that is lost | whether its replica had all of its state |
 //! | [`ProgressDeadline`] | a node that starts or stops | how long it waits for routes and replicas |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
@@ -58,28 +58,34 @@ pub mod unsettled;
 mod waking;
 
 pub use answers::{
-    ClaimsAnswer, Forgotten, HeirsAnswer, KeeperNames, LossesAnswer, NeededBlocks, NeedsAnswer,
-    RecoveryAnswer, StopAnswer, TakeoverAnswer,
+    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, KeeperNames, LossCountHandoverAnswer,
+    MessagesNeededAnswer, NeededBlocks, RecoveryAnswer, SafeToStopAnswer, TakeoverAnswer,
 };
-pub use floors::{Floors, Pin, PinId};
-pub use founding::{Founding, LateJoin, MemberAge};
+pub use floors::{StreamRetentionPin, StreamRetentionPinId, StreamRetentionPins};
+pub use founding::{ClusterFoundingTime, LateClusterJoinStage, MemberClusterAge};
 pub use keeper::{Keeper, KeeperDuty, KeeperObservation, KeeperStep};
-pub use last_replica::{DiskEnd, IncarnationEnd, IncarnationEvidence, ReplicaEnd, ReplicaEvidence};
+pub use last_replica::{
+    DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicaEvidence, ReplicationEndReason,
+};
 pub use life::{LifecycleStep, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryView};
-pub use parting::{Stopping, Takeover};
+pub use parting::{DepartedNodeTakeover, ReplicationWaitOnStop};
 pub use patience::ProgressDeadline;
 pub use positions::{
-    ArrivalVerdict, OwnStream, ReleasedPart, SessionPart, SessionPositions, SessionStreamPosition,
+    FinishedCatchUpRange, PublishArrivalVerdict, SessionCatchUpPositions, SessionCatchUpRange,
+    SessionStreamPosition, StreamToCurrentOwner,
 };
-pub use read::{Read, ReadEntry, ReadStream, StreamReadReply};
-pub use reader::{OriginReader, PendingRead, ReaderAction, ReplyEffect, StreamSources};
+pub use read::{CatchUpReplyEntry, CatchUpRequest, CatchUpStreamSelection, StreamReadReply};
+pub use reader::{
+    CatchUpAction, CatchUpReplyEffect, CatchUpSourceNodes, MissedMessageReader, PendingCatchUpRequest,
+};
 pub use replica::{
-    Outdated, RecoveredIncarnations, ReplicaHead, ReplicaId, ReplicaStage, ReplicaSummary, StateOnDisk,
+    RecoveredIncarnations, ReplicaId, ReplicaMetadata, ReplicaSummary, ReplicaTakeoverStage, StateOnDisk,
+    SupersededDiskData,
 };
 pub use returning::RecoveryStage;
-pub use rounds::{QuestionPath, RoundAnswers, RoundPace, RoundStep, Rounds};
-pub use successors::Successors;
-pub use waking::{Standstill, SuspensionDetector, WaitAfterSuspension};
+pub use rounds::{QuestionPath, QuestionRoundPauseRange, QuestionRoundStep, RoundAnswers, Rounds};
+pub use successors::UnneededRoundsByOrigin;
+pub use waking::{ProcessSuspension, SuspensionDetector, WaitAfterSuspension};
 
 /// How many successive rounds of questions to all nodes must find nothing before that counts as proof. One is not
 /// enough: a session or backlog that moves during a round may appear in no answer.

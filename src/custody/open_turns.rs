@@ -17,26 +17,26 @@ const PATIENCE_MAX: Duration = Duration::from_millis(200);
 
 /// The deliveries that are neither acknowledged nor saved, grouped by turn (the work of a task before it yields).
 #[derive(Debug)]
-pub struct OpenTurns<T>(Vec<OpenTurn<T>>);
+pub struct UnsavedDeliveryBatches<T>(Vec<UnsavedDeliveryBatch<T>>);
 
 #[derive(Debug)]
-struct OpenTurn<T> {
+struct UnsavedDeliveryBatch<T> {
     turn: T,
     deliveries: u32,
     since: Instant,
 }
 
-impl<T> Default for OpenTurns<T> {
+impl<T> Default for UnsavedDeliveryBatches<T> {
     fn default() -> Self {
-        OpenTurns(Vec::new())
+        UnsavedDeliveryBatches(Vec::new())
     }
 }
 
-impl<T> OpenTurns<T> {
+impl<T> UnsavedDeliveryBatches<T> {
     /// Adds the unacknowledged deliveries that a task made before it yielded. Returns whether the list was empty, so
-    /// that [`OpenTurns::poll_due`] has a new deadline.
+    /// that [`UnsavedDeliveryBatches::poll_due`] has a new deadline.
     pub fn handle_turn(&mut self, turn: T, deliveries: u32, since: Instant) -> bool {
-        self.0.push(OpenTurn { turn, deliveries, since });
+        self.0.push(UnsavedDeliveryBatch { turn, deliveries, since });
         self.0.len() == 1
     }
 
@@ -66,7 +66,7 @@ mod tests {
 
     #[test]
     fn the_oldest_open_turn_is_due_later_the_more_a_save_costs() {
-        let (mut turns, began) = (OpenTurns::default(), Instant::now());
+        let (mut turns, began) = (UnsavedDeliveryBatches::default(), Instant::now());
         let after = |ms| began + Duration::from_millis(ms);
         assert!(turns.handle_turn('a', 100, began));
         assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(3)));

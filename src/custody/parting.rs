@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use super::{ProgressDeadline, QUIET_ROUNDS, RoundAnswers, StopAnswer, TakeoverAnswer};
+use super::{ProgressDeadline, QUIET_ROUNDS, RoundAnswers, SafeToStopAnswer, TakeoverAnswer};
 
 /// A stopping node waits until the other nodes' replicas are complete again, but gives up after this long without
 /// progress.
@@ -16,26 +16,28 @@ const RETURN_MAX: Duration = Duration::from_secs(15);
 
 /// The wait of a stopping node until the other nodes have replicated all their state without it.
 #[derive(Debug)]
-pub struct Stopping<K>([ProgressDeadline<K>; 2]);
+pub struct ReplicationWaitOnStop<K>([ProgressDeadline<K>; 2]);
 
 /// Tracks the takeover of a node that will not come back. That node's routes stay until its former sessions have
 /// received all messages that were addressed to it.
 #[derive(Debug, Default)]
-pub struct Takeover {
+pub struct DepartedNodeTakeover {
     quiet: u8,
     had_replica: bool,
 }
 
-impl<K: Ord + Clone> Stopping<K> {
-    pub fn new(now: Instant) -> Stopping<K> {
-        Stopping([RETURN_MAX, REPLICATION_STALL_MAX].map(|time| ProgressDeadline::new(now + time, time)))
+impl<K: Ord + Clone> ReplicationWaitOnStop<K> {
+    pub fn new(now: Instant) -> ReplicationWaitOnStop<K> {
+        ReplicationWaitOnStop(
+            [RETURN_MAX, REPLICATION_STALL_MAX].map(|time| ProgressDeadline::new(now + time, time)),
+        )
     }
 
     /// Handles a round of answers from the other nodes, and the replication work that is `left`. Returns whether the
     /// stopping node may exit.
     pub fn handle_round(
         &mut self,
-        answers: &RoundAnswers<StopAnswer>,
+        answers: &RoundAnswers<SafeToStopAnswer>,
         left: &[(K, u64)],
         reaches_all: bool,
         now: Instant,
@@ -48,7 +50,7 @@ impl<K: Ord + Clone> Stopping<K> {
     }
 }
 
-impl Takeover {
+impl DepartedNodeTakeover {
     /// Counts a round of answers towards the end of the takeover, or resets the count if work remains. `reached` are
     /// the reachable origins. Each of `keepers` may have a replica, so it must be among the nodes that answered.
     pub fn handle_round(

@@ -5,31 +5,31 @@
 //! messages for it. Meanwhile the session *passes over* (skips) new publishes of such an origin, and reads them
 //! afterwards. So order is kept, and the newer messages wait at their origin. Other origins are not delayed.
 //!
-//! While the session is behind in an origin, its [parts](SessionPart) have each publish of that origin that it lacks,
+//! While the session is behind in an origin, its [parts](SessionCatchUpRange) have each publish of that origin that it lacks,
 //! except for those that are still on their way to its node.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
 
-use super::{Read, ReadEntry, ReadStream};
+use super::{CatchUpReplyEntry, CatchUpRequest, CatchUpStreamSelection};
 use crate::message::{PublishId, QueuedMessage};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 use crate::topic::{Topic, TopicFilter};
 
 /// The most messages, and bytes, of one origin that a session buffers while it still reads older ones. The buffer
 /// covers publishes that overtake the last reply. If it overflows, the session reads from the origin once more.
 const RECENT_MAX: (usize, usize) = (4096, 16 << 20);
-/// When a moving session has this many `SessionPart`s, a new part omits origins that an older part of the same node
+/// When a moving session has this many `SessionCatchUpRange`s, a new part omits origins that an older part of the same node
 /// covers.
 const MANY_PARTS: usize = 32;
-/// The bit in `SessionPart::claim` that marks publishes which a session skipped while it was reading older ones. No
+/// The bit in `SessionCatchUpRange::claim` that marks publishes which a session skipped while it was reading older ones. No
 /// real claim's timestamp has this bit.
 const PASSED_OVER: u64 = 1 << 63;
 
 /// Describes publishes that a session still has to read from the origins' message streams to one of its owners.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SessionPart {
+pub struct SessionCatchUpRange {
     /// The name of the node to which the publishes were addressed, because it owned the session.
     pub former: String,
     /// The timestamp of the claim by which the node `former` owned the session. Node and claim identify the part.
@@ -52,7 +52,7 @@ pub struct SessionStreamPosition {
 
 /// The state of an origin's message stream to the session's current owner.
 #[derive(Clone, Copy, Debug)]
-pub struct OwnStream<'a> {
+pub struct StreamToCurrentOwner<'a> {
     /// The name of the session's current owner.
     pub node: &'a str,
     /// The position up to which the owner has received the origin's stream.
@@ -61,17 +61,17 @@ pub struct OwnStream<'a> {
 
 /// Says that a session has finished reading what one origin sent to one of its owners, so that need not be kept for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReleasedPart {
-    /// The node to which the messages were addressed, as in [`SessionPart::former`].
+pub struct FinishedCatchUpRange {
+    /// The node to which the messages were addressed, as in [`SessionCatchUpRange::former`].
     pub former: String,
-    /// The claim under which the messages were kept, as in [`SessionPart::claim`].
+    /// The claim under which the messages were kept, as in [`SessionCatchUpRange::claim`].
     pub claim: u64,
     pub origin: u64,
 }
 
 /// A session's decision about a publish that its origin has sent to the session's node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ArrivalVerdict {
+pub enum PublishArrivalVerdict {
     /// The session accepts the publish now.
     Takes,
     /// The session ignores the publish: it has already received it, or reads it from the stream to a former owner.
@@ -82,8 +82,8 @@ pub enum ArrivalVerdict {
 
 /// Tracks, for each origin, which messages a moved session has already received, and which it still has to read.
 #[derive(Debug, Default)]
-pub struct SessionPositions {
-    parts: Vec<SessionPart>,
+pub struct SessionCatchUpPositions {
+    parts: Vec<SessionCatchUpRange>,
     /// For each origin, the number below which publishes that arrive at this node are not for the session.
     had: BTreeMap<u64, u64>,
     recent: BTreeMap<u64, SkippedMessages>,
@@ -101,7 +101,7 @@ struct SkippedMessages {
     complete_from: u64,
 }
 
-impl SessionPart {
+impl SessionCatchUpRange {
     /// Returns whether `claim` marks publishes that the session skipped while reading older ones, and is not a real
     /// claim.
     pub fn is_passed_over(claim: u64) -> bool {
@@ -110,7 +110,7 @@ impl SessionPart {
 
     /// Adds an origin that the session's former owner did not know. The session reads its stream from the beginning.
     pub fn meet(&mut self, origin: u64) {
-        if !SessionPart::is_passed_over(self.claim) {
+        if !SessionCatchUpRange::is_passed_over(self.claim) {
             self.after.entry(origin).or_default();
         }
     }
@@ -121,7 +121,7 @@ impl SessionPart {
     }
 }
 
-impl SessionPositions {
+impl SessionCatchUpPositions {
     // Queries.
 
     /// Returns whether the session needs no tracking: it has no missed messages to read, and no duplicates to ignore.
@@ -130,7 +130,7 @@ impl SessionPositions {
     }
 
     /// Returns the descriptions of the messages that the session still has to read.
-    pub fn parts(&self) -> &[SessionPart] {
+    pub fn parts(&self) -> &[SessionCatchUpRange] {
         &self.parts
     }
 
@@ -153,15 +153,15 @@ impl SessionPositions {
 
     /// Decides whether the session accepts an arriving publish, ignores it as a duplicate, or skips it to read it
     /// later.
-    pub fn judge(&self, publish: PublishId) -> ArrivalVerdict {
+    pub fn judge(&self, publish: PublishId) -> PublishArrivalVerdict {
         match self.had.get(&publish.origin) {
-            Some(had) if publish.number < *had => ArrivalVerdict::Has,
-            _ if self.is_behind(publish.origin) => ArrivalVerdict::PassesOver,
-            _ => ArrivalVerdict::Takes,
+            Some(had) if publish.number < *had => PublishArrivalVerdict::Has,
+            _ if self.is_behind(publish.origin) => PublishArrivalVerdict::PassesOver,
+            _ => PublishArrivalVerdict::Takes,
         }
     }
 
-    /// Buffers a message that the session skips while it reads older ones. Call [`SessionPositions::note_passed`] next.
+    /// Buffers a message that the session skips while it reads older ones. Call [`SessionCatchUpPositions::note_passed`] next.
     pub fn remember(&mut self, publish: PublishId, message: QueuedMessage) {
         let recent = self.recent.entry(publish.origin).or_default();
         recent.bytes += message.size();
@@ -176,53 +176,75 @@ impl SessionPositions {
 
     /// Notes that the session has skipped the publish at position `own`, and has to read it later. `matching` returns
     /// the filters that match the publish, so a subscription never reads what arrived before it began. If no
-    /// `SessionPart` covers the publish yet, adds one and returns its claim: the origin then has to keep its stream
+    /// `SessionCatchUpRange` covers the publish yet, adds one and returns its claim: the origin then has to keep its stream
     /// from this publish on.
     pub fn note_passed(
         &mut self,
-        own: OwnStream<'_>,
+        own: StreamToCurrentOwner<'_>,
         PublishId { origin, number }: PublishId,
         topic: Topic<'_>,
         matching: impl FnOnce() -> Vec<TopicFilter>,
     ) -> Option<u64> {
         assert!(self.is_behind(origin), "only a session that is behind passes over a publish");
-        let is_own = |part: &&SessionPart| SessionPart::is_passed_over(part.claim) && part.former == own.node;
+        let is_own = |part: &&SessionCatchUpRange| {
+            SessionCatchUpRange::is_passed_over(part.claim) && part.former == own.node
+        };
         let place = (own.sequence.max(1), number);
         if self.parts.iter().filter(is_own).any(|part| part.has(origin, place, topic)) {
             return None;
         }
         let position = SessionStreamPosition { sequence: own.sequence.saturating_sub(1), from: number };
         let (claim, after) = (PASSED_OVER | (origin ^ number), BTreeMap::from([(origin, position)]));
-        self.parts.push(SessionPart { former: own.node.to_owned(), claim, filters: matching(), after });
+        self.parts.push(SessionCatchUpRange {
+            former: own.node.to_owned(),
+            claim,
+            filters: matching(),
+            after,
+        });
         Some(claim)
     }
 
     // Reading.
 
     /// Returns what the session has to read of an origin. `filters` are those of its present subscriptions.
-    pub fn wants(&self, origin: u64, own: OwnStream<'_>, filters: Vec<TopicFilter>) -> Vec<ReadStream> {
+    pub fn wants(
+        &self,
+        origin: u64,
+        own: StreamToCurrentOwner<'_>,
+        filters: Vec<TopicFilter>,
+    ) -> Vec<CatchUpStreamSelection> {
         if !self.is_behind(origin) {
             return Vec::new();
         }
         let position = SessionStreamPosition { sequence: own.sequence, from: self.had(origin) };
-        let mut streams =
-            vec![ReadStream { to: own.node.to_owned(), position, filters: filters.into_iter().collect() }];
+        let mut streams = vec![CatchUpStreamSelection {
+            to: own.node.to_owned(),
+            position,
+            filters: filters.into_iter().collect(),
+        }];
         for part in &self.parts {
             let (Some(&position), filters) = (part.after.get(&origin), part.filters.iter().cloned()) else {
                 continue;
             };
             match streams.iter_mut().find(|stream| stream.to == part.former) {
                 Some(stream) => stream.add(position, filters),
-                None => {
-                    streams.push(ReadStream { to: part.former.clone(), position, filters: filters.collect() })
-                }
+                None => streams.push(CatchUpStreamSelection {
+                    to: part.former.clone(),
+                    position,
+                    filters: filters.collect(),
+                }),
             }
         }
         streams
     }
 
     /// Prepares to apply the reply to `read`. Returns `false` if the session by now needs more than `read` asked for.
-    pub fn begin(&mut self, read: &Read, own: OwnStream<'_>, filters: Vec<TopicFilter>) -> bool {
+    pub fn begin(
+        &mut self,
+        read: &CatchUpRequest,
+        own: StreamToCurrentOwner<'_>,
+        filters: Vec<TopicFilter>,
+    ) -> bool {
         self.reading = read.includes(&self.wants(read.origin, own, filters)).then_some(read.origin);
         self.reading.is_some()
     }
@@ -237,9 +259,9 @@ impl SessionPositions {
     /// message, which is then delivered if the client is still subscribed.
     pub fn pass<M>(
         &mut self,
-        read: &Read,
-        own: OwnStream<'_>,
-        entry: &ReadEntry<M>,
+        read: &CatchUpRequest,
+        own: StreamToCurrentOwner<'_>,
+        entry: &CatchUpReplyEntry<M>,
         topic: Topic<'_>,
     ) -> bool {
         assert!(self.is_reading(read.origin), "an entry counts only within its reply");
@@ -280,11 +302,11 @@ impl SessionPositions {
 
     /// Finishes reading an origin's missed messages. Returns the buffered messages that have overtaken the last reply,
     /// and the stream parts that need no longer be kept for this session.
-    pub fn catch_up(&mut self, origin: u64) -> (Vec<QueuedMessage>, Vec<ReleasedPart>) {
+    pub fn catch_up(&mut self, origin: u64) -> (Vec<QueuedMessage>, Vec<FinishedCatchUpRange>) {
         let (had, recent) = (self.had(origin), self.recent.remove(&origin).unwrap_or_default());
         let overtaken = recent.messages.into_iter().filter(|(number, _)| *number >= had);
         let read = self.parts.iter_mut().filter_map(|part| {
-            part.after.remove(&origin).map(|_| ReleasedPart {
+            part.after.remove(&origin).map(|_| FinishedCatchUpRange {
                 former: part.former.clone(),
                 claim: part.claim,
                 origin,
@@ -330,9 +352,9 @@ impl SessionPositions {
     /// publishes.
     pub fn export(
         &self,
-        own: &mut SessionPart,
+        own: &mut SessionCatchUpRange,
         reached: &[(u64, u64)],
-    ) -> (Vec<SessionPart>, Vec<(u64, u64)>) {
+    ) -> (Vec<SessionCatchUpRange>, Vec<(u64, u64)>) {
         let mut had = self.had.clone();
         let numbers = own.after.iter().map(|(origin, position)| (*origin, position.from));
         for (origin, number) in numbers.chain(reached.iter().copied()) {
@@ -351,7 +373,7 @@ impl SessionPositions {
             }
         }
         if self.parts.len() >= MANY_PARTS {
-            let has_all = |part: &&SessionPart| {
+            let has_all = |part: &&SessionCatchUpRange| {
                 part.former == own.former && own.filters.iter().all(|it| part.filters.contains(it))
             };
             let older: Vec<_> = self.parts.iter().filter(has_all).collect();
@@ -361,13 +383,14 @@ impl SessionPositions {
         (self.parts.iter().cloned().chain(own).collect(), had.into_iter().collect())
     }
 
-    /// Merges the result of [`SessionPositions::export`] into these positions. If both have the same part, the higher position
+    /// Merges the result of [`SessionCatchUpPositions::export`] into these positions. If both have the same part, the higher position
     /// wins.
-    pub fn import(&mut self, parts: Vec<SessionPart>, had: Vec<(u64, u64)>) {
+    pub fn import(&mut self, parts: Vec<SessionCatchUpRange>, had: Vec<(u64, u64)>) {
         had.into_iter().for_each(|(origin, number)| self.raise(origin, number));
         for part in parts.into_iter().filter(|part| !part.after.is_empty()) {
             self.reading = None;
-            let is_same = |own: &&mut SessionPart| (&own.former, own.claim) == (&part.former, part.claim);
+            let is_same =
+                |own: &&mut SessionCatchUpRange| (&own.former, own.claim) == (&part.former, part.claim);
             let Some(own) = self.parts.iter_mut().find(is_same) else {
                 self.parts.push(part);
                 continue;
@@ -382,9 +405,9 @@ impl SessionPositions {
     /// Takes over the record of skipped publishes from `former`, the version of the session that this one replaces on
     /// its node. Those publishes will not arrive again, so they still have to be read. If this version `descends` from
     /// `former`, the publishes that it has already received are excluded.
-    pub fn keep_passed_over(&mut self, former: SessionPositions, descends: bool) {
+    pub fn keep_passed_over(&mut self, former: SessionCatchUpPositions, descends: bool) {
         let mut parts = former.parts;
-        parts.retain(|part| SessionPart::is_passed_over(part.claim));
+        parts.retain(|part| SessionCatchUpRange::is_passed_over(part.claim));
         for (origin, position) in parts.iter_mut().filter(|_| descends).flat_map(|part| &mut part.after) {
             position.from = position.from.max(self.had(*origin));
         }
@@ -408,14 +431,14 @@ mod tests {
 
     #[test]
     fn the_part_of_a_restarted_node_does_not_skip_what_its_copy_has_still_to_read() {
-        let part = |sequence, from| SessionPart {
+        let part = |sequence, from| SessionCatchUpRange {
             former: "n".to_owned(),
             claim: 1,
             filters: Vec::new(),
             after: BTreeMap::from([(7, SessionStreamPosition { sequence, from })]),
         };
         let (mut merged, mut next, mut own) =
-            (SessionPositions::default(), SessionPositions::default(), part(20, 40));
+            (SessionCatchUpPositions::default(), SessionCatchUpPositions::default(), part(20, 40));
         merged.import(vec![part(10, 15)], vec![(7, 30)]);
         let (parts, had) = merged.export(&mut own, &[]);
         next.import(parts, had);

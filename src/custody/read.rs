@@ -16,7 +16,7 @@ const FILTER_BYTES: usize = 64 << 10;
 
 /// A request for the next publishes of an origin.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Read {
+pub struct CatchUpRequest {
     /// The origin, as in [`PublishId::origin`](crate::message::PublishId::origin).
     pub origin: u64,
     /// The number of the requesting node's last route change. The origin answers only after it has applied that change.
@@ -24,12 +24,12 @@ pub struct Read {
     /// The bytes after which the reply gets no further entry.
     pub bytes: u32,
     /// The streams to search.
-    pub streams: Vec<ReadStream>,
+    pub streams: Vec<CatchUpStreamSelection>,
 }
 
 /// The messages that a request asks for from one stream: the numbered messages from an origin to one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReadStream {
+pub struct CatchUpStreamSelection {
     /// The name of the stream's destination.
     pub to: String,
     /// The position after which entries are wanted.
@@ -38,11 +38,11 @@ pub struct ReadStream {
     pub filters: BTreeSet<TopicFilter>,
 }
 
-/// The answer to a [`Read`].
+/// The answer to a [`CatchUpRequest`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamReadReply<M> {
     /// The publishes, in the order of their numbers.
-    pub entries: Vec<ReadEntry<M>>,
+    pub entries: Vec<CatchUpReplyEntry<M>>,
     /// If set, no later reply has a publish with a lower number than this. Only the origin itself can guarantee that.
     pub complete_below: Option<u64>,
     /// Whether the answering node has no further entry. The origin sends later publishes directly to the requesting
@@ -54,18 +54,18 @@ pub struct StreamReadReply<M> {
 
 /// A publish in a [`StreamReadReply`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReadEntry<M> {
+pub struct CatchUpReplyEntry<M> {
     /// The origin's number for the publish.
     pub number: u64,
-    /// The streams that contain the publish: each one's index in [`Read::streams`], and the publish's position there.
+    /// The streams that contain the publish: each one's index in [`CatchUpRequest::streams`], and the publish's position there.
     pub places: Vec<(usize, u64)>,
     pub message: M,
 }
 
-impl Read {
+impl CatchUpRequest {
     /// Extends the request by the streams that a session wants. `used` counts the bytes of the request's filters.
     /// Returns `false` if there is no room.
-    pub fn add(&mut self, mut wanted: Vec<ReadStream>, used: &mut usize) -> bool {
+    pub fn add(&mut self, mut wanted: Vec<CatchUpStreamSelection>, used: &mut usize) -> bool {
         let bytes = |filter: &TopicFilter| filter.as_str().len();
         if wanted.iter().flat_map(|it| &it.filters).map(bytes).sum::<usize>() > FILTER_BYTES {
             wanted.iter_mut().for_each(|it| it.filters = it.filters.iter().map(widened).collect());
@@ -87,12 +87,12 @@ impl Read {
     }
 
     /// Returns whether this request covers all `wanted` streams, positions and filters.
-    pub fn includes(&self, wanted: &[ReadStream]) -> bool {
+    pub fn includes(&self, wanted: &[CatchUpStreamSelection]) -> bool {
         wanted.iter().all(|stream| self.streams.iter().any(|own| own.includes(stream)))
     }
 }
 
-impl ReadStream {
+impl CatchUpStreamSelection {
     /// Widens the request so that it also covers `position` and `filters`.
     pub(super) fn add(
         &mut self,
@@ -104,7 +104,7 @@ impl ReadStream {
         self.filters.extend(filters);
     }
 
-    fn includes(&self, other: &ReadStream) -> bool {
+    fn includes(&self, other: &CatchUpStreamSelection) -> bool {
         self.to == other.to
             && self.position.sequence <= other.position.sequence
             && self.position.from <= other.position.from
@@ -116,8 +116,8 @@ impl<M> StreamReadReply<M> {
     /// Converts the messages. Those for which `convert` returns `None` are left out.
     pub fn filter_map<N>(self, mut convert: impl FnMut(u64, M) -> Option<N>) -> StreamReadReply<N> {
         let StreamReadReply { entries, complete_below, is_end, last } = self;
-        let entries = entries.into_iter().filter_map(|ReadEntry { number, places, message }| {
-            Some(ReadEntry { number, places, message: convert(number, message)? })
+        let entries = entries.into_iter().filter_map(|CatchUpReplyEntry { number, places, message }| {
+            Some(CatchUpReplyEntry { number, places, message: convert(number, message)? })
         });
         StreamReadReply { entries: entries.collect(), complete_below, is_end, last }
     }
@@ -135,15 +135,19 @@ fn widened(filter: &TopicFilter) -> TopicFilter {
 mod tests {
     use super::*;
 
-    fn wants(sequence: u64, filters: impl IntoIterator<Item = String>) -> Vec<ReadStream> {
+    fn wants(sequence: u64, filters: impl IntoIterator<Item = String>) -> Vec<CatchUpStreamSelection> {
         let filters = filters.into_iter().map(|it| TopicFilter::parse(&it).expect("a filter")).collect();
-        vec![ReadStream { to: "x".into(), position: SessionStreamPosition { sequence, from: 0 }, filters }]
+        vec![CatchUpStreamSelection {
+            to: "x".into(),
+            position: SessionStreamPosition { sequence, from: 0 },
+            filters,
+        }]
     }
 
     #[test]
     fn one_read_serves_many_sessions_until_it_is_full() {
         let of = |session: u64| wants(1000 - session % 7, [format!("devices/{session:06}/#")]);
-        let (mut read, mut used) = (Read::default(), 0);
+        let (mut read, mut used) = (CatchUpRequest::default(), 0);
         let added = (0..10_000).take_while(|session| read.add(of(*session), &mut used)).count() as u64;
         assert!((4000..4200).contains(&added), "{added}");
         assert!((0..added).all(|session| read.includes(&of(session))) && !read.includes(&of(added)));
@@ -153,7 +157,7 @@ mod tests {
     #[test]
     fn a_session_with_very_many_filters_reads_whole_streams() {
         let wanted = wants(0, (0..100_000).map(|it| format!("t/{it}")).chain(["$a/b".into()]));
-        let mut read = Read::default();
+        let mut read = CatchUpRequest::default();
         assert!(read.add(wanted.clone(), &mut 0) && read.includes(&wanted));
         assert_eq!(read.streams, wants(0, ["#".into(), "$a/#".into()]));
     }

@@ -4,18 +4,18 @@
 //! request with its reply. One *pass* of steps serves many sessions, and never rewinds. Sessions that arrive meanwhile
 //! wait for the next pass. A step has no deadline: after a silence, the source is asked whether it still works on it.
 //!
-//! | state | [`OriginReader::poll`] returns | then |
+//! | state | [`MissedMessageReader::poll`] returns | then |
 //! |---|---|---|
-//! | `Idle` | [`ReaderAction::Ask`], if a session waits for a source that can be reached | `Asked` |
-//! | `Asked` | [`ReaderAction::Probe`] after a silence | `Due` after a reply or a lost request; `Idle` after the last reply |
-//! | `Due` | [`ReaderAction::Ask`] for the sessions of the pass | `Asked` |
+//! | `Idle` | [`CatchUpAction::Ask`], if a session waits for a source that can be reached | `Asked` |
+//! | `Asked` | [`CatchUpAction::Probe`] after a silence | `Due` after a reply or a lost request; `Idle` after the last reply |
+//! | `Due` | [`CatchUpAction::Ask`] for the sessions of the pass | `Asked` |
 
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 
-use super::Read;
-use super::reader_sessions::{CatchUpStage, ReaderSessions};
+use super::CatchUpRequest;
+use super::reader_sessions::{CatchUpStage, CatchingUpSessions};
 
 /// The smallest and the largest number of bytes that one request asks for. The first request uses the smallest.
 const STEP_BYTES: (u32, u32) = (32 << 10, 4 << 20);
@@ -27,17 +27,17 @@ const PASS_MAX: usize = 10_000;
 
 /// The state machine that fetches one origin's messages for the sessions of this node that have missed them.
 #[derive(Debug, Default)]
-pub struct OriginReader {
-    sources: StreamSources,
-    sessions: ReaderSessions,
-    state: OriginReaderState,
+pub struct MissedMessageReader {
+    sources: CatchUpSourceNodes,
+    sessions: CatchingUpSessions,
+    state: MissedMessageReaderState,
     /// How many times the number of bytes per request has been doubled.
     doublings: u32,
 }
 
 /// The nodes from which an origin's waiting messages can be read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum StreamSources {
+pub enum CatchUpSourceNodes {
     /// No node that has the origin's messages is reachable.
     #[default]
     Unreachable,
@@ -52,9 +52,9 @@ pub enum StreamSources {
 
 /// An action that the node has to carry out to fetch its sessions' missed messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ReaderAction {
+pub enum CatchUpAction {
     /// Asks this node for this many bytes of missed messages, for as many of these clients as fit into one request.
-    /// Call [`OriginReader::handle_asked`] next.
+    /// Call [`MissedMessageReader::handle_asked`] next.
     Ask(IncarnationId, u32, Vec<Box<str>>),
     /// Asks this node whether it is still working on the request with this token.
     Probe(IncarnationId, u64),
@@ -66,10 +66,10 @@ pub enum ReaderAction {
 
 /// A request for missed messages that waits for its reply.
 #[derive(Debug)]
-pub struct PendingRead {
+pub struct PendingCatchUpRequest {
     /// The request's identifier, which the reply repeats.
     pub token: u64,
-    pub read: Read,
+    pub read: CatchUpRequest,
     /// The position up to which this node had received the origin's message stream when it sent the request.
     pub received: u64,
     /// The clients whose sessions the request serves.
@@ -78,7 +78,7 @@ pub struct PendingRead {
 
 /// The effect on a session of a reply with messages that it has missed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ReplyEffect {
+pub enum CatchUpReplyEffect {
     /// The session has applied the reply, and has more missed messages to read.
     Advanced,
     /// The session has applied the reply, and accepts the origin's publishes as they arrive again.
@@ -88,36 +88,36 @@ pub enum ReplyEffect {
 }
 
 #[derive(Debug, Default)]
-enum OriginReaderState {
+enum MissedMessageReaderState {
     #[default]
     Idle,
     /// The next request is due: the index of the node to ask, and the clients to ask for.
     Due(usize, Vec<Box<str>>),
     Asked {
         source: usize,
-        step: PendingRead,
+        step: PendingCatchUpRequest,
         at: Instant,
         probed_at: Instant,
     },
 }
 
-impl ReaderAction {
-    /// The most clients in one [`ReaderAction::Rejoin`] or [`ReaderAction::GiveUp`], because all their sessions are saved in one
+impl CatchUpAction {
+    /// The most clients in one [`CatchUpAction::Rejoin`] or [`CatchUpAction::GiveUp`], because all their sessions are saved in one
     /// batch.
     pub const FINISHED_CLIENTS_MAX: usize = 1000;
 }
 
-impl StreamSources {
+impl CatchUpSourceNodes {
     fn reachable(&self) -> &[IncarnationId] {
         match self {
-            StreamSources::Origin(origin) => std::slice::from_ref(origin),
-            StreamSources::Heirs(heirs, _) => heirs,
-            StreamSources::Unreachable | StreamSources::Gone => &[],
+            CatchUpSourceNodes::Origin(origin) => std::slice::from_ref(origin),
+            CatchUpSourceNodes::Heirs(heirs, _) => heirs,
+            CatchUpSourceNodes::Unreachable | CatchUpSourceNodes::Gone => &[],
         }
     }
 }
 
-impl OriginReader {
+impl MissedMessageReader {
     // Inputs.
 
     /// Notes that a client's session has missed messages of this reader's origin, and has to read them.
@@ -131,21 +131,21 @@ impl OriginReader {
     }
 
     /// Notes which nodes have the origin's messages now. Sessions keep their positions, so nothing is read twice.
-    pub fn handle_sources(&mut self, sources: StreamSources) {
+    pub fn handle_sources(&mut self, sources: CatchUpSourceNodes) {
         if sources != self.sources {
-            (self.sources, self.state, self.doublings) = (sources, OriginReaderState::Idle, 0);
+            (self.sources, self.state, self.doublings) = (sources, MissedMessageReaderState::Idle, 0);
             let further = self.sessions.take(CatchUpStage::Behind(1)..=*CatchUpStage::ALL.end(), usize::MAX);
             further.iter().flatten().for_each(|client| self.handle_behind(client));
         }
     }
 
-    /// Notes the request that was sent for [`ReaderAction::Ask`]. `None` means that none was sent, because no session can
+    /// Notes the request that was sent for [`CatchUpAction::Ask`]. `None` means that none was sent, because no session can
     /// take a reply now.
-    pub fn handle_asked(&mut self, step: Option<PendingRead>, now: Instant) {
-        let OriginReaderState::Due(source, _) = self.state else {
+    pub fn handle_asked(&mut self, step: Option<PendingCatchUpRequest>, now: Instant) {
+        let MissedMessageReaderState::Due(source, _) = self.state else {
             panic!("no step is due: {:?}", self.state)
         };
-        self.state = step.map_or(OriginReaderState::Idle, |step| OriginReaderState::Asked {
+        self.state = step.map_or(MissedMessageReaderState::Idle, |step| MissedMessageReaderState::Asked {
             source,
             step,
             at: now,
@@ -155,34 +155,34 @@ impl OriginReader {
 
     /// Schedules the request with this token again: the asked node is not working on it, so it or its reply was lost.
     pub fn handle_lost(&mut self, token: u64) {
-        if let OriginReaderState::Asked { source, step, .. } = &mut self.state
+        if let MissedMessageReaderState::Asked { source, step, .. } = &mut self.state
             && step.token == token
         {
-            self.state = OriginReaderState::Due(*source, std::mem::take(&mut step.clients));
+            self.state = MissedMessageReaderState::Due(*source, std::mem::take(&mut step.clients));
         }
     }
 
     /// Returns the pending request with this token, and whether the asked node is the last that sessions have to read
     /// from.
-    pub fn step(&self, token: u64) -> Option<(&PendingRead, bool)> {
-        let OriginReaderState::Asked { source, step, .. } = &self.state else { return None };
+    pub fn step(&self, token: u64) -> Option<(&PendingCatchUpRequest, bool)> {
+        let MissedMessageReaderState::Asked { source, step, .. } = &self.state else { return None };
         let is_last = match &self.sources {
-            StreamSources::Heirs(heirs, are_all) => *are_all && source + 1 == heirs.len(),
+            CatchUpSourceNodes::Heirs(heirs, are_all) => *are_all && source + 1 == heirs.len(),
             _ => true,
         };
         (step.token == token).then_some((step, is_last))
     }
 
-    /// Notes the effect of the reply to the [pending request](OriginReader::step) on each of its clients. `end` is the
+    /// Notes the effect of the reply to the [pending request](MissedMessageReader::step) on each of its clients. `end` is the
     /// answering node's [last position](super::StreamReadReply::last) if that node has no further message.
     pub fn handle_reply(
         &mut self,
-        progress: &[ReplyEffect],
+        progress: &[CatchUpReplyEffect],
         end: Option<u64>,
         round_trip: Duration,
         now: Instant,
     ) {
-        let OriginReaderState::Asked { source, step, at, .. } = std::mem::take(&mut self.state) else {
+        let MissedMessageReaderState::Asked { source, step, at, .. } = std::mem::take(&mut self.state) else {
             panic!("nothing was asked")
         };
         assert_eq!(progress.len(), step.clients.len());
@@ -192,24 +192,24 @@ impl OriginReader {
         } else if took < aim && end.is_none() && self.step_bytes() < STEP_BYTES.1 {
             self.doublings += 1;
         }
-        let (is_heir, mut going_on) = (matches!(self.sources, StreamSources::Heirs(..)), Vec::new());
+        let (is_heir, mut going_on) = (matches!(self.sources, CatchUpSourceNodes::Heirs(..)), Vec::new());
         for (client, progress) in step.clients.into_iter().zip(progress) {
             if self.sessions.get(&client) != Some(CatchUpStage::Behind(source)) {
                 continue;
             }
             match (progress, end) {
-                (ReplyEffect::CaughtUp, _) => self
+                (CatchUpReplyEffect::CaughtUp, _) => self
                     .sessions
                     .insert(&client, CatchUpStage::Ahead(end.expect("a session catches up only at the end"))),
-                (ReplyEffect::Advanced, None) => going_on.push(client),
-                (ReplyEffect::Advanced, Some(_)) if is_heir => {
+                (CatchUpReplyEffect::Advanced, None) => going_on.push(client),
+                (CatchUpReplyEffect::Advanced, Some(_)) if is_heir => {
                     self.sessions.insert(&client, CatchUpStage::Behind(source + 1))
                 }
-                (ReplyEffect::Advanced | ReplyEffect::Interrupted, _) => {}
+                (CatchUpReplyEffect::Advanced | CatchUpReplyEffect::Interrupted, _) => {}
             }
         }
         if !going_on.is_empty() {
-            self.state = OriginReaderState::Due(source, going_on);
+            self.state = MissedMessageReaderState::Due(source, going_on);
         }
     }
 
@@ -223,38 +223,39 @@ impl OriginReader {
         may_ask: bool,
         round_trip: Duration,
         now: Instant,
-    ) -> Option<ReaderAction> {
+    ) -> Option<CatchUpAction> {
         match self.sources {
-            StreamSources::Unreachable => return None,
-            StreamSources::Gone => {
+            CatchUpSourceNodes::Unreachable => return None,
+            CatchUpSourceNodes::Gone => {
                 return self
                     .sessions
-                    .take(CatchUpStage::ALL, ReaderAction::FINISHED_CLIENTS_MAX)
-                    .map(ReaderAction::GiveUp);
+                    .take(CatchUpStage::ALL, CatchUpAction::FINISHED_CLIENTS_MAX)
+                    .map(CatchUpAction::GiveUp);
             }
             _ => {}
         }
         if let Some(clients) = self
             .sessions
-            .take(CatchUpStage::Ahead(0)..=CatchUpStage::Ahead(received), ReaderAction::FINISHED_CLIENTS_MAX)
+            .take(CatchUpStage::Ahead(0)..=CatchUpStage::Ahead(received), CatchUpAction::FINISHED_CLIENTS_MAX)
         {
-            return Some(ReaderAction::Rejoin(clients));
+            return Some(CatchUpAction::Rejoin(clients));
         }
-        if let (OriginReaderState::Idle, true) = (&self.state, may_ask) {
+        if let (MissedMessageReaderState::Idle, true) = (&self.state, may_ask) {
             let source = self.next_source()?;
-            self.state = OriginReaderState::Due(source, self.waiting_for(source).take(PASS_MAX).collect());
+            self.state =
+                MissedMessageReaderState::Due(source, self.waiting_for(source).take(PASS_MAX).collect());
         }
         let (sources, bytes) = (self.sources.reachable(), self.step_bytes());
         debug_assert!(bytes <= STEP_BYTES.1, "a request has grown beyond its limit");
         match &mut self.state {
-            OriginReaderState::Due(source, clients) if may_ask => {
-                Some(ReaderAction::Ask(sources[*source].clone(), bytes, clients.clone()))
+            MissedMessageReaderState::Due(source, clients) if may_ask => {
+                Some(CatchUpAction::Ask(sources[*source].clone(), bytes, clients.clone()))
             }
-            OriginReaderState::Asked { source, step, probed_at, .. }
+            MissedMessageReaderState::Asked { source, step, probed_at, .. }
                 if now >= *probed_at + 2 * (STEP_TIME + 2 * round_trip) =>
             {
                 *probed_at = now;
-                Some(ReaderAction::Probe(sources[*source].clone(), step.token))
+                Some(CatchUpAction::Probe(sources[*source].clone(), step.token))
             }
             _ => None,
         }
@@ -262,7 +263,7 @@ impl OriginReader {
 
     /// Returns whether a reachable node may still have missed messages for one of the sessions.
     pub fn is_busy(&self) -> bool {
-        !matches!(self.state, OriginReaderState::Idle) || self.next_source().is_some()
+        !matches!(self.state, MissedMessageReaderState::Idle) || self.next_source().is_some()
     }
 
     /// Returns whether there is no session.
@@ -273,13 +274,13 @@ impl OriginReader {
     /// Returns the name of the state, for logs.
     pub fn state(&self) -> &'static str {
         match (&self.state, &self.sources) {
-            (_, StreamSources::Unreachable) => "away",
-            (_, StreamSources::Gone) => "gone",
-            (OriginReaderState::Idle, _) => "idle",
-            (OriginReaderState::Due(..), _) => "due",
-            (OriginReaderState::Asked { at, probed_at, .. }, _) if probed_at > at => "probing",
-            (OriginReaderState::Asked { .. }, StreamSources::Origin(_)) => "asked_origin",
-            (OriginReaderState::Asked { .. }, StreamSources::Heirs(..)) => "asked_heir",
+            (_, CatchUpSourceNodes::Unreachable) => "away",
+            (_, CatchUpSourceNodes::Gone) => "gone",
+            (MissedMessageReaderState::Idle, _) => "idle",
+            (MissedMessageReaderState::Due(..), _) => "due",
+            (MissedMessageReaderState::Asked { at, probed_at, .. }, _) if probed_at > at => "probing",
+            (MissedMessageReaderState::Asked { .. }, CatchUpSourceNodes::Origin(_)) => "asked_origin",
+            (MissedMessageReaderState::Asked { .. }, CatchUpSourceNodes::Heirs(..)) => "asked_heir",
         }
     }
 
@@ -311,8 +312,8 @@ mod tests {
         }
     }
 
-    fn reader(sources: StreamSources, clients: &[&str]) -> OriginReader {
-        let mut reader = OriginReader::default();
+    fn reader(sources: CatchUpSourceNodes, clients: &[&str]) -> MissedMessageReader {
+        let mut reader = MissedMessageReader::default();
         clients.iter().for_each(|client| reader.handle_behind(client));
         reader.handle_sources(sources);
         reader
@@ -320,35 +321,43 @@ mod tests {
 
     /// Sends the next read. Returns its source, its size and its clients.
     #[track_caller]
-    fn ask(reader: &mut OriginReader, now: Instant) -> (IncarnationId, u32, String) {
-        let Some(ReaderAction::Ask(source, bytes, clients)) = reader.poll(0, true, NEAR, now) else {
+    fn ask(reader: &mut MissedMessageReader, now: Instant) -> (IncarnationId, u32, String) {
+        let Some(CatchUpAction::Ask(source, bytes, clients)) = reader.poll(0, true, NEAR, now) else {
             panic!("{reader:?}")
         };
         let names = clients.join(" ");
-        reader.handle_asked(Some(PendingRead { token: 7, read: Read::default(), received: 0, clients }), now);
+        reader.handle_asked(
+            Some(PendingCatchUpRequest { token: 7, read: CatchUpRequest::default(), received: 0, clients }),
+            now,
+        );
         (source, bytes, names)
     }
 
     #[test]
     fn a_latecomer_takes_the_next_pass() {
-        let (mut reader, now) = (reader(StreamSources::Origin(node("o")), &["a", "b"]), Instant::now());
+        let (mut reader, now) = (reader(CatchUpSourceNodes::Origin(node("o")), &["a", "b"]), Instant::now());
         assert_eq!(ask(&mut reader, now), (node("o"), 32 << 10, "a b".into()));
         reader.handle_behind("late");
-        reader.handle_reply(&[ReplyEffect::Advanced; 2], None, NEAR, now);
+        reader.handle_reply(&[CatchUpReplyEffect::Advanced; 2], None, NEAR, now);
         assert_eq!(ask(&mut reader, now), (node("o"), 64 << 10, "a b".into()));
-        reader.handle_reply(&[ReplyEffect::CaughtUp, ReplyEffect::Interrupted], Some(9), NEAR, now);
+        reader.handle_reply(
+            &[CatchUpReplyEffect::CaughtUp, CatchUpReplyEffect::Interrupted],
+            Some(9),
+            NEAR,
+            now,
+        );
         assert_eq!(ask(&mut reader, now).2, "b late");
         assert_eq!(reader.poll(8, true, NEAR, now), None);
-        assert_eq!(reader.poll(9, true, NEAR, now), Some(ReaderAction::Rejoin(vec!["a".into()])));
+        assert_eq!(reader.poll(9, true, NEAR, now), Some(CatchUpAction::Rejoin(vec!["a".into()])));
     }
 
     #[test]
     fn a_slow_step_is_never_asked_for_twice_and_a_lost_one_is() {
-        let (mut reader, began) = (reader(StreamSources::Origin(node("o")), &["a"]), Instant::now());
+        let (mut reader, began) = (reader(CatchUpSourceNodes::Origin(node("o")), &["a"]), Instant::now());
         ask(&mut reader, began);
         for hours in 1..100 {
             let action = reader.poll(0, true, NEAR, began + Duration::from_secs(3600 * hours));
-            assert_eq!(action, Some(ReaderAction::Probe(node("o"), 7)));
+            assert_eq!(action, Some(CatchUpAction::Probe(node("o"), 7)));
         }
         reader.handle_lost(6);
         assert!(reader.step(7).is_some());
@@ -358,27 +367,27 @@ mod tests {
 
     #[test]
     fn a_session_reads_each_heir_once_and_ends_only_when_there_is_no_other() {
-        let heirs = |are_all| StreamSources::Heirs(vec![node("next"), node("keeper")], are_all);
+        let heirs = |are_all| CatchUpSourceNodes::Heirs(vec![node("next"), node("keeper")], are_all);
         let (mut reader, now) = (reader(heirs(false), &["a"]), Instant::now());
         for heir in ["next", "keeper"] {
             assert_eq!(ask(&mut reader, now).0, node(heir));
             assert_eq!(reader.step(7).map(|(_, is_last)| is_last), Some(false));
-            reader.handle_reply(&[ReplyEffect::Advanced], Some(0), NEAR, now);
+            reader.handle_reply(&[CatchUpReplyEffect::Advanced], Some(0), NEAR, now);
         }
         assert!(!reader.is_busy() && !reader.is_empty());
         reader.handle_sources(heirs(true));
         ask(&mut reader, now);
-        reader.handle_reply(&[ReplyEffect::Advanced], Some(0), NEAR, now);
+        reader.handle_reply(&[CatchUpReplyEffect::Advanced], Some(0), NEAR, now);
         ask(&mut reader, now);
         assert_eq!(reader.step(7).map(|(_, is_last)| is_last), Some(true));
     }
 
     #[test]
     fn sessions_wait_for_an_origin_that_is_away_but_not_for_one_that_is_gone() {
-        let (mut reader, now) = (reader(StreamSources::Unreachable, &["a"]), Instant::now());
+        let (mut reader, now) = (reader(CatchUpSourceNodes::Unreachable, &["a"]), Instant::now());
         assert_eq!(reader.poll(0, true, NEAR, now + Duration::from_secs(1 << 30)), None);
-        reader.handle_sources(StreamSources::Gone);
-        assert_eq!(reader.poll(0, true, NEAR, now), Some(ReaderAction::GiveUp(vec!["a".into()])));
+        reader.handle_sources(CatchUpSourceNodes::Gone);
+        assert_eq!(reader.poll(0, true, NEAR, now), Some(CatchUpAction::GiveUp(vec!["a".into()])));
         assert!(reader.is_empty());
     }
 }

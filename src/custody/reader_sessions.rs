@@ -1,4 +1,4 @@
-//! The sessions of a [`Reader`](super::OriginReader), indexed by client and by progress, so that no operation scans all of
+//! The sessions of a [`Reader`](super::MissedMessageReader), indexed by client and by progress, so that no operation scans all of
 //! them.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 /// The sessions that read one origin's missed messages, indexed by client and by progress.
 #[derive(Debug, Default)]
-pub struct ReaderSessions {
+pub struct CatchingUpSessions {
     by_client: BTreeMap<Arc<str>, CatchUpStage>,
     by_member: BTreeSet<(CatchUpStage, Arc<str>)>,
 }
@@ -28,7 +28,7 @@ impl CatchUpStage {
     pub const ALL: RangeInclusive<CatchUpStage> = CatchUpStage::Behind(0)..=CatchUpStage::Ahead(u64::MAX);
 }
 
-impl ReaderSessions {
+impl CatchingUpSessions {
     pub fn is_empty(&self) -> bool {
         self.by_client.is_empty()
     }

@@ -12,7 +12,7 @@ pub type ReplicaId = u64;
 
 /// The metadata that a keeper stores with a replica.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReplicaHead {
+pub struct ReplicaMetadata {
     /// The incarnation whose state the replica holds.
     pub of: IncarnationId,
     /// The serial number that the replicated node gave this replica. A newer replica has a higher number.
@@ -24,7 +24,7 @@ pub struct ReplicaHead {
     pub is_arriving: bool,
     /// Whether the replicated node has sent all of its state.
     pub is_complete: bool,
-    pub stage: ReplicaStage,
+    pub stage: ReplicaTakeoverStage,
     /// The number of the last delayed message that the keeper has taken over from the replica.
     pub delayed_through: u64,
     /// The backlog numbers of the shared subscriptions' messages that the keeper has taken over from the replica.
@@ -37,7 +37,7 @@ pub struct ReplicaHead {
 
 /// How far a keeper has taken over a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum ReplicaStage {
+pub enum ReplicaTakeoverStage {
     /// Nothing was taken over: the replica has everything that the replicated node has sent.
     Intact,
     /// The keeper has taken a session or a will out of the replica, so the replicated node cannot go on updating it.
@@ -54,7 +54,7 @@ pub enum ReplicaStage {
 pub struct ReplicaSummary {
     pub id: ReplicaId,
     /// The metadata that is stored with the replica.
-    pub head: ReplicaHead,
+    pub head: ReplicaMetadata,
     /// The replicated node, followed by the keepers that have passed the replica on to this node.
     pub nodes: Vec<IncarnationId>,
     /// The number of the last batch of changes that the replica has received.
@@ -84,7 +84,7 @@ pub struct StateOnDisk {
 
 /// Which data on a restarted node's disk is superseded by the replica on its keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Outdated {
+pub enum SupersededDiskData {
     /// The disk may have changes that the replica lacks.
     Nothing,
     /// The wills of non-persistent sessions on the disk are superseded. The replica holds nothing else.
@@ -129,7 +129,7 @@ impl RecoveredIncarnations {
 impl ReplicaSummary {
     /// Returns whether the replica is neither taken over nor retired, so it may hold data that exists nowhere else.
     pub fn is_untaken(&self) -> bool {
-        self.head.stage < ReplicaStage::Taken
+        self.head.stage < ReplicaTakeoverStage::Taken
     }
 
     /// Returns whether the keeper has published wills or taken over state that the replicated node does not know of

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 
 use super::QUIET_ROUNDS;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// How long a restarted node waits until it reaches as many nodes as its peers do. This does not limit the wait for a
 /// known keeper.
@@ -61,7 +61,7 @@ pub struct RecoveryRounds {
 
 /// The result of a round of questions, with this node's own state after it.
 #[derive(Clone, Debug, Default)]
-pub struct RecoveryRound {
+pub struct RecoveryRoundResult {
     /// Whether all nodes have answered, none is busy, and no session is on its way or waits for an origin that can be
     /// reached.
     pub is_quiet: bool,
@@ -161,7 +161,7 @@ impl RecoveryRounds {
     }
 
     /// Handles a round, after [`RecoveryRounds::handle_answers`]. Returns what is to be done, in order.
-    pub fn handle_round(&mut self, round: RecoveryRound, now: Instant) -> Vec<RecoveryStep> {
+    pub fn handle_round(&mut self, round: RecoveryRoundResult, now: Instant) -> Vec<RecoveryStep> {
         // A session that moves, or whose node restarts, is in no answer. So an origin stays needed while it is
         // unreachable.
         self.needs.retain(|origin| round.unreachable.contains(origin));
@@ -216,13 +216,13 @@ mod tests {
 
     const WEEK: Duration = Duration::from_secs(7 * 86_400);
 
-    fn quiet() -> RecoveryRound {
-        RecoveryRound {
+    fn quiet() -> RecoveryRoundResult {
+        RecoveryRoundResult {
             is_quiet: true,
             is_whole: true,
             reached: 2,
             peers_reach: 2,
-            ..RecoveryRound::default()
+            ..RecoveryRoundResult::default()
         }
     }
 
@@ -232,7 +232,7 @@ mod tests {
 
     #[test]
     fn rounds_that_reach_nobody_settle_nothing() {
-        let (now, alone) = (Instant::now(), RecoveryRound { reached: 0, peers_reach: 0, ..quiet() });
+        let (now, alone) = (Instant::now(), RecoveryRoundResult { reached: 0, peers_reach: 0, ..quiet() });
         let mut rounds = RecoveryRounds::new(now);
         for round in [quiet(), alone.clone(), alone] {
             assert!(!rounds.handle_round(round, now + WEEK).contains(&Settle));
@@ -243,7 +243,9 @@ mod tests {
     fn two_quiet_rounds_with_the_same_nodes_settle_it() {
         let now = Instant::now();
         let mut rounds = RecoveryRounds::new(now);
-        for round in [quiet(), RecoveryRound::default(), RecoveryRound { reached: 1, ..quiet() }, quiet()] {
+        for round in
+            [quiet(), RecoveryRoundResult::default(), RecoveryRoundResult { reached: 1, ..quiet() }, quiet()]
+        {
             assert_eq!(rounds.handle_round(round, now), []);
         }
         assert_eq!(rounds.handle_round(quiet(), now), [Resume, Settle, Admit, released(&[])]);
@@ -255,9 +257,9 @@ mod tests {
         let (now, keeper) = (Instant::now(), NodeName::parse("k@h").expect("a name"));
         let mut rounds = RecoveryRounds::new(now);
         rounds.handle_answers([(keeper.clone(), true)].into(), Some([keeper.clone()].into()));
-        assert_eq!(rounds.handle_round(RecoveryRound { is_quiet: false, ..quiet() }, now + WEEK), []);
+        assert_eq!(rounds.handle_round(RecoveryRoundResult { is_quiet: false, ..quiet() }, now + WEEK), []);
         assert!(rounds.may_have_replica(&keeper, false));
-        let unreachable = || RecoveryRound { awaits_keeper: true, ..quiet() };
+        let unreachable = || RecoveryRoundResult { awaits_keeper: true, ..quiet() };
         rounds.handle_round(unreachable(), now + WEEK);
         assert_eq!(rounds.handle_round(unreachable(), now + 2 * WEEK), [Resume, Admit]);
         rounds.handle_answers([(keeper.clone(), false)].into(), None);
@@ -267,15 +269,15 @@ mod tests {
     #[test]
     fn the_need_of_a_silent_member_lasts_until_it_answers_or_has_left() {
         let (now, member) = (Instant::now(), NodeName::parse("m@h").expect("a name"));
-        let silent = RecoveryRound { members: [member.clone()].into(), ..quiet() };
-        let telling = |needs: BTreeSet<u64>| RecoveryRound {
+        let silent = RecoveryRoundResult { members: [member.clone()].into(), ..quiet() };
+        let telling = |needs: BTreeSet<u64>| RecoveryRoundResult {
             told: [(member.clone(), needs.clone())].into(),
             needs,
             ..silent.clone()
         };
         for last in [telling([].into()), quiet()] {
             let mut rounds = RecoveryRounds::new(now);
-            rounds.handle_round(RecoveryRound { unreachable: [7].into(), ..telling([7].into()) }, now);
+            rounds.handle_round(RecoveryRoundResult { unreachable: [7].into(), ..telling([7].into()) }, now);
             assert_eq!(rounds.handle_round(silent.clone(), now + WEEK).last(), Some(&released(&[7])));
             assert_eq!(rounds.handle_round(last, now + WEEK).last(), Some(&released(&[])));
         }
@@ -285,8 +287,9 @@ mod tests {
     fn a_need_outlasts_its_answer_while_the_origin_is_away() {
         let now = Instant::now();
         let mut rounds = RecoveryRounds::new(now);
-        rounds.handle_round(RecoveryRound { needs: [7].into(), unreachable: [7].into(), ..quiet() }, now);
-        let steps = rounds.handle_round(RecoveryRound { unreachable: [7].into(), ..quiet() }, now);
+        rounds
+            .handle_round(RecoveryRoundResult { needs: [7].into(), unreachable: [7].into(), ..quiet() }, now);
+        let steps = rounds.handle_round(RecoveryRoundResult { unreachable: [7].into(), ..quiet() }, now);
         assert_eq!(steps.last(), Some(&released(&[7])));
         assert_eq!(rounds.handle_round(quiet(), now).last(), Some(&released(&[])));
     }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The longest wait for other nodes' answers to one question. Four round trips are added.
 const ANSWER_MAX: Duration = Duration::from_secs(2);
@@ -18,12 +18,12 @@ const CHECK_EVERY: Duration = Duration::from_millis(20);
 /// The shortest and the longest pause between two rounds of questions. Within these bounds, the pause is an eighth of
 /// the time since the last relevant change.
 #[derive(Clone, Debug)]
-pub struct RoundPace(RangeInclusive<Duration>);
+pub struct QuestionRoundPauseRange(RangeInclusive<Duration>);
 
 /// Schedules repeated questions to other nodes, and collects their answers of type `A`.
 #[derive(Debug)]
 pub struct Rounds<A> {
-    pace: RoundPace,
+    pace: QuestionRoundPauseRange,
     /// The time that is added to each pause between rounds while the network is congested.
     pub congestion_pause: Duration,
     news_at: Instant,
@@ -55,7 +55,7 @@ pub enum QuestionPath {
 
 /// The next thing to do for a question.
 #[derive(Debug)]
-pub enum RoundStep<A> {
+pub enum QuestionRoundStep<A> {
     /// Sends the question to these nodes again.
     Repeat(Vec<IncarnationId>),
     /// Waits for an answer, at most until then.
@@ -75,11 +75,13 @@ pub struct RoundAnswers<A> {
     pub own: Option<A>,
 }
 
-impl RoundPace {
+impl QuestionRoundPauseRange {
     /// Short pauses, for questions that a node's startup, its stop or an operator waits for.
-    pub const PROMPT: RoundPace = RoundPace(Duration::from_millis(10)..=Duration::from_secs(1));
+    pub const PROMPT: QuestionRoundPauseRange =
+        QuestionRoundPauseRange(Duration::from_millis(10)..=Duration::from_secs(1));
     /// Long pauses, for questions that only serve to free space.
-    pub const SLOW: RoundPace = RoundPace(Duration::from_millis(500)..=Duration::from_secs(60));
+    pub const SLOW: QuestionRoundPauseRange =
+        QuestionRoundPauseRange(Duration::from_millis(500)..=Duration::from_secs(60));
 
     /// Returns the longest time from one question to the next.
     pub fn period(&self, round_trip: Duration) -> Duration {
@@ -89,7 +91,7 @@ impl RoundPace {
 
 impl<A> Rounds<A> {
     /// Creates rounds, of which the first is due at once.
-    pub fn new(pace: RoundPace, now: Instant) -> Rounds<A> {
+    pub fn new(pace: QuestionRoundPauseRange, now: Instant) -> Rounds<A> {
         Rounds { pace, congestion_pause: Duration::ZERO, news_at: now, active_at: None, open: None }
     }
 
@@ -135,7 +137,7 @@ impl<A> Rounds<A> {
         &mut self,
         way_to: impl Fn(&IncarnationId) -> QuestionPath,
         now: Instant,
-    ) -> RoundStep<A> {
+    ) -> QuestionRoundStep<A> {
         let mut open = self.open.take().expect("a question is open");
         let missing = open.asked.iter().filter(|(node, _)| !open.answers.contains_key(node));
         let mut awaited = missing
@@ -144,7 +146,7 @@ impl<A> Rounds<A> {
             .peekable();
         if awaited.peek().is_none() || now >= open.deadline {
             self.active_at = Some(now);
-            return RoundStep::Done(RoundAnswers {
+            return QuestionRoundStep::Done(RoundAnswers {
                 asked: open.asked.into_keys().collect(),
                 others: open.answers,
                 own: None,
@@ -152,12 +154,12 @@ impl<A> Rounds<A> {
         }
         let (due, again) = open.repeat;
         let step = if now < due {
-            RoundStep::Wait(now + CHECK_EVERY)
+            QuestionRoundStep::Wait(now + CHECK_EVERY)
         } else {
             open.repeat = (now + 2 * again, 2 * again);
             let doubted =
                 awaited.filter(|(_, first, present)| *first == QuestionPath::Indirect || first != present);
-            RoundStep::Repeat(doubted.map(|(node, ..)| node.clone()).collect())
+            QuestionRoundStep::Repeat(doubted.map(|(node, ..)| node.clone()).collect())
         };
         self.open = Some(open);
         step
@@ -197,8 +199,9 @@ mod tests {
     #[test]
     fn pauses_grow_until_there_is_news() {
         let began = Instant::now();
-        let (mut rounds, at) =
-            (Rounds::<()>::new(RoundPace::PROMPT, began), |ms| began + Duration::from_millis(ms));
+        let (mut rounds, at) = (Rounds::<()>::new(QuestionRoundPauseRange::PROMPT, began), |ms| {
+            began + Duration::from_millis(ms)
+        });
         for (begins, next) in [(0, 10), (800, 900), (60_000, 61_000)] {
             assert_eq!(
                 [rounds.poll_pause(at(begins)), rounds.poll_pause(at(begins))],
@@ -218,13 +221,13 @@ mod tests {
             (replaced.clone(), QuestionPath::Link(2, 0)),
             (far.clone(), QuestionPath::Indirect),
         ]);
-        let mut rounds = Rounds::new(RoundPace::PROMPT, now);
+        let mut rounds = Rounds::new(QuestionRoundPauseRange::PROMPT, now);
         rounds.handle_asked(ways.clone(), Duration::ZERO, now);
         ways.insert(replaced.clone(), QuestionPath::Link(3, 0));
         let step = rounds.poll_question(|node| ways[node], now + REPEAT_AFTER);
-        assert!(matches!(step, RoundStep::Repeat(nodes) if nodes == [replaced.clone(), far.clone()]));
+        assert!(matches!(step, QuestionRoundStep::Repeat(nodes) if nodes == [replaced.clone(), far.clone()]));
         [replaced, far, node("stranger@h")].into_iter().for_each(|from| rounds.handle_answer(from, ()));
         let step = rounds.poll_question(|node| ways[node], now + ANSWER_MAX);
-        assert!(matches!(step, RoundStep::Done(answers) if !answers.are_complete()));
+        assert!(matches!(step, QuestionRoundStep::Done(answers) if !answers.are_complete()));
     }
 }

@@ -5,13 +5,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::QUIET_ROUNDS;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// For each origin with messages kept for one node: in how many successive rounds of questions no member needed them.
 #[derive(Debug, Default)]
-pub struct Successors(BTreeMap<u64, u8>);
+pub struct UnneededRoundsByOrigin(BTreeMap<u64, u8>);
 
-impl Successors {
+impl UnneededRoundsByOrigin {
     /// Handles a round that began while the streams of these origins were kept. `needed` has the origins that sessions
     /// have named, and is `None` if a member has not answered or could not tell. Returns the origins that nobody needs.
     pub fn handle_round(&mut self, kept: &BTreeSet<u64>, needed: Option<&BTreeSet<u64>>) -> BTreeSet<u64> {
@@ -29,7 +29,7 @@ mod tests {
 
     #[test]
     fn a_stream_goes_only_after_two_rounds_in_succession_in_which_all_have_answered() {
-        let (mut successors, kept) = (Successors::default(), BTreeSet::from([1, 2]));
+        let (mut successors, kept) = (UnneededRoundsByOrigin::default(), BTreeSet::from([1, 2]));
         let needed = BTreeSet::from([2]);
         for answer in [None, Some(&needed), None, Some(&needed)] {
             assert_eq!(successors.handle_round(&kept, answer), BTreeSet::new());

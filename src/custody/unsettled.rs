@@ -9,9 +9,9 @@ use std::collections::VecDeque;
 /// first. Each has its first sequence number, and the stream position `P` before it. The origin's window limits their
 /// number.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Unsettled<P>(VecDeque<(u64, P)>);
+pub struct UnsavedForwardRanges<P>(VecDeque<(u64, P)>);
 
-impl<P: Copy> Unsettled<P> {
+impl<P: Copy> UnsavedForwardRanges<P> {
     /// Notes that a range of unsaved forwarded messages begins at `sequence`. `before` is the stream position before
     /// it.
     pub fn handle_begun(&mut self, sequence: u64, before: P) {
@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn the_first_unsettled_part_is_the_limit() {
-        let mut parts = Unsettled::default();
+        let mut parts = UnsavedForwardRanges::default();
         [3, 8, 20].into_iter().for_each(|first| parts.handle_begun(first, first - 1));
         assert!(!parts.handle_settled(8) && !parts.handle_settled(9));
         assert_eq!(parts.limit(), Some(2));

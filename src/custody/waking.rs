@@ -37,17 +37,22 @@ pub struct WaitAfterSuspension {
 
 /// A suspension of the process that has just ended. Connections that queued up during it are still being accepted.
 #[derive(Clone, Copy, Debug)]
-pub struct Standstill {
+pub struct ProcessSuspension {
     began: Stamp,
     recent_until: Instant,
 }
 
-impl Standstill {
+impl ProcessSuspension {
     /// Describes a suspension of the process that ends now. Returns `None` if it was shorter than `patience`, the time
     /// that clients wait for a connection. The suspension counts as recent for another `patience`.
-    pub fn new(length: Duration, patience: Duration, wall_ms: u64, now: Instant) -> Option<Standstill> {
+    pub fn new(
+        length: Duration,
+        patience: Duration,
+        wall_ms: u64,
+        now: Instant,
+    ) -> Option<ProcessSuspension> {
         let began = Stamp::at_ms(wall_ms.saturating_sub(length.as_millis() as u64));
-        (length >= patience).then_some(Standstill { began, recent_until: now + patience })
+        (length >= patience).then_some(ProcessSuspension { began, recent_until: now + patience })
     }
 
     /// Returns whether a CONNECT that is read now may have been waiting since the process was suspended.

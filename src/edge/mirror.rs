@@ -12,9 +12,9 @@ use std::time::{Duration, Instant};
 
 use super::EdgeControlMessage;
 use crate::access::edge::EdgeTopics;
-use crate::access::lane::{EdgeLane, LaneTopics};
+use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
 use crate::sparkplug::{CERTIFICATES, certified_birth};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 use crate::topic::{Topic, TopicFilter};
 
 /// The time from a connect to the first round, in which backlogs show, and the time between two rounds.
@@ -30,7 +30,7 @@ const PART_BYTES: usize = 64 << 10;
 type MirrorDigest = [u8; 8];
 
 /// The retained messages of this end.
-pub(super) trait Store {
+pub(super) trait RetainedMirrorStore {
     /// Calls `visit` with the topic and the payload of each one that a filter matches, and with the number of its change.
     fn for_each(&self, filter: &TopicFilter, visit: &mut dyn FnMut(Topic<'_>, &[u8], u64));
     /// Returns the number of the last change.
@@ -39,18 +39,18 @@ pub(super) trait Store {
 
 /// Something to give to the link's session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum MirrorOutput {
+pub(super) enum RetainedMirrorOutput {
     Control(EdgeControlMessage),
     /// The present message of this topic, or one that clears it.
     Value(String),
 }
 
 /// The comparisons of one connection.
-pub(super) struct Mirror {
+pub(super) struct EdgeRetainedMirror {
     /// The filters of which this end is the source and the target.
     sent: Vec<MirroredFilter>,
     received: Vec<MirroredFilter>,
-    round: Option<MirrorRound>,
+    round: Option<RetainedMirrorRound>,
     next_round: Instant,
     last_round: u32,
     /// The other end's last round that has no answer yet.
@@ -58,7 +58,7 @@ pub(super) struct Mirror {
     next_answer: Instant,
     /// The digests of both ends at the last answer. If they are the same again, another answer would not help.
     answered: Vec<(MirrorDigest, MirrorDigest)>,
-    pub output: VecDeque<MirrorOutput>,
+    pub output: VecDeque<RetainedMirrorOutput>,
 }
 
 /// The topics of one filter that take the connection's lane.
@@ -69,11 +69,11 @@ struct MirroredFilter {
     /// The levels that follow at this end.
     prefix: String,
     filter: TopicFilter,
-    lane: LaneTopics,
+    lane: PriorityLaneTopics,
 }
 
 /// A round of this end that waits for an answer. There is none if no digest differs.
-struct MirrorRound {
+struct RetainedMirrorRound {
     /// Later changes have reached the other end as live messages, or will.
     last_change: u64,
     inventory: BTreeMap<String, MirrorDigest>,
@@ -81,17 +81,28 @@ struct MirrorRound {
     is_ended: Option<(Vec<String>, bool)>,
 }
 
-impl Mirror {
+impl EdgeRetainedMirror {
     /// Creates the mirror of the hub's end or of the edge's. `seed` tells its rounds from those of other connections.
-    pub fn new(topics: &EdgeTopics, lane: EdgeLane, is_hub: bool, seed: u32, now: Instant) -> Mirror {
+    pub fn new(
+        topics: &EdgeTopics,
+        lane: EdgePriorityLane,
+        is_hub: bool,
+        seed: u32,
+        now: Instant,
+    ) -> EdgeRetainedMirror {
         let own = |(prefix, filter): (&str, &TopicFilter)| {
             let urgent = topics.urgent.iter().filter(|urgent| urgent.overlaps(filter)).cloned().collect();
             let prefix = if is_hub { prefix } else { "" }.to_owned();
-            MirroredFilter { root: "", prefix, filter: filter.clone(), lane: LaneTopics { lane, urgent } }
+            MirroredFilter {
+                root: "",
+                prefix,
+                filter: filter.clone(),
+                lane: PriorityLaneTopics { lane, urgent },
+            }
         };
         let (up, down) = (topics.upward().map(own).collect(), topics.downward().map(own).collect());
         let (sent, received) = if is_hub { (down, up) } else { (up, down) };
-        Mirror {
+        EdgeRetainedMirror {
             sent,
             received,
             round: None,
@@ -131,7 +142,7 @@ impl Mirror {
 
     /// Does the work that is due. Call it only while no message waits in the link's session. `is_full` says whether
     /// this end retains no further topics, and is called only for an answer.
-    pub fn poll(&mut self, store: &dyn Store, is_full: impl FnOnce() -> bool, now: Instant) {
+    pub fn poll(&mut self, store: &dyn RetainedMirrorStore, is_full: impl FnOnce() -> bool, now: Instant) {
         if !self.output.is_empty() {
             return;
         }
@@ -140,9 +151,9 @@ impl Mirror {
         } else if now >= self.next_round && !self.sent.is_empty() {
             (self.last_round, self.next_round) = (self.last_round.wrapping_add(1), now + ROUND_AFTER.1);
             let (last_change, inventory) = (store.last_change(), BTreeMap::new());
-            self.round = Some(MirrorRound { last_change, inventory, bytes: 0, is_ended: None });
+            self.round = Some(RetainedMirrorRound { last_change, inventory, bytes: 0, is_ended: None });
             let digests = self.sent.iter().map(|way| (way.name(), digest_of_all(way, store))).collect();
-            self.output.push_back(MirrorOutput::Control(EdgeControlMessage::Digests {
+            self.output.push_back(RetainedMirrorOutput::Control(EdgeControlMessage::Digests {
                 round: self.last_round,
                 digests,
             }));
@@ -153,7 +164,7 @@ impl Mirror {
         }
     }
 
-    /// Returns when [`Mirror::poll`] has work, or `output` is waiting.
+    /// Returns when [`EdgeRetainedMirror::poll`] has work, or `output` is waiting.
     pub fn due(&self, now: Instant) -> Option<Instant> {
         let is_busy = !self.output.is_empty() || self.round.as_ref().is_some_and(|it| it.is_ended.is_some());
         let round = Some(self.next_round).filter(|_| !self.sent.is_empty());
@@ -163,7 +174,13 @@ impl Mirror {
             .min()
     }
 
-    fn answer(&mut self, round: u32, digests: &[(String, MirrorDigest)], store: &dyn Store, is_full: bool) {
+    fn answer(
+        &mut self,
+        round: u32,
+        digests: &[(String, MirrorDigest)],
+        store: &dyn RetainedMirrorStore,
+        is_full: bool,
+    ) {
         let (mut filters, mut inventory, mut pairs) = (Vec::new(), BTreeMap::new(), Vec::new());
         for way in &self.received {
             let Some((filter, theirs)) = digests.iter().find(|(filter, _)| *filter == way.name()) else {
@@ -192,9 +209,10 @@ impl Mirror {
                 bytes += entry.0.len() + ENTRY_BYTES;
                 digests.push(entry);
             }
-            self.output.push_back(MirrorOutput::Control(EdgeControlMessage::Inventory { round, digests }));
+            self.output
+                .push_back(RetainedMirrorOutput::Control(EdgeControlMessage::Inventory { round, digests }));
         }
-        self.output.push_back(MirrorOutput::Control(EdgeControlMessage::End {
+        self.output.push_back(RetainedMirrorOutput::Control(EdgeControlMessage::End {
             round,
             filters,
             count,
@@ -204,8 +222,8 @@ impl Mirror {
 
     fn send_differences(
         &mut self,
-        MirrorRound { last_change, inventory, is_ended, .. }: MirrorRound,
-        store: &dyn Store,
+        RetainedMirrorRound { last_change, inventory, is_ended, .. }: RetainedMirrorRound,
+        store: &dyn RetainedMirrorStore,
     ) {
         let Some((filters, is_full)) = is_ended else { return };
         let mut topics = BTreeSet::new();
@@ -223,7 +241,7 @@ impl Mirror {
             });
             topics.extend(cleared.into_iter().map(|topic| way.here(topic)));
         }
-        self.output.extend(topics.into_iter().map(MirrorOutput::Value));
+        self.output.extend(topics.into_iter().map(RetainedMirrorOutput::Value));
     }
 }
 
@@ -247,7 +265,11 @@ impl MirroredFilter {
 }
 
 /// Calls `visit` with the name on the edge, the digest and the number of the change of each message of a filter.
-fn for_each(way: &MirroredFilter, store: &dyn Store, visit: &mut dyn FnMut(&str, MirrorDigest, u64)) {
+fn for_each(
+    way: &MirroredFilter,
+    store: &dyn RetainedMirrorStore,
+    visit: &mut dyn FnMut(&str, MirrorDigest, u64),
+) {
     let Ok(whole) = TopicFilter::parse(&way.here(&way.name())) else { return };
     let before = way.here(way.root);
     store.for_each(&whole, &mut |topic, payload, change| {
@@ -260,14 +282,14 @@ fn for_each(way: &MirroredFilter, store: &dyn Store, visit: &mut dyn FnMut(&str,
 }
 
 /// Returns a digest of all messages of a filter, whatever their order is.
-fn digest_of_all(way: &MirroredFilter, store: &dyn Store) -> MirrorDigest {
+fn digest_of_all(way: &MirroredFilter, store: &dyn RetainedMirrorStore) -> MirrorDigest {
     let mut sum = 0u64;
     for_each(way, store, &mut |_, digest, _| sum = sum.wrapping_add(u64::from_le_bytes(digest)));
     sum.to_le_bytes()
 }
 
 #[cfg(any(test, fuzzing))]
-impl Store for BTreeMap<String, String> {
+impl RetainedMirrorStore for BTreeMap<String, String> {
     fn for_each(&self, filter: &TopicFilter, visit: &mut dyn FnMut(Topic<'_>, &[u8], u64)) {
         let all = self.iter().filter_map(|(topic, payload)| Some((Topic::new(topic).ok()?, payload)));
         all.filter(|(topic, _)| filter.matches(*topic))
@@ -291,11 +313,11 @@ pub(super) fn fuzz(mut data: &[u8]) {
     let store = BTreeMap::from(
         ["e/1/u", "e/1/d/a", "e/2/d/a", "c/a"].map(|topic| (topic.to_owned(), "x".to_owned())),
     );
-    let mut mirror = Mirror::new(&topics, EdgeLane::Ordinary, true, 0, now);
+    let mut mirror = EdgeRetainedMirror::new(&topics, EdgePriorityLane::Ordinary, true, 0, now);
     loop {
         mirror.poll(&store, || false, now + ROUND_AFTER.0);
         for output in mirror.output.drain(..) {
-            if let MirrorOutput::Value(topic) = output {
+            if let RetainedMirrorOutput::Value(topic) = output {
                 assert!(Topic::new(&topic).ok().is_none_or(|topic| topics.goes_down(topic)), "{topic}");
             }
         }

@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-use super::mirror::{Mirror, MirrorOutput, Store};
+use super::mirror::{EdgeRetainedMirror, RetainedMirrorOutput, RetainedMirrorStore};
 use super::{EdgeControlMessage, EdgeSelfReport};
 use crate::access::edge::{EdgeTopics, edge_session};
-use crate::access::lane::EdgeLane;
+use crate::access::lane::EdgePriorityLane;
 use crate::broker::{Broker, EDGE_CONTROL, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_topic};
 use crate::codec::packet::QoS;
 use crate::machine::{clock, spawn_blocking};
@@ -28,7 +28,7 @@ struct EdgeService {
     broker: Arc<Broker>,
     /// The topics of this node, if it is an edge.
     own: Option<watch::Receiver<EdgeTopics>>,
-    links: Vec<ServedLink>,
+    links: Vec<ServedEdgeLink>,
     /// The version of the edges at which the rights of all links were checked.
     version: u64,
     /// The topics to which each session of an edge on this node is held.
@@ -36,9 +36,9 @@ struct EdgeService {
     next_review: Option<Instant>,
 }
 
-struct ServedLink {
+struct ServedEdgeLink {
     link: Weak<EdgeLink>,
-    mirror: Mirror,
+    mirror: EdgeRetainedMirror,
     next_report: Instant,
     /// Whether the session leaves all that it should to the urgent one.
     has_diverted: bool,
@@ -46,7 +46,7 @@ struct ServedLink {
 
 /// The payload of the retained message with the last report of an edge.
 #[derive(PartialEq, Serialize, Deserialize)]
-struct KeptReport {
+struct RetainedEdgeReport {
     #[serde(flatten)]
     report: EdgeSelfReport,
     /// A checksum of the box's secret, which differs for another box of the same edge.
@@ -73,8 +73,8 @@ pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>
 /// Ends the connections and the sessions that revoked edges have on this node.
 pub fn end_revoked(broker: &Broker) {
     for name in broker.tables.revoked_edges() {
-        broker.endings.kick(&edge_session(&name, EdgeLane::Urgent), Kick::Session);
-        if broker.endings.kick(&edge_session(&name, EdgeLane::Ordinary), Kick::Session) {
+        broker.endings.kick(&edge_session(&name, EdgePriorityLane::Urgent), Kick::Session);
+        if broker.endings.kick(&edge_session(&name, EdgePriorityLane::Ordinary), Kick::Session) {
             for topic in ["state", "report"].map(|subject| edge_topic(&name, subject)) {
                 Topic::new(&topic)
                     .into_iter()
@@ -89,7 +89,9 @@ pub fn apply_grants(broker: &Broker) {
     let edges =
         broker.tables.edges().into_iter().filter(|edge| broker.tables.edge_rights(&edge.name).is_some());
     let sessions = edges
-        .flat_map(|edge| EdgeLane::BOTH.map(|lane| broker.sessions.find(&edge_session(&edge.name, lane))))
+        .flat_map(|edge| {
+            EdgePriorityLane::BOTH.map(|lane| broker.sessions.find(&edge_session(&edge.name, lane)))
+        })
         .flatten();
     sessions
         .filter(|client| client.summary().is_some())
@@ -101,7 +103,7 @@ pub fn last_report(broker: &Broker, name: &str) -> Option<EdgeSelfReport> {
     kept_report(broker, name).map(|kept| kept.report)
 }
 
-fn kept_report(broker: &Broker, name: &str) -> Option<KeptReport> {
+fn kept_report(broker: &Broker, name: &str) -> Option<RetainedEdgeReport> {
     let topic = edge_topic(name, "report");
     broker
         .retained
@@ -119,10 +121,10 @@ impl EdgeService {
             else {
                 continue;
             };
-            if link.rights.is_some() && link.lane() == EdgeLane::Ordinary && !link.has_urgent_lane {
+            if link.rights.is_some() && link.lane() == EdgePriorityLane::Ordinary && !link.has_urgent_lane {
                 topics.urgent.clear();
             }
-            let mut mirror = Mirror::new(
+            let mut mirror = EdgeRetainedMirror::new(
                 &topics,
                 link.lane(),
                 link.rights.is_some(),
@@ -132,7 +134,7 @@ impl EdgeService {
             if link.rights.is_none() || broker.topics.certifies {
                 mirror.add_certificates(link.rights.is_some());
             }
-            self.links.push(ServedLink {
+            self.links.push(ServedEdgeLink {
                 link: Arc::downgrade(&link),
                 mirror,
                 next_report: now,
@@ -161,7 +163,7 @@ impl EdgeService {
         let (broker, mut former) = (&self.broker, std::mem::take(&mut self.subscribed));
         end_revoked(broker);
         let edges = broker.tables.edges();
-        for (edge, lane) in edges.iter().flat_map(|edge| EdgeLane::BOTH.map(|lane| (edge, lane))) {
+        for (edge, lane) in edges.iter().flat_map(|edge| EdgePriorityLane::BOTH.map(|lane| (edge, lane))) {
             let id = edge_session(&edge.name, lane);
             let Some(client) = broker.sessions.find(&id) else {
                 continue;
@@ -174,7 +176,7 @@ impl EdgeService {
                     .summary()
                     .is_some_and(|it| !it.connected && it.subscriptions + it.inflight + it.queued == 0)
             };
-            if lane == EdgeLane::Urgent && topics.urgent.is_empty() && is_unused() {
+            if lane == EdgePriorityLane::Urgent && topics.urgent.is_empty() && is_unused() {
                 broker.endings.kick(&id, Kick::Session);
                 continue;
             }
@@ -193,7 +195,7 @@ impl EdgeService {
     }
 }
 
-impl ServedLink {
+impl ServedEdgeLink {
     fn poll(&mut self, broker: &Broker, link: &EdgeLink) {
         let now = clock::now();
         self.has_diverted = self.has_diverted
@@ -211,10 +213,10 @@ impl ServedLink {
             return;
         }
         self.mirror.poll(&*broker.retained, || broker.edges.is_full(link, now), now);
-        let offer = |output: &mut MirrorOutput| {
+        let offer = |output: &mut RetainedMirrorOutput| {
             let (topic, payload) = match output {
-                MirrorOutput::Control(control) => (EDGE_CONTROL, Some(control.encode())),
-                MirrorOutput::Value(topic) => (&**topic, None),
+                RetainedMirrorOutput::Control(control) => (EDGE_CONTROL, Some(control.encode())),
+                RetainedMirrorOutput::Value(topic) => (&**topic, None),
             };
             let offer =
                 |topic| broker.delivery.offer(&link.client, topic, payload.as_deref(), QoS::AtLeastOnce, now);
@@ -230,7 +232,7 @@ impl ServedLink {
 fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: EdgeSelfReport) {
     report.version.retain(|character| character.is_ascii_alphanumeric() || ".-+".contains(character));
     report.version.truncate(VERSION_MAX);
-    let new = KeptReport { report, enrolment: crc32fast::hash(rights.secret.as_bytes()) };
+    let new = RetainedEdgeReport { report, enrolment: crc32fast::hash(rights.secret.as_bytes()) };
     let former = kept_report(broker, &rights.name).filter(|former| former.enrolment == new.enrolment);
     // One box counts its starts upward.
     if former
@@ -245,7 +247,7 @@ fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: EdgeSelfReport)
     }
 }
 
-impl Store for RetainedMessages {
+impl RetainedMirrorStore for RetainedMessages {
     fn for_each(&self, filter: &TopicFilter, visit: &mut dyn FnMut(Topic<'_>, &[u8], u64)) {
         self.for_each_application(filter, clock::now(), |message, change| {
             visit(message.topic, message.payload, change)

@@ -1,10 +1,10 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use super::mirror::{Mirror, MirrorOutput};
+use super::mirror::{EdgeRetainedMirror, RetainedMirrorOutput};
 use super::{EdgeControlMessage, EdgeToken, HubAddress};
 use crate::access::edge::EdgeTopics;
-use crate::access::lane::EdgeLane;
+use crate::access::lane::EdgePriorityLane;
 use crate::topic::TopicFilter;
 
 type Values = BTreeMap<String, String>;
@@ -22,17 +22,18 @@ fn values(pairs: &[(&str, &str)]) -> Values {
 /// topics that the hub and the edge send.
 fn compare(stores: [&Values; 2], is_lost: impl Fn(&EdgeControlMessage) -> bool) -> (usize, [Vec<String>; 2]) {
     let (now, mut count, mut sent) = (Instant::now(), 0, [Vec::new(), Vec::new()]);
-    let mut ends = [true, false].map(|is_hub| Mirror::new(&topics(), EdgeLane::Ordinary, is_hub, 7, now));
+    let mut ends = [true, false]
+        .map(|is_hub| EdgeRetainedMirror::new(&topics(), EdgePriorityLane::Ordinary, is_hub, 7, now));
     for end in [0, 1].repeat(4) {
         ends[end].poll(stores[end], || false, now + Duration::from_secs(1));
         for output in std::mem::take(&mut ends[end].output) {
             match output {
-                MirrorOutput::Control(control) if is_lost(&control) => {}
-                MirrorOutput::Control(control) => {
+                RetainedMirrorOutput::Control(control) if is_lost(&control) => {}
+                RetainedMirrorOutput::Control(control) => {
                     count += 1;
                     ends[1 - end].handle_control(postcard::from_bytes(&control.encode()).unwrap(), now);
                 }
-                MirrorOutput::Value(topic) => sent[end].push(topic),
+                RetainedMirrorOutput::Value(topic) => sent[end].push(topic),
             }
         }
     }

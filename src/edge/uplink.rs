@@ -13,7 +13,7 @@ use super::dialer::HubDialer;
 use super::token::EdgeToken;
 use super::{EdgeControlMessage, EdgeSelfReport};
 use crate::access::edge::{EdgeTopics, edge_session};
-use crate::access::lane::EdgeLane;
+use crate::access::lane::EdgePriorityLane;
 use crate::access::token_text::new_secret;
 use crate::broker::{COMPRESSION, EDGE_CONTROL, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, Limits};
 use crate::codec::encoded;
@@ -21,7 +21,7 @@ use crate::codec::packet::{
     ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, Publish, QoS,
 };
 use crate::machine::spawn_blocking;
-use crate::net::compression::{Compressible, FIRST_BYTE};
+use crate::net::compression::{CompressibleStream, FIRST_BYTE};
 use crate::net::packet_stream::PacketStream;
 use crate::store::DataDir;
 use crate::topic::Topic;
@@ -117,7 +117,7 @@ impl Uplink {
     /// session there has the subscriptions of the last grant.
     pub async fn connect(
         &mut self,
-        lane: EdgeLane,
+        lane: EdgePriorityLane,
         diverts: bool,
         limits: &Limits,
     ) -> io::Result<(PacketStream, Bytes)> {
@@ -140,7 +140,7 @@ impl Uplink {
             }
             .into(),
         };
-        let mut stream = Compressible::new(self.dialer.connect().await?);
+        let mut stream = CompressibleStream::new(self.dialer.connect().await?);
         stream.write_all(&encoded(&Packet::Connect(Box::new(connect)), ProtocolVersion::V500)).await?;
         stream.flush().await?;
         let mut received = &[stream.read_u8().await?][..];

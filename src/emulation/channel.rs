@@ -13,10 +13,10 @@ pub(super) const IP_PAYLOAD_MAX: usize = 1480;
 const WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// The IP packets that are under way. `T` stands for the content of a packet.
-pub(super) struct Channel<T> {
+pub(super) struct EmulatedIpChannel<T> {
     pub profile: NetworkProfile,
     /// The media that are busy: one for all nodes if the channel is shared, or else one for each node.
-    media: BTreeMap<Option<usize>, Medium<T>>,
+    media: BTreeMap<Option<usize>, TransmissionMedium<T>>,
     /// The packets that were transmitted, by their arrival and their number.
     arriving: BTreeMap<(Duration, u64), T>,
     transmitted: u64,
@@ -24,7 +24,7 @@ pub(super) struct Channel<T> {
 }
 
 /// A medium that transmits one frame at a time.
-struct Medium<T> {
+struct TransmissionMedium<T> {
     free_at: Duration,
     /// The nodes that have packets, in the order of their turns.
     turns: VecDeque<(usize, VecDeque<QueuedPacket<T>>)>,
@@ -38,9 +38,9 @@ struct QueuedPacket<T> {
     content: T,
 }
 
-impl<T> Channel<T> {
-    pub fn new(profile: NetworkProfile, seed: u64) -> Channel<T> {
-        Channel {
+impl<T> EmulatedIpChannel<T> {
+    pub fn new(profile: NetworkProfile, seed: u64) -> EmulatedIpChannel<T> {
+        EmulatedIpChannel {
             profile,
             media: BTreeMap::new(),
             arriving: BTreeMap::new(),
@@ -53,7 +53,7 @@ impl<T> Channel<T> {
     pub fn send(&mut self, now: Duration, from: usize, len: usize, content: T) -> u64 {
         self.transmit(now);
         let medium = self.media.entry((!self.profile.shared).then_some(from));
-        let turns = &mut medium.or_insert(Medium { free_at: now, turns: VecDeque::new() }).turns;
+        let turns = &mut medium.or_insert(TransmissionMedium { free_at: now, turns: VecDeque::new() }).turns;
         let packet = QueuedPacket { since: now, remaining: len, has_lost_fragment: false, content };
         match turns.iter_mut().find(|(node, _)| *node == from) {
             Some((_, queue)) => queue.push_back(packet),
@@ -77,7 +77,7 @@ impl<T> Channel<T> {
     /// Transmits the frames whose turn has come.
     fn transmit(&mut self, now: Duration) {
         let NetworkProfile { round_trip_ms, jitter_ms, loss_percent, mtu, .. } = self.profile;
-        for Medium { free_at, turns } in self.media.values_mut() {
+        for TransmissionMedium { free_at, turns } in self.media.values_mut() {
             while let Some((node, mut queue)) = turns.pop_front_if(|_| *free_at <= now) {
                 while queue.pop_front_if(|packet| packet.since + WAIT_MAX <= *free_at).is_some() {}
                 let Some(mut packet) = queue.pop_front() else { continue };

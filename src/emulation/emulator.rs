@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use super::channel::Channel;
+use super::channel::EmulatedIpChannel;
 use super::tcp::{self, EmulatedTcp, StreamEvent, TcpSegment};
 use super::{NetworkProfile, NodePair};
 
@@ -18,10 +18,10 @@ pub type EndId = usize;
 
 /// A network, with the kernels' part of TCP and UDP. `D` stands for a datagram.
 ///
-/// A driver calls [`Emulator::poll`] at the time that [`Emulator::poll_timeout`] names. Every other call may change that time.
-pub struct Emulator<D> {
-    channel: Channel<(NodePair, IpPayload<D>)>,
-    ends: BTreeMap<EndId, StreamEnd>,
+/// A driver calls [`NetworkEmulator::poll`] at the time that [`NetworkEmulator::poll_timeout`] names. Every other call may change that time.
+pub struct NetworkEmulator<D> {
+    channel: EmulatedIpChannel<(NodePair, IpPayload<D>)>,
+    ends: BTreeMap<EndId, EmulatedTcpEndpoint>,
     timers: BTreeSet<(Duration, EndId)>,
     events: VecDeque<(EndId, StreamEvent)>,
     /// When each node behind NAT has last sent a datagram to each other node.
@@ -29,7 +29,7 @@ pub struct Emulator<D> {
     sent: BTreeMap<usize, EthernetBytes>,
 }
 
-/// The output of an [`Emulator`].
+/// The output of an [`NetworkEmulator`].
 #[derive(Debug, PartialEq, Eq)]
 pub enum EmulatorOutput<D> {
     /// A datagram has arrived.
@@ -47,7 +47,7 @@ pub struct EthernetBytes {
     pub streams: u64,
 }
 
-struct StreamEnd {
+struct EmulatedTcpEndpoint {
     /// The node of this end, and that of the other end.
     nodes: NodePair,
     tcp: EmulatedTcp,
@@ -61,11 +61,18 @@ enum IpPayload<D> {
     Reset(EndId),
 }
 
-impl<D> Emulator<D> {
+impl<D> NetworkEmulator<D> {
     /// Creates an idle network.
-    pub fn new(profile: NetworkProfile, seed: u64) -> Emulator<D> {
+    pub fn new(profile: NetworkProfile, seed: u64) -> NetworkEmulator<D> {
         let (ends, timers, events, mappings, sent) = Default::default();
-        Emulator { channel: Channel::new(profile, seed), ends, timers, events, mappings, sent }
+        NetworkEmulator {
+            channel: EmulatedIpChannel::new(profile, seed),
+            ends,
+            timers,
+            events,
+            mappings,
+            sent,
+        }
     }
 
     /// Changes the share of frames that are lost.
@@ -89,7 +96,8 @@ impl<D> Emulator<D> {
     /// Begins the handshake of a stream. `id` is an even number that was not used before.
     pub fn connect(&mut self, now: Duration, (from, to): NodePair, id: EndId) {
         for (end, nodes) in [(id, (from, to)), (id + 1, (to, from))] {
-            self.ends.insert(end, StreamEnd { nodes, tcp: EmulatedTcp::new(end == id), timer: None });
+            self.ends
+                .insert(end, EmulatedTcpEndpoint { nodes, tcp: EmulatedTcp::new(end == id), timer: None });
         }
         self.flush(now, id);
     }

@@ -17,7 +17,7 @@ mod tcp;
 #[cfg(test)]
 mod tests;
 
-pub use emulator::{Emulator, EmulatorOutput, EndId, EthernetBytes, WINDOW};
+pub use emulator::{EmulatorOutput, EndId, EthernetBytes, NetworkEmulator, WINDOW};
 pub use profile::NetworkProfile;
 pub use tcp::StreamEvent;
 

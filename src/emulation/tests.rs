@@ -4,7 +4,7 @@ use super::*;
 
 /// An emulator with its clock.
 struct Bench {
-    network: Emulator<usize>,
+    network: NetworkEmulator<usize>,
     now: Duration,
 }
 
@@ -18,7 +18,7 @@ fn lossless(name: &str) -> NetworkProfile {
 
 impl Bench {
     fn new(profile: NetworkProfile) -> Bench {
-        Bench { network: Emulator::new(profile, 1), now: Duration::ZERO }
+        Bench { network: NetworkEmulator::new(profile, 1), now: Duration::ZERO }
     }
 
     /// Opens a stream from node 2 to node 1.

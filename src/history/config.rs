@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use crate::topic::{TopicFilter, check_name};
-use crate::unit::{ByteSize, TimeSpan};
+use crate::unit::{ByteSize, ConfigDuration};
 
 const DEFAULT_AGE: Duration = Duration::from_secs(7 * 24 * 3600);
 const BYTES_MIN: usize = 64 << 10;
@@ -28,7 +28,7 @@ pub struct HistoryConfig {
 struct HistoryFields {
     name: String,
     filter: String,
-    max_age: Option<TimeSpan>,
+    max_age: Option<ConfigDuration>,
     max_bytes: Option<ByteSize>,
 }
 

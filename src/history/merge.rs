@@ -8,12 +8,12 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 
-use super::ScanAnswer;
-use super::scan::{ItemKind, ScanItem};
+use super::HistoryScanAnswer;
+use super::scan::{HistoryScanItem, HistoryScanItemKind};
 
 /// The answers that a reader has not used up.
 #[derive(Debug, Default)]
-pub struct Merge {
+pub struct HistoryAnswerMerge {
     sources: BTreeMap<String, MergeSource>,
     /// The highest stamp in any answer, and that at the beginning of the present round of questions.
     newest: u64,
@@ -22,14 +22,14 @@ pub struct Merge {
 
 #[derive(Debug, Default)]
 struct MergeSource {
-    found: VecDeque<FoundSpan>,
+    found: VecDeque<FoundHistorySpan>,
     until: u64,
     is_exhausted: bool,
 }
 
 /// A span of a track. Only its last record may be wanted.
 #[derive(Debug)]
-pub struct FoundSpan {
+pub struct FoundHistorySpan {
     /// The track.
     pub track: u64,
     /// The stamp before the span.
@@ -51,8 +51,8 @@ pub enum SpanContent {
     Gap(u64),
 }
 
-impl Merge {
-    /// Begins a round of questions to all nodes that are [due](Merge::is_due).
+impl HistoryAnswerMerge {
+    /// Begins a round of questions to all nodes that are [due](HistoryAnswerMerge::is_due).
     pub fn begin_round(&mut self) {
         self.newest_before = self.newest;
     }
@@ -68,17 +68,19 @@ impl Merge {
     }
 
     /// Takes the answer of a node.
-    pub fn handle_answer(&mut self, node: &str, answer: ScanAnswer) {
+    pub fn handle_answer(&mut self, node: &str, answer: HistoryScanAnswer) {
         let mut bodies = Bytes::from(answer.bodies);
-        let found = |ScanItem { track, after, stamp, kind }| {
+        let found = |HistoryScanItem { track, after, stamp, kind }| {
             let content = match kind {
-                ItemKind::Nothing => SpanContent::Nothing,
-                ItemKind::Record(length) => SpanContent::Record(bodies.split_to(length.min(bodies.len()))),
-                ItemKind::Gap(ended) => SpanContent::Gap(ended),
+                HistoryScanItemKind::Nothing => SpanContent::Nothing,
+                HistoryScanItemKind::Record(length) => {
+                    SpanContent::Record(bodies.split_to(length.min(bodies.len())))
+                }
+                HistoryScanItemKind::Gap(ended) => SpanContent::Gap(ended),
             };
-            FoundSpan { track, after, stamp, content }
+            FoundHistorySpan { track, after, stamp, content }
         };
-        let found: VecDeque<FoundSpan> = answer.items.into_iter().map(found).collect();
+        let found: VecDeque<FoundHistorySpan> = answer.items.into_iter().map(found).collect();
         let last = found.iter().map(|it| it.stamp).max().unwrap_or_default();
         let until =
             if answer.is_exhausted { answer.until.max(self.newest_before).max(last) } else { answer.until };
@@ -109,7 +111,7 @@ impl Merge {
     }
 
     /// Takes the next span, unless a node has to be asked first.
-    pub fn take(&mut self) -> Option<FoundSpan> {
+    pub fn take(&mut self) -> Option<FoundHistorySpan> {
         let rank = |it: &MergeSource| it.found.front().map_or((it.until, true), |next| (next.stamp, false));
         self.sources.values_mut().min_by_key(|source| rank(source))?.found.pop_front()
     }

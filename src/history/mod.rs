@@ -5,11 +5,11 @@
 //! | stamp | the time of a record, in microseconds since 1970. The stamps of a track rise |
 //! | track | the records that one process has made for one history |
 //! | [`HistoryPage`] | records that follow each other in a track. It is one message of a backlog, so it is stored, copied and taken over like any |
-//! | [`HistoryPart`] | the pages of a track in one backlog. After a takeover a track has parts on several nodes, which may overlap |
+//! | [`HistoryTrackPages`] | the pages of a track in one backlog. After a takeover a track has parts on several nodes, which may overlap |
 //! | tombstone | a page without records, in the place of those that have ended. It tells a reader what it has missed |
 //! | [`HistoryPosition`] | the spans of each track that a reader has had. It names no node, so it holds wherever records and readers move |
 //!
-//! A node answers a [`Query`] by a [`scan()`] of its parts, and the reader puts the answers into a [`Merge`]. This module
+//! A node answers a [`HistoryScanQuery`] by a [`scan()`] of its parts, and the reader puts the answers into a [`HistoryAnswerMerge`]. This module
 //! has no clock, task or lock.
 
 mod config;
@@ -24,13 +24,13 @@ mod tests;
 mod tracks;
 
 pub use config::{History, HistoryConfig, HistoryCounts};
-pub use merge::{FoundSpan, Merge, SpanContent};
-pub use page::{HistoryPage, HistoryRecord, PageWriter};
-pub use part::HistoryPart;
+pub use merge::{FoundHistorySpan, HistoryAnswerMerge, SpanContent};
+pub use page::{HistoryPage, HistoryPageWriter, HistoryRecord};
+pub use part::HistoryTrackPages;
 pub use position::HistoryPosition;
 pub use request::{ReplayRequest, ReplayStart, gap_topic, history_named_in};
-pub use scan::{NextPage, Query, RecordSelection, ScanAnswer, scan};
-pub use tracks::{ClosedPage, Tracks};
+pub use scan::{HistoryScanAnswer, HistoryScanQuery, NextPage, RecordSelection, scan};
+pub use tracks::{ClosedHistoryPage, HistoryTracks};
 
 /// The microseconds of a second.
 pub const SECOND: u64 = 1_000_000;

@@ -9,7 +9,7 @@
 use bytes::Bytes;
 
 use crate::codec::packet::{Properties, QoS};
-use crate::message::{ApplicationMessage, CarriedProperties};
+use crate::message::{ApplicationMessage, ForwardedProperties};
 use crate::topic::Topic;
 
 const HEAD: usize = 16;
@@ -21,7 +21,7 @@ pub struct HistoryPage(pub Bytes);
 
 /// Collects the next page of a track.
 #[derive(Debug)]
-pub struct PageWriter {
+pub struct HistoryPageWriter {
     bytes: Vec<u8>,
     last: u64,
 }
@@ -43,10 +43,10 @@ pub struct HistoryRecord<'a> {
     pub payload: &'a [u8],
 }
 
-impl PageWriter {
+impl HistoryPageWriter {
     /// Begins a track whose stamps are above `born`.
-    pub fn new(born: u64) -> PageWriter {
-        PageWriter { bytes: Vec::new(), last: born }
+    pub fn new(born: u64) -> HistoryPageWriter {
+        HistoryPageWriter { bytes: Vec::new(), last: born }
     }
 
     /// Returns the bytes of the page so far.
@@ -65,7 +65,7 @@ impl PageWriter {
         let body = bytes.len();
         bytes.extend_from_slice(&(topic.len() as u16).to_le_bytes());
         bytes.extend_from_slice(topic.as_bytes());
-        let fields = (client, message.qos, message.retain, CarriedProperties::of(message.properties));
+        let fields = (client, message.qos, message.retain, ForwardedProperties::of(message.properties));
         postcard::to_io(&fields, &mut *bytes).expect("fields can be written to memory");
         bytes.extend_from_slice(message.payload);
         let length = (bytes.len() - body) as u32;
@@ -145,7 +145,7 @@ impl<'a> HistoryRecord<'a> {
         let (topic, rest) = HistoryRecord::split(body)?;
         let ((client, qos, retain, properties), payload) = postcard::take_from_bytes(rest).ok()?;
         let (topic, properties) =
-            (Topic::new(str::from_utf8(topic).ok()?), CarriedProperties::read(properties));
+            (Topic::new(str::from_utf8(topic).ok()?), ForwardedProperties::read(properties));
         Some(HistoryRecord { topic: topic.ok()?, client, qos, retain, properties: properties.ok()?, payload })
     }
 

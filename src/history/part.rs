@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 /// The pages of one track in one backlog.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct HistoryPart {
+pub struct HistoryTrackPages {
     /// The name of the history.
     pub history: Arc<str>,
     /// The checksum of the name of the node that has made the records.
@@ -17,10 +17,10 @@ pub struct HistoryPart {
     pub copy: u64,
 }
 
-impl HistoryPart {
+impl HistoryTrackPages {
     /// Returns the first part of a new track.
-    pub fn begin(history: &str, recorder: u64, born: u64) -> HistoryPart {
-        HistoryPart {
+    pub fn begin(history: &str, recorder: u64, born: u64) -> HistoryTrackPages {
+        HistoryTrackPages {
             history: history.into(),
             recorder,
             track: getrandom::u64().unwrap_or(born),

@@ -11,12 +11,12 @@ pub struct HistoryPosition {
     /// No record up to this stamp is wanted.
     floor: u64,
     /// In order. Those of a track do not touch each other.
-    spans: Vec<TrackSpan>,
+    spans: Vec<HistoryTrackSpan>,
 }
 
 /// The records of a track with stamps above `after`, up to `last`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-struct TrackSpan {
+struct HistoryTrackSpan {
     track: u64,
     after: u64,
     last: u64,
@@ -47,7 +47,7 @@ impl HistoryPosition {
         }
         let from = self.first_reaching(track, after);
         let touched = self.spans[from..].iter().take_while(|span| span.track == track && span.after <= last);
-        let (mut new, mut count) = (TrackSpan { track, after, last }, 0);
+        let (mut new, mut count) = (HistoryTrackSpan { track, after, last }, 0);
         for span in touched {
             (new.after, new.last, count) = (new.after.min(span.after), new.last.max(span.last), count + 1);
         }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::LOST;
-use super::{HistoryPage, HistoryPart, HistoryPosition, HistoryRecord};
+use super::{HistoryPage, HistoryPosition, HistoryRecord, HistoryTrackPages};
 use crate::topic::{Topic, TopicFilter};
 
 /// The bytes of pages after which a scan ends, so that other readers get their turn.
@@ -18,7 +18,7 @@ const ITEM_BYTES: usize = 40;
 
 /// A reader's question to a node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Query {
+pub struct HistoryScanQuery {
     /// The name of the history.
     pub history: String,
     /// The topics that are wanted.
@@ -48,11 +48,11 @@ pub enum RecordSelection {
     Last(usize),
 }
 
-/// The answer to a [`Query`].
+/// The answer to a [`HistoryScanQuery`].
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct ScanAnswer {
+pub struct HistoryScanAnswer {
     /// The records in the order of their stamps, and after them the spans without a wanted record.
-    pub(super) items: Vec<ScanItem>,
+    pub(super) items: Vec<HistoryScanItem>,
     /// The bodies of the records, one after the other.
     #[serde(with = "serde_bytes")]
     pub(super) bodies: Vec<u8>,
@@ -66,15 +66,15 @@ pub struct ScanAnswer {
 
 /// A span of a track, of which only the last record may be wanted.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(super) struct ScanItem {
+pub(super) struct HistoryScanItem {
     pub track: u64,
     pub after: u64,
     pub stamp: u64,
-    pub kind: ItemKind,
+    pub kind: HistoryScanItemKind,
 }
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(super) enum ItemKind {
+pub(super) enum HistoryScanItemKind {
     Nothing,
     /// A record whose body has this length.
     Record(usize),
@@ -93,7 +93,7 @@ pub enum NextPage {
 }
 
 /// The progress of a scan in one part.
-struct ScanCursor {
+struct HistoryScanCursor {
     part: usize,
     track: u64,
     /// All records up to this stamp are passed.
@@ -120,10 +120,10 @@ struct WantedRecord {
 }
 
 struct HistoryScan<'a> {
-    query: &'a Query,
+    query: &'a HistoryScanQuery,
     now: u64,
     /// The spans that were passed.
-    spans: Vec<ScanItem>,
+    spans: Vec<HistoryScanItem>,
     /// `None` stands for a record that a newer one has displaced.
     wanted: Vec<Option<WantedRecord>>,
     last_of_topic: HashMap<Bytes, usize>,
@@ -136,19 +136,25 @@ struct HistoryScan<'a> {
 /// Answers a query at the time `now`. `page_after` returns the page after a stamp in the part with an index. `stays` accepts the
 /// topics that this reader may not get from this node.
 pub fn scan(
-    query: &Query,
-    parts: &[impl Borrow<HistoryPart>],
+    query: &HistoryScanQuery,
+    parts: &[impl Borrow<HistoryTrackPages>],
     now: u64,
     mut page_after: impl FnMut(usize, u64) -> NextPage,
     stays: Option<&dyn Fn(&str) -> bool>,
-) -> ScanAnswer {
+) -> HistoryScanAnswer {
     let asked = parts
         .iter()
-        .map(Borrow::<HistoryPart>::borrow)
+        .map(Borrow::<HistoryTrackPages>::borrow)
         .enumerate()
         .filter(|(_, it)| query.rest.is_none_or(|rest| rest.0 == it.track));
-    let mut cursors: Vec<ScanCursor> = asked
-        .map(|(part, it)| ScanCursor { part, track: it.track, reached: it.born, span: None, next: None })
+    let mut cursors: Vec<HistoryScanCursor> = asked
+        .map(|(part, it)| HistoryScanCursor {
+            part,
+            track: it.track,
+            reached: it.born,
+            span: None,
+            next: None,
+        })
         .collect();
     let mut scan = HistoryScan {
         query,
@@ -162,8 +168,8 @@ pub fn scan(
     let is_wanted = wanted_topics(&query.filter, stays);
     let (mut scanned, mut is_partial) = (0, false);
     let stopped_before = loop {
-        cursors.sort_by_key(ScanCursor::bound);
-        let limit = cursors.get(1).map_or(u64::MAX, ScanCursor::bound).min(query.through);
+        cursors.sort_by_key(HistoryScanCursor::bound);
+        let limit = cursors.get(1).map_or(u64::MAX, HistoryScanCursor::bound).min(query.through);
         let Some(cursor) = cursors.first_mut().filter(|it| it.bound() <= query.through) else { break None };
         let unwanted = query.position.skip(cursor.track, cursor.reached);
         if cursor.next.is_some() {
@@ -191,7 +197,7 @@ pub fn scan(
         }
     };
     let until = stopped_before.map_or(now, |bound| bound.saturating_sub(1));
-    ScanAnswer { until, is_exhausted: stopped_before.is_none(), is_partial, ..scan.finish() }
+    HistoryScanAnswer { until, is_exhausted: stopped_before.is_none(), is_partial, ..scan.finish() }
 }
 
 /// Returns the test for the topics of records. Most filters need only a comparison of bytes.
@@ -217,7 +223,7 @@ fn wanted_topics<'a>(
     }
 }
 
-impl ScanCursor {
+impl HistoryScanCursor {
     /// Returns the lowest stamp that its next record can have.
     fn bound(&self) -> u64 {
         self.next.as_ref().map_or(self.reached.saturating_add(1), |next| next.stamp)
@@ -251,11 +257,21 @@ impl ScanCursor {
 
 impl HistoryScan<'_> {
     /// Passes the records of a cursor's page up to the stamp `limit`. Returns `false` if the answer is full.
-    fn pass(&mut self, cursor: &mut ScanCursor, limit: u64, is_wanted: &impl Fn(&[u8]) -> bool) -> bool {
+    fn pass(
+        &mut self,
+        cursor: &mut HistoryScanCursor,
+        limit: u64,
+        is_wanted: &impl Fn(&[u8]) -> bool,
+    ) -> bool {
         let span = *cursor.span.get_or_insert(self.spans.len());
         if span == self.spans.len() {
             let (track, after) = (cursor.track, cursor.reached);
-            self.spans.push(ScanItem { track, after, stamp: after, kind: ItemKind::Nothing });
+            self.spans.push(HistoryScanItem {
+                track,
+                after,
+                stamp: after,
+                kind: HistoryScanItemKind::Nothing,
+            });
         }
         while let Some(NextRecord { page, stamp, body, last }) =
             cursor.next.take_if(|next| next.stamp <= limit)
@@ -306,13 +322,15 @@ impl HistoryScan<'_> {
         true
     }
 
-    fn finish(mut self) -> ScanAnswer {
-        let (mut answer, has) = (ScanAnswer::default(), self.query.rest.map_or(0, |rest| rest.1));
+    fn finish(mut self) -> HistoryScanAnswer {
+        let (mut answer, has) = (HistoryScanAnswer::default(), self.query.rest.map_or(0, |rest| rest.1));
         answer.bodies.reserve(self.bytes.min(self.query.bytes));
         for WantedRecord { span, stamp, body } in self.wanted.into_iter().flatten() {
-            let kind =
-                body.as_ref().map_or_else(|ended| ItemKind::Gap(*ended), |it| ItemKind::Record(it.len()));
-            answer.items.push(ScanItem { stamp, kind, ..self.spans[span] });
+            let kind = body.as_ref().map_or_else(
+                |ended| HistoryScanItemKind::Gap(*ended),
+                |it| HistoryScanItemKind::Record(it.len()),
+            );
+            answer.items.push(HistoryScanItem { stamp, kind, ..self.spans[span] });
             self.spans[span].after = stamp;
             let rest = body.as_ref().ok().and_then(|body| body.get(has..)).unwrap_or_default();
             answer.bodies.extend_from_slice(&rest[..rest.len().min(self.query.bytes)]);
@@ -328,7 +346,7 @@ impl WantedRecord {
     }
 }
 
-impl ScanAnswer {
+impl HistoryScanAnswer {
     /// Returns whether it has neither a record nor a span.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
@@ -340,11 +358,13 @@ impl ScanAnswer {
     }
 
     /// Returns the question for the rest of its record, if that is too long for one answer to `query`.
-    pub fn question_for_rest(&self, query: &Query) -> Option<Query> {
-        let ScanItem { track, stamp, kind: ItemKind::Record(length), .. } = *self.items.first()? else {
+    pub fn question_for_rest(&self, query: &HistoryScanQuery) -> Option<HistoryScanQuery> {
+        let HistoryScanItem { track, stamp, kind: HistoryScanItemKind::Record(length), .. } =
+            *self.items.first()?
+        else {
             return None;
         };
-        (self.bodies.len() < length).then(|| Query {
+        (self.bodies.len() < length).then(|| HistoryScanQuery {
             position: HistoryPosition::above(stamp.saturating_sub(1)),
             through: stamp,
             rest: Some((track, self.bodies.len())),
@@ -353,7 +373,7 @@ impl ScanAnswer {
     }
 
     /// Adds the answer to that question. Returns `false` if the record has gone meanwhile.
-    pub fn add_rest(&mut self, rest: &ScanAnswer) -> bool {
+    pub fn add_rest(&mut self, rest: &HistoryScanAnswer) -> bool {
         self.bodies.extend_from_slice(&rest.bodies);
         !rest.bodies.is_empty()
     }

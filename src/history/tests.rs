@@ -14,7 +14,7 @@ type Node = Vec<(u64, Vec<(HistoryPage, u64)>)>;
 
 /// Returns the pages of a track. Each record has a stamp, a topic, the length of its payload, and whether it ends a page.
 fn pages(records: &[(u64, &str, usize, bool)]) -> Vec<(HistoryPage, u64)> {
-    let (mut writer, mut pages) = (PageWriter::new(0), Vec::new());
+    let (mut writer, mut pages) = (HistoryPageWriter::new(0), Vec::new());
     for (stamp, topic, length, ends_page) in records {
         let (topic, payload) = (Topic::new(topic).unwrap(), vec![*stamp as u8; *length]);
         writer.push(*stamp, "c", &ApplicationMessage::plain(topic, &payload, QoS::AtLeastOnce));
@@ -23,16 +23,22 @@ fn pages(records: &[(u64, &str, usize, bool)]) -> Vec<(HistoryPage, u64)> {
     pages.into_iter().chain(writer.take()).collect()
 }
 
-fn query(filter: &str, keep: RecordSelection, bytes: usize) -> Query {
+fn query(filter: &str, keep: RecordSelection, bytes: usize) -> HistoryScanQuery {
     let (history, filter, position) =
         ("h".to_owned(), TopicFilter::parse(filter).unwrap(), HistoryPosition::default());
-    Query { history, filter, position, through: u64::MAX, max_age: NOW, keep, bytes, rest: None }
+    HistoryScanQuery { history, filter, position, through: u64::MAX, max_age: NOW, keep, bytes, rest: None }
 }
 
-fn ask(node: &Node, query: &Query) -> ScanAnswer {
+fn ask(node: &Node, query: &HistoryScanQuery) -> HistoryScanAnswer {
     let parts: Vec<_> = node
         .iter()
-        .map(|(track, _)| HistoryPart { history: "h".into(), recorder: 0, track: *track, born: 0, copy: 0 })
+        .map(|(track, _)| HistoryTrackPages {
+            history: "h".into(),
+            recorder: 0,
+            track: *track,
+            born: 0,
+            copy: 0,
+        })
         .collect();
     let page_after = |part: usize, stamp| {
         let page = node[part].1.iter().find(|(_, last)| *last > stamp);
@@ -42,8 +48,8 @@ fn ask(node: &Node, query: &Query) -> ScanAnswer {
 }
 
 /// Reads all that some nodes have. Returns the stamps of the records, and those of the gaps negated.
-fn read(nodes: &[&Node], query: &mut Query) -> Vec<i64> {
-    let (mut merge, mut got) = (Merge::default(), Vec::new());
+fn read(nodes: &[&Node], query: &mut HistoryScanQuery) -> Vec<i64> {
+    let (mut merge, mut got) = (HistoryAnswerMerge::default(), Vec::new());
     for _ in 0..10_000 {
         merge.begin_round();
         for (name, node) in nodes.iter().enumerate().map(|(at, node)| (at.to_string(), node)) {
@@ -58,7 +64,7 @@ fn read(nodes: &[&Node], query: &mut Query) -> Vec<i64> {
                 );
             }
         }
-        while let Some(FoundSpan { track, after, stamp, content }) = merge.take() {
+        while let Some(FoundHistorySpan { track, after, stamp, content }) = merge.take() {
             match content {
                 _ if !query.position.wants(track, stamp) => {}
                 SpanContent::Record(body) => {
@@ -98,7 +104,7 @@ proptest! {
             nodes[second].push((track, pages[cut.saturating_sub(overlap)..].to_vec()));
             nodes[first].push((track, pages[..cut].to_vec()));
         }
-        let fresh = || Query { position: HistoryPosition::above(floor), ..query("a/#", RecordSelection::All, bytes) };
+        let fresh = || HistoryScanQuery { position: HistoryPosition::above(floor), ..query("a/#", RecordSelection::All, bytes) };
         let all: Vec<_> = nodes.iter().collect();
         prop_assert_eq!(read(&all, &mut fresh()), Vec::from_iter(wanted.clone()));
         let mut query = fresh();
@@ -135,13 +141,16 @@ fn records_that_have_ended_are_a_gap() {
     let node = vec![(0, pages)];
     assert_eq!(read(&[&node], &mut query("a", RecordSelection::All, 1000)), [-5, 6, 8]);
     assert_eq!(
-        read(&[&node], &mut Query { max_age: NOW - 7, ..query("a", RecordSelection::All, 1000) }),
+        read(&[&node], &mut HistoryScanQuery { max_age: NOW - 7, ..query("a", RecordSelection::All, 1000) }),
         [-5, -6, 8]
     );
     assert_eq!(
         read(
             &[&node],
-            &mut Query { position: HistoryPosition::above(5), ..query("a", RecordSelection::All, 1000) }
+            &mut HistoryScanQuery {
+                position: HistoryPosition::above(5),
+                ..query("a", RecordSelection::All, 1000)
+            }
         ),
         [6, 8]
     );
@@ -153,7 +162,7 @@ fn an_answer_keeps_only_the_newest_if_it_is_asked_to() {
         vec![(0, pages(&[(1, "a", 1, true), (2, "b", 1, false), (3, "a", 1, false), (4, "a", 1, false)]))];
     assert_eq!(read(&[&node], &mut query("#", RecordSelection::LastOfEachTopic, 1000)), [2, 4]);
     assert_eq!(
-        read(&[&node], &mut Query { through: 3, ..query("#", RecordSelection::Last(2), 1000) }),
+        read(&[&node], &mut HistoryScanQuery { through: 3, ..query("#", RecordSelection::Last(2), 1000) }),
         [2, 3]
     );
 }

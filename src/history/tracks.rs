@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{HistoryConfig, HistoryPage, HistoryPart, LEAD_MAX, PageWriter};
+use super::{HistoryConfig, HistoryPage, HistoryPageWriter, HistoryTrackPages, LEAD_MAX};
 use crate::message::ApplicationMessage;
 
 /// The most interrupted tracks that are remembered.
@@ -11,29 +11,29 @@ const INTERRUPTED_MAX: usize = 1000;
 
 /// The tracks of this process, one for each history.
 #[derive(Debug, Default)]
-pub struct Tracks {
-    by_history: BTreeMap<String, Track>,
+pub struct HistoryTracks {
+    by_history: BTreeMap<String, HistoryTrack>,
     /// The last pages of tracks that have ended.
-    closed: Vec<ClosedPage>,
+    closed: Vec<ClosedHistoryPage>,
     last_stamp: u64,
     /// The microseconds by which the time had moved when the present tracks began.
     moved: i64,
     /// The tracks that have ended with a step of the time, each with that number.
-    interrupted: Vec<(Arc<HistoryPart>, i64)>,
+    interrupted: Vec<(Arc<HistoryTrackPages>, i64)>,
 }
 
 #[derive(Debug)]
-struct Track {
-    part: Arc<HistoryPart>,
-    open: PageWriter,
+struct HistoryTrack {
+    part: Arc<HistoryTrackPages>,
+    open: HistoryPageWriter,
     page_bytes: usize,
 }
 
 /// A page that takes no further record.
 #[derive(Debug)]
-pub struct ClosedPage {
+pub struct ClosedHistoryPage {
     /// The backlog to which it belongs.
-    pub part: Arc<HistoryPart>,
+    pub part: Arc<HistoryTrackPages>,
     /// The page.
     pub page: HistoryPage,
     /// The stamp of its last record.
@@ -42,7 +42,7 @@ pub struct ClosedPage {
     pub page_bytes: usize,
 }
 
-impl Tracks {
+impl HistoryTracks {
     /// Records a publish at the time `now`, on the node whose name has the checksum `recorder`. A page has about `block_bytes`
     /// at most. Returns whether it is full.
     pub fn record(
@@ -57,8 +57,8 @@ impl Tracks {
         let track = match self.by_history.get_mut(&history.name) {
             Some(track) => track,
             None => {
-                let part = Arc::new(HistoryPart::begin(&history.name, recorder(), stamp - 1));
-                let track = Track { open: PageWriter::new(part.born), part, page_bytes: 0 };
+                let part = Arc::new(HistoryTrackPages::begin(&history.name, recorder(), stamp - 1));
+                let track = HistoryTrack { open: HistoryPageWriter::new(part.born), part, page_bytes: 0 };
                 self.by_history.entry(history.name.clone()).or_insert(track)
             }
         };
@@ -80,9 +80,9 @@ impl Tracks {
 
     /// Takes a track that lies in the future since the time was set back, with the microseconds by which it is ahead. This process
     /// has recorded nothing before `earliest`. If a track would begin before that, the step is the mistake.
-    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryPart>, u64)> {
+    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryTrackPages>, u64)> {
         let ahead = |moved: i64| (moved - self.moved).max(0) as u64;
-        let is_misdated = |(part, moved): &(Arc<HistoryPart>, i64)| {
+        let is_misdated = |(part, moved): &(Arc<HistoryTrackPages>, i64)| {
             part.born > now && (earliest..=now).contains(&part.born.saturating_sub(ahead(*moved)))
         };
         let (part, moved) = self.interrupted.remove(self.interrupted.iter().position(is_misdated)?);
@@ -90,9 +90,9 @@ impl Tracks {
     }
 
     /// Takes all new records.
-    pub fn close(&mut self) -> Vec<ClosedPage> {
-        for Track { part, open, page_bytes } in self.by_history.values_mut() {
-            self.closed.extend(open.take().map(|(page, last)| ClosedPage {
+    pub fn close(&mut self) -> Vec<ClosedHistoryPage> {
+        for HistoryTrack { part, open, page_bytes } in self.by_history.values_mut() {
+            self.closed.extend(open.take().map(|(page, last)| ClosedHistoryPage {
                 part: part.clone(),
                 page,
                 last,
@@ -102,13 +102,13 @@ impl Tracks {
         std::mem::take(&mut self.closed)
     }
 
-    /// Returns the number of pages that [`Tracks::close`] would return.
+    /// Returns the number of pages that [`HistoryTracks::close`] would return.
     pub fn open_pages(&self) -> usize {
         self.closed.len() + self.by_history.values().filter(|track| track.open.bytes() > 0).count()
     }
 
     /// Returns whether a part may get further pages.
-    pub fn writes(&self, part: &HistoryPart) -> bool {
+    pub fn writes(&self, part: &HistoryTrackPages) -> bool {
         self.by_history.get(&*part.history).is_some_and(|track| *track.part == *part)
     }
 }

@@ -11,14 +11,14 @@ use hyper_util::client::legacy::connect::{Connected, Connection};
 use hyper_util::rt::TokioIo;
 use tower_service::Service;
 
-use super::proxy::Proxies;
+use super::proxy::ProxiesByScheme;
 use crate::machine::socket::{self, SocketStream};
 
 /// The way to servers.
 #[derive(Clone, Default)]
 pub struct ServerConnector {
     timeout: Option<Duration>,
-    proxies: Option<Arc<Proxies>>,
+    proxies: Option<Arc<ProxiesByScheme>>,
 }
 
 impl ServerConnector {
@@ -29,7 +29,10 @@ impl ServerConnector {
 
     /// Returns a connector that obeys `HTTPS_PROXY`, `HTTP_PROXY`, `ALL_PROXY` and `NO_PROXY`, in either letter case.
     pub fn with_proxies_of_environment(self) -> ServerConnector {
-        ServerConnector { proxies: Some(Arc::new(Proxies::read(|name| std::env::var_os(name)))), ..self }
+        ServerConnector {
+            proxies: Some(Arc::new(ProxiesByScheme::read(|name| std::env::var_os(name)))),
+            ..self
+        }
     }
 
     /// Opens a connection to the server of an address. `turn` is that of [`socket::connect_in_turn`].

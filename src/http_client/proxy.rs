@@ -21,7 +21,7 @@ use crate::machine::socket::{self, SocketStream};
 use crate::machine::spawn_in;
 
 /// The proxy for each scheme, or the reason why its setting cannot be used.
-pub(super) struct Proxies {
+pub(super) struct ProxiesByScheme {
     http: Option<Result<Proxy, String>>,
     https: Option<Result<Proxy, String>>,
     /// It matches the servers that `NO_PROXY` does not name.
@@ -35,9 +35,9 @@ pub(super) struct Proxy {
     login: Option<Vec<u8>>,
 }
 
-impl Proxies {
+impl ProxiesByScheme {
     /// Reads the variables. An empty one counts as not set.
-    pub fn read(variable: impl Fn(&str) -> Option<OsString>) -> Proxies {
+    pub fn read(variable: impl Fn(&str) -> Option<OsString>) -> ProxiesByScheme {
         let find = |name: &str| {
             [name.to_owned(), name.to_ascii_lowercase()].into_iter().find_map(|name| {
                 let value = variable(&name).filter(|it| !it.as_encoded_bytes().trim_ascii().is_empty())?;
@@ -58,7 +58,7 @@ impl Proxies {
             list => list,
         };
         let proxied = Matcher::builder().all("proxy.invalid").no(exceptions).build();
-        Proxies { http: proxy("HTTP_PROXY"), https: proxy("HTTPS_PROXY"), proxied }
+        ProxiesByScheme { http: proxy("HTTP_PROXY"), https: proxy("HTTPS_PROXY"), proxied }
     }
 
     /// Returns the setting for a server, or `None` if the way to it is direct.
@@ -124,7 +124,8 @@ mod tests {
     use super::*;
 
     fn way(variables: &[(&str, &str)]) -> String {
-        let proxies = Proxies::read(|name| variables.iter().find(|it| it.0 == name).map(|it| it.1.into()));
+        let proxies =
+            ProxiesByScheme::read(|name| variables.iter().find(|it| it.0 == name).map(|it| it.1.into()));
         match proxies.for_server(&Uri::from_static("https://hub.example.org")) {
             None => "direct".to_owned(),
             Some(Ok(Proxy { address, login: None })) => address.clone(),
@@ -165,7 +166,8 @@ mod tests {
     #[test]
     fn an_asterisk_excepts_addresses_too() {
         let variables = [("HTTPS_PROXY", "p:1"), ("NO_PROXY", "other, *")];
-        let proxies = Proxies::read(|name| variables.iter().find(|it| it.0 == name).map(|it| it.1.into()));
+        let proxies =
+            ProxiesByScheme::read(|name| variables.iter().find(|it| it.0 == name).map(|it| it.1.into()));
         for url in ["https://hub.example.org", "https://192.0.2.1", "https://[2001:db8::1]"] {
             assert!(proxies.for_server(&Uri::from_static(url)).is_none(), "{url}");
         }

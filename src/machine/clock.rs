@@ -88,15 +88,16 @@ thread_local! {
 
 /// The state of the cluster's time in one process.
 #[derive(Debug, Default)]
-pub struct SteadyClock {
+pub struct ClusterClockState {
     /// The monotonic clock and the wall clock at the first use.
     origin: OnceLock<(Instant, Duration)>,
     moved_us: AtomicI64,
 }
 
 /// Calls `work` with the time that the wall clock would show if it had never been set.
-fn with_steady<T>(work: impl FnOnce(&SteadyClock, Duration) -> T) -> T {
-    static STEADY: SteadyClock = SteadyClock { origin: OnceLock::new(), moved_us: AtomicI64::new(0) };
+fn with_steady<T>(work: impl FnOnce(&ClusterClockState, Duration) -> T) -> T {
+    static STEADY: ClusterClockState =
+        ClusterClockState { origin: OnceLock::new(), moved_us: AtomicI64::new(0) };
     let machine = simulated();
     // A real process may have several runtimes, each with its own paused clock.
     let (steady, now) =
@@ -112,17 +113,17 @@ fn wall_time() -> Duration {
 /// Both clocks at one moment. They convert between `Instant`s, which mean nothing to another process, and the wall
 /// clock.
 #[derive(Clone, Copy, Debug)]
-pub struct Clocks {
+pub struct InstantWallConverter {
     /// The monotonic clock.
     pub now: Instant,
     /// The [time of the cluster](cluster_time), in milliseconds since 1970.
     pub wall_ms: u64,
 }
 
-impl Clocks {
+impl InstantWallConverter {
     /// Reads both clocks.
-    pub fn read() -> Clocks {
-        Clocks { now: now(), wall_ms: cluster_ms() }
+    pub fn read() -> InstantWallConverter {
+        InstantWallConverter { now: now(), wall_ms: cluster_ms() }
     }
 
     /// Returns what the wall clock will show at `at`, which is not in the past.

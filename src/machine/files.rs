@@ -7,7 +7,7 @@ use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::PathBuf;
 
 /// The files of a directory, by name.
-pub trait Files: Debug + Send + Sync {
+pub trait DirectoryFiles: Debug + Send + Sync {
     /// Returns the names of all files.
     fn names(&self) -> io::Result<Vec<String>>;
 
@@ -55,15 +55,15 @@ pub trait File: Debug + Send + Sync {
 }
 
 /// Returns the data directory of the simulated machine, if this thread is on one.
-pub fn simulated() -> Option<Box<dyn Files>> {
+pub fn simulated() -> Option<Box<dyn DirectoryFiles>> {
     super::simulated().map(|machine| machine.files())
 }
 
 /// A directory of the operating system.
 #[derive(Debug)]
-pub struct SystemFiles(pub PathBuf);
+pub struct OsDirectory(pub PathBuf);
 
-impl Files for SystemFiles {
+impl DirectoryFiles for OsDirectory {
     fn names(&self) -> io::Result<Vec<String>> {
         fs::read_dir(&self.0)?.map(|file| Ok(file?.file_name().to_string_lossy().into_owned())).collect()
     }

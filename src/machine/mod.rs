@@ -1,7 +1,7 @@
 //! The machine that a node runs on: its clocks, sockets, files and threads.
 //!
 //! All other modules of a node reach these only through this one; clippy's `disallowed-methods` checks that. So a whole
-//! cluster can run in one thread, on [simulated machines](Simulated). The module knows nothing of MQTT or clusters.
+//! cluster can run in one thread, on [simulated machines](SimulatedMachine). The module knows nothing of MQTT or clusters.
 
 #![allow(clippy::disallowed_methods, reason = "this is the one place that calls the system")]
 
@@ -19,7 +19,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
-use files::Files;
+use files::DirectoryFiles;
 pub use hasher::FastHasher;
 use socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
 pub use task::{BlockingTask, spawn, spawn_blocking, spawn_in};
@@ -28,7 +28,7 @@ pub use task::{BlockingTask, spawn, spawn_blocking, spawn_in};
 pub type SimulatedFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
 /// A machine in a simulation. Its monotonic clock is that of a paused Tokio runtime.
-pub trait Simulated: Send + Sync {
+pub trait SimulatedMachine: Send + Sync {
     /// Returns when its process was started.
     fn started(&self) -> Instant;
 
@@ -36,7 +36,7 @@ pub trait Simulated: Send + Sync {
     fn wall_clock(&self) -> SystemTime;
 
     /// Returns its process's state of the cluster's time.
-    fn steady_clock(&self) -> &clock::SteadyClock;
+    fn steady_clock(&self) -> &clock::ClusterClockState;
 
     /// Returns how often it has lost its power.
     fn boots(&self) -> u64;
@@ -57,18 +57,18 @@ pub trait Simulated: Send + Sync {
     fn exchange_services(&self, own: &[mdns::MdnsService]) -> Vec<mdns::MdnsService>;
 
     /// Returns the files of its data directory.
-    fn files(&self) -> Box<dyn Files>;
+    fn files(&self) -> Box<dyn DirectoryFiles>;
 
     /// Resolves when its disk has done what it was asked to do so far.
     fn disk_done(&self) -> SimulatedFuture<()>;
 }
 
 thread_local! {
-    static SIMULATED: RefCell<Option<Arc<dyn Simulated>>> = const { RefCell::new(None) };
+    static SIMULATED: RefCell<Option<Arc<dyn SimulatedMachine>>> = const { RefCell::new(None) };
 }
 
 /// Calls `run` with this thread on a simulated machine.
-pub fn simulate<T>(machine: Arc<dyn Simulated>, run: impl FnOnce() -> T) -> T {
+pub fn simulate<T>(machine: Arc<dyn SimulatedMachine>, run: impl FnOnce() -> T) -> T {
     let outer = SIMULATED.replace(Some(machine));
     let result = run();
     SIMULATED.set(outer);
@@ -76,7 +76,7 @@ pub fn simulate<T>(machine: Arc<dyn Simulated>, run: impl FnOnce() -> T) -> T {
 }
 
 /// Returns the simulated machine that this thread is on, if it is on one.
-fn simulated() -> Option<Arc<dyn Simulated>> {
+fn simulated() -> Option<Arc<dyn SimulatedMachine>> {
     SIMULATED.try_with(|machine| machine.borrow().clone()).ok().flatten()
 }
 

@@ -8,7 +8,7 @@ use crate::topic::{Topic, TopicError};
 
 /// The forwarded part of a [`PropertySet`]. The expiry interval is not included, because only the rest of it is sent.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
-pub struct CarriedProperties<'a> {
+pub struct ForwardedProperties<'a> {
     payload_format_indicator: Option<bool>,
     content_type: Option<&'a str>,
     response_topic: Option<&'a str>,
@@ -18,10 +18,10 @@ pub struct CarriedProperties<'a> {
     user_properties: Vec<(&'a str, &'a str)>,
 }
 
-impl<'a> CarriedProperties<'a> {
+impl<'a> ForwardedProperties<'a> {
     /// Returns the forwarded properties of a publish, or `None` if it has none of them.
-    pub fn of(set: &PropertySet<'a>) -> Option<CarriedProperties<'a>> {
-        forwarded(set).then(|| CarriedProperties {
+    pub fn of(set: &PropertySet<'a>) -> Option<ForwardedProperties<'a>> {
+        forwarded(set).then(|| ForwardedProperties {
             payload_format_indicator: set.payload_format_indicator,
             content_type: set.content_type,
             response_topic: set.response_topic.map(Topic::as_str),
@@ -31,7 +31,7 @@ impl<'a> CarriedProperties<'a> {
     }
 
     /// Returns the properties for delivering the message. Fails if a peer has sent an invalid response topic.
-    pub fn read(carried: Option<CarriedProperties<'a>>) -> Result<Properties<'a>, TopicError> {
+    pub fn read(carried: Option<ForwardedProperties<'a>>) -> Result<Properties<'a>, TopicError> {
         let Some(carried) = carried else { return Ok(Properties::NONE) };
         Ok(Properties::from(PropertySet {
             payload_format_indicator: carried.payload_format_indicator,

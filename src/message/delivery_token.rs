@@ -8,15 +8,15 @@ use std::sync::{Arc, OnceLock};
 use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
-use super::{JobFailure, LeaseId, OnDisk};
+use super::{JobFailure, JobLeaseId, MessageDiskCopySlot};
 use crate::topic::SubscriptionFilter;
 
 /// A node that keeps copies of messages which it has sent to members of groups on other nodes. It is told what happens
 /// to them.
-pub trait TokenOrigin: Send + Sync {
+pub trait DeliveryTokenOrigin: Send + Sync {
     /// Handles what has become of a message, given the number of its copy. Called once for each copy, possibly under a
     /// client's lock.
-    fn report(&self, copy: u64, outcome: ShareOutcome);
+    fn report(&self, copy: u64, outcome: SharedDeliveryOutcome);
 
     /// Returns the incarnation of the origin.
     fn incarnation_id(&self) -> &IncarnationId;
@@ -24,7 +24,7 @@ pub trait TokenOrigin: Send + Sync {
 
 /// The outcome of a message for a shared subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ShareOutcome {
+pub enum SharedDeliveryOutcome {
     /// A member has the message, or it must not be delivered any more.
     Consumed,
     /// The member is gone. The origin chooses another one.
@@ -53,20 +53,20 @@ pub enum ShareOutcome {
 pub struct DeliveryToken {
     share: Arc<SubscriptionFilter>,
     copy: Option<OriginMessageRef>,
-    job: OnceLock<Box<StoredJob>>,
+    job: OnceLock<Box<StoredGroupBacklogEntry>>,
 }
 
 /// The entry that a message has in its group's stored backlog while it is in a session that is not stored.
 #[derive(Debug)]
-pub struct StoredJob {
+pub struct StoredGroupBacklogEntry {
     /// Its place in the backlog.
     pub place: u64,
     /// The number of the entry, which is removed when the token is dropped.
-    pub on_disk: OnDisk,
+    pub on_disk: MessageDiskCopySlot,
 }
 
 struct OriginMessageRef {
-    origin: Arc<dyn TokenOrigin>,
+    origin: Arc<dyn DeliveryTokenOrigin>,
     number: u64,
     state: AtomicU8,
 }
@@ -80,7 +80,7 @@ const REFUSED: u8 = 0x80;
 
 /// A token in the form that is sent to another node with its message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PortableToken {
+pub struct PortableDeliveryToken {
     /// The shared subscription.
     pub share: SubscriptionFilter,
     /// The origin and the number of its copy. `None` if the origin is the node that sends the token.
@@ -96,7 +96,7 @@ impl DeliveryToken {
     /// Creates a token for a message of which `origin` keeps a copy with this number.
     pub fn of_copy(
         share: Arc<SubscriptionFilter>,
-        origin: Arc<dyn TokenOrigin>,
+        origin: Arc<dyn DeliveryTokenOrigin>,
         number: u64,
     ) -> DeliveryToken {
         let copy = Some(OriginMessageRef { origin, number, state: AtomicU8::new(OPEN) });
@@ -106,8 +106,8 @@ impl DeliveryToken {
     /// Returns the stored entry of the token's message. `reserve` makes one if there is none.
     pub fn job(
         self: &mut Arc<Self>,
-        reserve: impl FnOnce(&Arc<SubscriptionFilter>) -> StoredJob,
-    ) -> &StoredJob {
+        reserve: impl FnOnce(&Arc<SubscriptionFilter>) -> StoredGroupBacklogEntry,
+    ) -> &StoredGroupBacklogEntry {
         // The messages of this node share one token.
         if self.copy.is_none() && self.job.get().is_none() {
             *self = Arc::new(DeliveryToken::local(self.share.clone()));
@@ -126,8 +126,8 @@ impl DeliveryToken {
     }
 
     /// Returns the form that is sent to another node.
-    pub fn portable(&self) -> PortableToken {
-        PortableToken {
+    pub fn portable(&self) -> PortableDeliveryToken {
+        PortableDeliveryToken {
             share: (*self.share).clone(),
             copy: self.copy.as_ref().map(|copy| (copy.origin.incarnation_id().clone(), copy.number)),
         }
@@ -154,19 +154,21 @@ impl DeliveryToken {
         }
     }
 
-    /// Returns whether the token stands for a [lease](LeaseId).
+    /// Returns whether the token stands for a [lease](JobLeaseId).
     pub fn is_lease(&self) -> bool {
-        self.copy.as_ref().is_some_and(|copy| LeaseId::of_copy(copy.number).is_some())
+        self.copy.as_ref().is_some_and(|copy| JobLeaseId::of_copy(copy.number).is_some())
     }
 }
 
 impl Drop for OriginMessageRef {
     fn drop(&mut self) {
         let outcome = match *self.state.get_mut() {
-            OPEN => ShareOutcome::Returned,
+            OPEN => SharedDeliveryOutcome::Returned,
             MOVED => return,
-            code @ REFUSED.. => ShareOutcome::Failed { failure: JobFailure::Refused(code), worker: 0 },
-            _ => ShareOutcome::Consumed,
+            code @ REFUSED.. => {
+                SharedDeliveryOutcome::Failed { failure: JobFailure::Refused(code), worker: 0 }
+            }
+            _ => SharedDeliveryOutcome::Consumed,
         };
         self.origin.report(self.number, outcome);
     }
@@ -189,7 +191,7 @@ pub(crate) mod tests {
     /// Another node, with the outcomes that it was told.
     pub struct OtherNode {
         incarnation_id: IncarnationId,
-        pub heard: Mutex<Vec<(u64, ShareOutcome)>>,
+        pub heard: Mutex<Vec<(u64, SharedDeliveryOutcome)>>,
     }
 
     impl OtherNode {
@@ -200,8 +202,8 @@ pub(crate) mod tests {
         }
     }
 
-    impl TokenOrigin for OtherNode {
-        fn report(&self, copy: u64, outcome: ShareOutcome) {
+    impl DeliveryTokenOrigin for OtherNode {
+        fn report(&self, copy: u64, outcome: SharedDeliveryOutcome) {
             self.heard.lock().push((copy, outcome));
         }
 
@@ -226,6 +228,9 @@ pub(crate) mod tests {
         drop(clone);
         drop(lost);
         DeliveryToken::local(share).consume();
-        assert_eq!(*origin.heard.lock(), [(1, ShareOutcome::Consumed), (2, ShareOutcome::Returned)]);
+        assert_eq!(
+            *origin.heard.lock(),
+            [(1, SharedDeliveryOutcome::Consumed), (2, SharedDeliveryOutcome::Returned)]
+        );
     }
 }

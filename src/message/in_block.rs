@@ -9,9 +9,9 @@ pub const BLOCK_MESSAGES_MAX: usize = 1 << (64 - BLOCK_NAME_BITS);
 
 /// The last block that has got the body, and its index there. The block may be gone. A clone has no place.
 #[derive(Debug, Default)]
-pub struct InBlock(AtomicU64);
+pub struct MessageBlockPosition(AtomicU64);
 
-impl InBlock {
+impl MessageBlockPosition {
     /// Notes the place.
     pub fn set(&self, block: u64, index: u32) {
         let place =
@@ -26,8 +26,8 @@ impl InBlock {
     }
 }
 
-impl Clone for InBlock {
-    fn clone(&self) -> InBlock {
-        InBlock::default()
+impl Clone for MessageBlockPosition {
+    fn clone(&self) -> MessageBlockPosition {
+        MessageBlockPosition::default()
     }
 }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 ///
 /// From the highest bit on, it has a mark, the origin's index of the queue, a serial number, and the round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct LeaseId(u64);
+pub struct JobLeaseId(u64);
 
 const MARK: u64 = 1 << 63;
 const QUEUE_SHIFT: u32 = 47;
@@ -36,20 +36,22 @@ impl JobFailure {
     pub const KEEP_ALIVE: JobFailure = JobFailure::Refused(1);
 }
 
-impl LeaseId {
+impl JobLeaseId {
     /// The highest round. Round 0 says that the origin has heard of none.
     pub const LAST_ROUND: u8 = (1 << ROUND_BITS) - 1;
 
     /// Creates a number. Those of one queue rise with `serial`.
-    pub fn new(queue: u16, serial: u64, round: u8) -> LeaseId {
+    pub fn new(queue: u16, serial: u64, round: u8) -> JobLeaseId {
         let serial = (serial << ROUND_BITS) & ((1 << QUEUE_SHIFT) - 1);
-        LeaseId(MARK | u64::from(queue) << QUEUE_SHIFT | serial | u64::from(round & LeaseId::LAST_ROUND))
+        JobLeaseId(
+            MARK | u64::from(queue) << QUEUE_SHIFT | serial | u64::from(round & JobLeaseId::LAST_ROUND),
+        )
     }
 
     /// Returns the lease that the number of a copy stands for, if it stands for one.
     #[inline]
-    pub fn of_copy(copy: u64) -> Option<LeaseId> {
-        (copy & MARK != 0).then_some(LeaseId(copy))
+    pub fn of_copy(copy: u64) -> Option<JobLeaseId> {
+        (copy & MARK != 0).then_some(JobLeaseId(copy))
     }
 
     /// Returns the number that travels.
@@ -62,8 +64,8 @@ impl LeaseId {
         (self.0 >> QUEUE_SHIFT) as u16
     }
 
-    /// Returns the round of [`ShareOutcome::Room`](super::ShareOutcome::Room) that the origin had heard of.
+    /// Returns the round of [`SharedDeliveryOutcome::Room`](super::SharedDeliveryOutcome::Room) that the origin had heard of.
     pub fn round(self) -> u8 {
-        self.0 as u8 & LeaseId::LAST_ROUND
+        self.0 as u8 & JobLeaseId::LAST_ROUND
     }
 }

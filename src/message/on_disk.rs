@@ -10,23 +10,26 @@ pub type DeletableMessages = Arc<Mutex<Vec<u64>>>;
 
 /// The number of the message's copy on disk, if there is one. A clone of the message has no copy.
 #[derive(Debug, Default)]
-pub struct OnDisk(OnceLock<Box<DiskCopy>>);
+pub struct MessageDiskCopySlot(OnceLock<Box<MessageDiskCopy>>);
 
 #[derive(Debug)]
-struct DiskCopy {
+struct MessageDiskCopy {
     number: u64,
     unneeded: DeletableMessages,
     /// The number of the last replica of the node's state that has the message.
     copied: AtomicU64,
 }
 
-impl OnDisk {
+impl MessageDiskCopySlot {
     /// Notes that the message is on disk with this number. When the message is dropped, the number is added to
     /// `unneeded`.
     pub fn set(&self, number: u64, unneeded: &DeletableMessages) {
         // Only one task writes to disk, so the number is not set yet.
-        let _ =
-            self.0.set(Box::new(DiskCopy { number, unneeded: unneeded.clone(), copied: AtomicU64::new(0) }));
+        let _ = self.0.set(Box::new(MessageDiskCopy {
+            number,
+            unneeded: unneeded.clone(),
+            copied: AtomicU64::new(0),
+        }));
     }
 
     /// Notes that the replica of the node's state with this number gets the message. Returns whether it had it already.
@@ -40,13 +43,13 @@ impl OnDisk {
     }
 }
 
-impl Clone for OnDisk {
-    fn clone(&self) -> OnDisk {
-        OnDisk::default()
+impl Clone for MessageDiskCopySlot {
+    fn clone(&self) -> MessageDiskCopySlot {
+        MessageDiskCopySlot::default()
     }
 }
 
-impl Drop for DiskCopy {
+impl Drop for MessageDiskCopy {
     fn drop(&mut self) {
         self.unneeded.lock().push(self.number);
     }

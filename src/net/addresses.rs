@@ -16,16 +16,16 @@ use crate::machine::clock;
 
 /// The addresses with connections.
 #[derive(Debug, Default)]
-pub(super) struct ConnectionsByAddress(Mutex<KnownAddresses>);
+pub(super) struct ConnectionsByAddress(Mutex<TrackedClientAddresses>);
 
 #[derive(Debug, Default)]
-struct KnownAddresses {
-    addresses: HashMap<IpNet, Address>,
+struct TrackedClientAddresses {
+    addresses: HashMap<IpNet, ClientAddressUsage>,
     swept_at: Option<Instant>,
 }
 
 #[derive(Debug)]
-struct Address {
+struct ClientAddressUsage {
     open: usize,
     connects: TokenBucket,
 }
@@ -68,7 +68,7 @@ impl ConnectionsByAddress {
         if known.addresses.len() >= MAX && !known.addresses.contains_key(&network) {
             return Ok(None);
         }
-        let new = || Address { open: 0, connects: TokenBucket::new(now) };
+        let new = || ClientAddressUsage { open: 0, connects: TokenBucket::new(now) };
         let address = known.addresses.entry(network).or_insert_with(new);
         if rate > 0 && !address.connects.wait(now).is_zero() {
             return Err("max_connect_rate_per_address");
@@ -84,7 +84,7 @@ impl ConnectionsByAddress {
     }
 }
 
-impl Address {
+impl ClientAddressUsage {
     fn is_idle(&self, now: Instant) -> bool {
         self.open == 0 && self.connects.is_unused(now)
     }

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::addresses::{AddressPermit, ConnectionsByAddress};
-use super::opening_error::OpeningError;
+use super::opening_error::TransportHandshakeError;
 use super::proxy::TrustedProxies;
 use super::token_bucket::TokenBucket;
 use crate::broker::Broker;
@@ -66,7 +66,7 @@ pub struct ConnectionPermit {
     pub(super) listener: Option<Arc<str>>,
     /// The port of the listener.
     pub(super) port: Option<u16>,
-    _used: Option<UsedPermit>,
+    _used: Option<ConnectionCountGuard>,
     _permit: Option<Box<OwnedSemaphorePermit>>,
     /// Set if the connections of its address are limited.
     _address: Option<Box<AddressPermit>>,
@@ -92,9 +92,9 @@ impl ConnectionPermit {
 
 /// One of the permits in use, on the node and on a listener.
 #[derive(Debug)]
-struct UsedPermit([Arc<AtomicUsize>; 2]);
+struct ConnectionCountGuard([Arc<AtomicUsize>; 2]);
 
-impl Drop for UsedPermit {
+impl Drop for ConnectionCountGuard {
     fn drop(&mut self) {
         for in_use in &self.0 {
             in_use.fetch_sub(1, Ordering::Relaxed);
@@ -129,7 +129,7 @@ impl ConnectionAdmission {
     /// overloaded, this is counted, and the permit is one on which the client can only be refused. Returns `None` if
     /// too many clients are being refused at the moment.
     pub(super) fn enter(&self, port: &ListenerPort) -> Option<ConnectionPermit> {
-        let used = UsedPermit([self.in_use.clone(), port.in_use.clone()]);
+        let used = ConnectionCountGuard([self.in_use.clone(), port.in_use.clone()]);
         let [on_node, on_listener] = used.0.each_ref().map(|in_use| in_use.fetch_add(1, Ordering::Relaxed));
         let has_room = on_node < self.broker.context.limits().max_connections.min(self.files)
             && on_listener < self.broker.context.limits_on(Some(&port.listener)).max_connections;
@@ -226,7 +226,7 @@ impl ConnectionAdmission {
     }
 
     /// Counts a failed handshake, and logs one in each second.
-    pub(super) fn handle_failure(&self, listener: &str, error: &OpeningError, now: Instant) {
+    pub(super) fn handle_failure(&self, listener: &str, error: &TransportHandshakeError, now: Instant) {
         self.broker.context.metrics.handshake_failures.with_label_values(&[listener, error.reason()]).inc();
         let Some(unreported) = self.reports.lock().admit(now) else { return };
         tracing::warn!(listener, %error, others_since_last = unreported, "a client's handshake failed: check its protocol and its certificates");

@@ -17,8 +17,8 @@ use zstd::stream::raw::{CParameter, DParameter, Decoder, Operation};
 use zstd::stream::write::Encoder;
 
 use super::transport::ClientTransport;
-use crate::broker::client::DirectWrite;
-use crate::pki::revocation::ShownCertificate;
+use crate::broker::client::DirectSocketWrite;
+use crate::pki::revocation::VerifiedClientCertificate;
 
 /// The first byte of a compressed stream. No CONNACK begins with it.
 pub const FIRST_BYTE: u8 = 0x28;
@@ -30,8 +30,8 @@ const STEP: usize = 16 << 10;
 /// The most bytes that may come without giving any.
 const BARREN_MAX: usize = 2 << WINDOW_BITS;
 
-/// A stream that passes bytes unchanged until [`Compressible::compress`] is called.
-pub struct Compressible<S> {
+/// A stream that passes bytes unchanged until [`CompressibleStream::compress`] is called.
+pub struct CompressibleStream<S> {
     stream: S,
     codec: Option<Box<CompressionCodec>>,
 }
@@ -39,11 +39,11 @@ pub struct Compressible<S> {
 struct CompressionCodec {
     /// Its buffer has the bytes that the stream has not taken yet.
     encoder: Encoder<'static, Vec<u8>>,
-    unpacker: Unpacker,
+    unpacker: StreamDecompressor,
 }
 
 /// The reading half. It is pure.
-struct Unpacker {
+struct StreamDecompressor {
     decoder: Decoder<'static>,
     input: Vec<u8>,
     /// Whether the last step has filled its buffer, so that the decoder may have more.
@@ -51,10 +51,10 @@ struct Unpacker {
     barren: usize,
 }
 
-impl<S> Compressible<S> {
+impl<S> CompressibleStream<S> {
     /// Wraps a stream.
-    pub fn new(stream: S) -> Compressible<S> {
-        Compressible { stream, codec: None }
+    pub fn new(stream: S) -> CompressibleStream<S> {
+        CompressibleStream { stream, codec: None }
     }
 
     /// Compresses both directions from now on. `received` has the compressed bytes that were read already.
@@ -67,16 +67,17 @@ impl<S> Compressible<S> {
         ]
         .into_iter()
         .try_for_each(|parameter| encoder.set_parameter(parameter))?;
-        self.codec = Some(Box::new(CompressionCodec { encoder, unpacker: Unpacker::new(received)? }));
+        self.codec =
+            Some(Box::new(CompressionCodec { encoder, unpacker: StreamDecompressor::new(received)? }));
         Ok(())
     }
 }
 
-impl Unpacker {
-    fn new(input: &[u8]) -> io::Result<Unpacker> {
+impl StreamDecompressor {
+    fn new(input: &[u8]) -> io::Result<StreamDecompressor> {
         let mut decoder = Decoder::new()?;
         decoder.set_parameter(DParameter::WindowLogMax(WINDOW_BITS))?;
-        Ok(Unpacker { decoder, input: input.to_vec(), was_full: false, barren: 0 })
+        Ok(StreamDecompressor { decoder, input: input.to_vec(), was_full: false, barren: 0 })
     }
 
     fn has_more(&self) -> bool {
@@ -170,8 +171,8 @@ impl CompressionCodec {
     }
 }
 
-impl<S: ClientTransport> ClientTransport for Compressible<S> {
-    fn direct(&self) -> Option<Arc<dyn DirectWrite>> {
+impl<S: ClientTransport> ClientTransport for CompressibleStream<S> {
+    fn direct(&self) -> Option<Arc<dyn DirectSocketWrite>> {
         self.stream.direct().filter(|_| self.codec.is_none())
     }
 
@@ -187,7 +188,7 @@ impl<S: ClientTransport> ClientTransport for Compressible<S> {
         self.stream.is_internal()
     }
 
-    fn certificate(&self) -> Option<&Arc<ShownCertificate>> {
+    fn certificate(&self) -> Option<&Arc<VerifiedClientCertificate>> {
         self.stream.certificate()
     }
 
@@ -196,14 +197,14 @@ impl<S: ClientTransport> ClientTransport for Compressible<S> {
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Compressible<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for CompressibleStream<S> {
     #[inline]
     fn poll_read(
         self: Pin<&mut Self>,
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let Compressible { stream, codec } = self.get_mut();
+        let CompressibleStream { stream, codec } = self.get_mut();
         match codec {
             None => Pin::new(stream).poll_read(cx, buffer),
             Some(codec) => codec.poll_read(Pin::new(stream), cx, buffer),
@@ -211,7 +212,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Compressible<S> {
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Compressible<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for CompressibleStream<S> {
     fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         self.poll_write_vectored(cx, &[IoSlice::new(bytes)])
     }
@@ -222,7 +223,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Compressible<S> {
         cx: &mut Context<'_>,
         slices: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        let Compressible { stream, codec } = self.get_mut();
+        let CompressibleStream { stream, codec } = self.get_mut();
         match codec {
             None => Pin::new(stream).poll_write_vectored(cx, slices),
             Some(codec) => codec.poll_write(Pin::new(stream), cx, slices),
@@ -231,7 +232,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Compressible<S> {
 
     #[inline]
     fn poll_flush(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        let Compressible { stream, codec } = self.get_mut();
+        let CompressibleStream { stream, codec } = self.get_mut();
         if let Some(codec) = codec {
             ready!(codec.poll_drain(Pin::new(&mut *stream), cx))?;
         }
@@ -239,7 +240,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Compressible<S> {
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        let Compressible { stream, codec } = self.get_mut();
+        let CompressibleStream { stream, codec } = self.get_mut();
         if let Some(codec) = codec {
             ready!(codec.poll_drain(Pin::new(&mut *stream), cx))?;
         }
@@ -250,7 +251,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Compressible<S> {
 /// Unpacks any bytes, as far as a connection would read them in a few turns.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let (Ok(mut unpacker), mut output) = (Unpacker::new(data), [0; STEP]) else { return };
+    let (Ok(mut unpacker), mut output) = (StreamDecompressor::new(data), [0; STEP]) else { return };
     (0..100).take_while(|_| unpacker.unpack(&mut output).is_ok_and(|count| count > 0)).for_each(drop);
 }
 
@@ -259,7 +260,7 @@ mod tests {
     use super::*;
 
     fn unpack(packed: &[u8]) -> io::Result<usize> {
-        Unpacker::new(packed)?.unpack(&mut [0; 100])
+        StreamDecompressor::new(packed)?.unpack(&mut [0; 100])
     }
 
     #[test]

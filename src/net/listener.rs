@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use super::admission::{ConnectionAdmission, ListenerPort};
 use super::opening;
-use super::protocol::ClientProtocol;
+use super::protocol::ListenerTransportProtocol;
 use crate::machine::clock;
 use crate::machine::socket::SocketListener;
 
 /// A bound address for clients.
 pub struct Listener {
     listener: SocketListener,
-    protocol: ClientProtocol,
+    protocol: ListenerTransportProtocol,
     port: ListenerPort,
 }
 
@@ -24,7 +24,11 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 impl Listener {
     /// Binds an IPv4 or IPv6 `address` for clients that use `protocol`. Port 0 is any free one. The broker's limits and
     /// access rules for the listener have its `name`.
-    pub fn bind(name: Arc<str>, address: SocketAddr, protocol: ClientProtocol) -> io::Result<Listener> {
+    pub fn bind(
+        name: Arc<str>,
+        address: SocketAddr,
+        protocol: ListenerTransportProtocol,
+    ) -> io::Result<Listener> {
         let listener = SocketListener::bind(address)?;
         let port = ListenerPort { listener: name, number: listener.address().port(), in_use: Arc::default() };
         Ok(Listener { listener, protocol, port })

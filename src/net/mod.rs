@@ -27,6 +27,6 @@ pub mod web_socket;
 
 pub use admission::ConnectionAdmission;
 pub use listener::Listener;
-pub use origins::{PageOrigin, PageOrigins};
-pub use protocol::ClientProtocol;
+pub use origins::{AllowedWebOrigins, PageOrigin};
+pub use protocol::ListenerTransportProtocol;
 pub use proxy::TrustedProxies;

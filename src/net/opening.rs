@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use super::admission::{ConnectionAdmission, ConnectionPermit};
 use super::connection::ConnectionTask;
-use super::opening_error::OpeningError;
-use super::protocol::ClientProtocol;
+use super::opening_error::TransportHandshakeError;
+use super::protocol::ListenerTransportProtocol;
 use super::transport::{ClientTransport, TcpTransport};
 use super::web_socket::WebSocket;
 use crate::machine::clock;
@@ -17,7 +17,7 @@ use crate::machine::socket::SocketStream;
 /// Serves an accepted connection on its own task.
 pub(super) fn serve(
     admission: &Arc<ConnectionAdmission>,
-    protocol: &ClientProtocol,
+    protocol: &ListenerTransportProtocol,
     stream: SocketStream,
     peer: SocketAddr,
     permit: ConnectionPermit,
@@ -37,21 +37,21 @@ pub(super) fn serve(
 /// Begins the protocol of the listener, after a proxy has named the client.
 fn begin_protocol(
     admission: &Arc<ConnectionAdmission>,
-    protocol: &ClientProtocol,
+    protocol: &ListenerTransportProtocol,
     tcp: TcpTransport,
     permit: ConnectionPermit,
 ) {
     let Some(permit) = admission.enter_from(tcp.peer_address(), permit, clock::now()) else { return };
     match protocol {
-        ClientProtocol::Mqtt => connect(admission, tcp, permit),
-        ClientProtocol::Mqtts(tls) => {
+        ListenerTransportProtocol::Mqtt => connect(admission, tcp, permit),
+        ListenerTransportProtocol::Mqtts(tls) => {
             let tls = tls.clone();
             open(admission, permit, async move { tls.accept(tcp).await }, connect);
         }
-        ClientProtocol::Ws(origins) => {
+        ListenerTransportProtocol::Ws(origins) => {
             open(admission, permit, WebSocket::accept(tcp, origins.clone()), connect);
         }
-        ClientProtocol::Wss(tls, origins) => {
+        ListenerTransportProtocol::Wss(tls, origins) => {
             let (tls, origins) = (tls.clone(), origins.clone());
             let handshake = async move { WebSocket::accept(tls.accept(tcp).await?, origins).await };
             open(admission, permit, handshake, connect);
@@ -63,7 +63,7 @@ fn begin_protocol(
 fn open<T: Send + 'static>(
     admission: &Arc<ConnectionAdmission>,
     permit: ConnectionPermit,
-    handshake: impl Future<Output = Result<T, OpeningError>> + Send + 'static,
+    handshake: impl Future<Output = Result<T, TransportHandshakeError>> + Send + 'static,
     then: impl FnOnce(&Arc<ConnectionAdmission>, T, ConnectionPermit) + Send + 'static,
 ) {
     let admission = admission.clone();
@@ -71,8 +71,8 @@ fn open<T: Send + 'static>(
     tokio::spawn(async move {
         let waiting = admission.handshakes.enter();
         let result = tokio::select! {
-            result = tokio::time::timeout(timeout, handshake) => result.unwrap_or(Err(OpeningError::Timeout)),
-            () = waiting.lost() => Err(OpeningError::CrowdedOut),
+            result = tokio::time::timeout(timeout, handshake) => result.unwrap_or(Err(TransportHandshakeError::Timeout)),
+            () = waiting.lost() => Err(TransportHandshakeError::CrowdedOut),
         };
         drop(waiting);
         match result {

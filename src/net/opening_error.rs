@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 /// The reason why an accepted connection did not become a stream of MQTT.
 #[derive(Debug, thiserror::Error)]
-pub enum OpeningError {
+pub enum TransportHandshakeError {
     /// The handshake took longer than `connect_timeout`.
     #[error("it took too long")]
     Timeout,
@@ -31,16 +31,16 @@ pub enum OpeningError {
     WebSocket(Box<tokio_tungstenite::tungstenite::Error>),
 }
 
-impl OpeningError {
+impl TransportHandshakeError {
     /// Returns the value of the counter's label.
     pub(super) fn reason(&self) -> &'static str {
         match self {
-            OpeningError::Timeout => "timeout",
-            OpeningError::CrowdedOut => "crowded_out",
-            OpeningError::Proxy(_) | OpeningError::NoProxyHeader(_) => "proxy_header",
-            OpeningError::UntrustedProxy(_) => "untrusted_proxy",
-            OpeningError::Tls(_) => "tls",
-            OpeningError::WebSocket(_) => "websocket",
+            TransportHandshakeError::Timeout => "timeout",
+            TransportHandshakeError::CrowdedOut => "crowded_out",
+            TransportHandshakeError::Proxy(_) | TransportHandshakeError::NoProxyHeader(_) => "proxy_header",
+            TransportHandshakeError::UntrustedProxy(_) => "untrusted_proxy",
+            TransportHandshakeError::Tls(_) => "tls",
+            TransportHandshakeError::WebSocket(_) => "websocket",
         }
     }
 }

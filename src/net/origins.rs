@@ -16,20 +16,20 @@ pub struct PageOrigin(String);
 /// The text is not a valid origin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not an origin, such as https://app.example.org: a scheme and a host, and a port if it needs one")]
-pub struct NoOrigin;
+pub struct InvalidWebOrigin;
 
 impl FromStr for PageOrigin {
-    type Err = NoOrigin;
+    type Err = InvalidWebOrigin;
 
-    fn from_str(text: &str) -> Result<PageOrigin, NoOrigin> {
+    fn from_str(text: &str) -> Result<PageOrigin, InvalidWebOrigin> {
         // Schemes and hosts are case-insensitive.
         let text = text.to_ascii_lowercase();
-        let (scheme, host) = text.split_once("://").ok_or(NoOrigin)?;
+        let (scheme, host) = text.split_once("://").ok_or(InvalidWebOrigin)?;
         let is_word = |word: &str, others: &str| {
             !word.is_empty() && word.chars().all(|it| it.is_ascii_alphanumeric() || others.contains(it))
         };
         if !is_word(scheme, "+-.") || !is_word(host, "-._:[]") {
-            return Err(NoOrigin);
+            return Err(InvalidWebOrigin);
         }
         let own_port = match scheme {
             "http" => ":80",
@@ -49,12 +49,12 @@ impl fmt::Display for PageOrigin {
 
 /// The origins whose pages may connect. If there are none, all pages may.
 #[derive(Clone, Debug, Default)]
-pub struct PageOrigins(Arc<[PageOrigin]>);
+pub struct AllowedWebOrigins(Arc<[PageOrigin]>);
 
-impl PageOrigins {
+impl AllowedWebOrigins {
     /// Creates the list of allowed origins.
-    pub fn new(origins: Vec<PageOrigin>) -> PageOrigins {
-        PageOrigins(origins.into())
+    pub fn new(origins: Vec<PageOrigin>) -> AllowedWebOrigins {
+        AllowedWebOrigins(origins.into())
     }
 
     /// Returns whether a request may be accepted. A request without an origin does not come from a page, and is
@@ -98,7 +98,7 @@ mod tests {
 
     #[test]
     fn a_page_may_connect_if_its_origin_is_allowed() {
-        let known = PageOrigins::new(vec!["https://app.example.org".parse().unwrap()]);
+        let known = AllowedWebOrigins::new(vec!["https://app.example.org".parse().unwrap()]);
         for (given, admitted) in [
             (&[][..], true),
             (&["https://app.example.org"], true),
@@ -114,7 +114,7 @@ mod tests {
                 headers.append(ORIGIN, HeaderValue::from_static(origin));
             }
             assert_eq!(known.admit(&headers), admitted, "{given:?}");
-            assert!(PageOrigins::default().admit(&headers), "{given:?}");
+            assert!(AllowedWebOrigins::default().admit(&headers), "{given:?}");
         }
     }
 }

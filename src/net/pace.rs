@@ -13,16 +13,16 @@ use crate::codec;
 use crate::machine::clock;
 
 /// The limits of one connection. A connection without limits has none.
-pub(super) struct ConnectionPace {
-    messages: Limit,
-    bytes: Limit,
+pub(super) struct ConnectionRateLimits {
+    messages: NamedRateLimit,
+    bytes: NamedRateLimit,
     /// Set while the client is not read from.
     timer: Option<Pin<Box<Sleep>>>,
     /// Whether there was such a pause before.
     has_paused: bool,
 }
 
-struct Limit {
+struct NamedRateLimit {
     /// The name of the setting.
     name: &'static str,
     /// The greatest amount in a second; 0 if any amount is allowed.
@@ -34,13 +34,13 @@ struct Limit {
 /// packet.
 const PAUSE_MIN: Duration = Duration::from_millis(10);
 
-impl ConnectionPace {
+impl ConnectionRateLimits {
     /// Returns the pace for a new connection, or `None` if it may send as fast as it can.
-    pub fn of(limits: &RateLimits, now: Instant) -> Option<Box<ConnectionPace>> {
-        let limit = |name, rate| Limit { name, rate, used: TokenBucket::new(now) };
+    pub fn of(limits: &RateLimits, now: Instant) -> Option<Box<ConnectionRateLimits>> {
+        let limit = |name, rate| NamedRateLimit { name, rate, used: TokenBucket::new(now) };
         let (messages, bytes) = (limits.max_message_rate, limits.max_byte_rate);
         (messages > 0 || bytes > 0).then(|| {
-            Box::new(ConnectionPace {
+            Box::new(ConnectionRateLimits {
                 messages: limit("max_message_rate", messages),
                 bytes: limit("max_byte_rate", bytes),
                 timer: None,

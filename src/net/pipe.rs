@@ -19,20 +19,20 @@ const CAPACITY: usize = 64 << 10;
 /// against no limit.
 pub fn connect(broker: &Arc<Broker>) -> DuplexStream {
     let (ours, theirs) = tokio::io::duplex(CAPACITY);
-    tokio::spawn(ConnectionTask::new(broker.clone(), Pipe(theirs), ConnectionPermit::INTERNAL));
+    tokio::spawn(ConnectionTask::new(broker.clone(), InProcessTransport(theirs), ConnectionPermit::INTERNAL));
     ours
 }
 
 /// The broker's end of the connection.
-struct Pipe(DuplexStream);
+struct InProcessTransport(DuplexStream);
 
-impl ClientTransport for Pipe {
+impl ClientTransport for InProcessTransport {
     fn is_internal(&self) -> bool {
         true
     }
 }
 
-impl AsyncRead for Pipe {
+impl AsyncRead for InProcessTransport {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -42,7 +42,7 @@ impl AsyncRead for Pipe {
     }
 }
 
-impl AsyncWrite for Pipe {
+impl AsyncWrite for InProcessTransport {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.0).poll_write(cx, bytes)
     }

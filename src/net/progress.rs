@@ -9,11 +9,11 @@ const MIN_RATE: u128 = 512;
 
 /// The progress of the packet that is arriving.
 #[derive(Debug, Default)]
-pub(super) struct PacketProgress {
+pub(super) struct IncomingPacketProgress {
     since: Option<Instant>,
 }
 
-impl PacketProgress {
+impl IncomingPacketProgress {
     /// Notes how many bytes of the packet have arrived. Returns whether that is a sign of life.
     pub fn handle_bytes(&mut self, received: usize, now: Instant) -> bool {
         let since = *self.since.get_or_insert(now);
@@ -29,7 +29,7 @@ mod tests {
 
     /// Returns for how many seconds a client with this Keep Alive can send at this rate before it counts as silent.
     fn lasts(keep_alive_secs: u64, rate: usize) -> u64 {
-        let (mut progress, begin) = (PacketProgress::default(), Instant::now());
+        let (mut progress, begin) = (IncomingPacketProgress::default(), Instant::now());
         let mut alive = 0;
         (1..10_000)
             .find(|&secs| {

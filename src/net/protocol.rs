@@ -2,18 +2,18 @@
 
 use std::sync::Arc;
 
-use super::origins::PageOrigins;
-use super::tls::Tls;
+use super::origins::AllowedWebOrigins;
+use super::tls::ReloadableTlsConfig;
 
 /// The protocol of a listener's clients.
 #[derive(Clone)]
-pub enum ClientProtocol {
+pub enum ListenerTransportProtocol {
     /// MQTT over plain TCP.
     Mqtt,
     /// MQTT over TLS.
-    Mqtts(Arc<Tls>),
+    Mqtts(Arc<ReloadableTlsConfig>),
     /// MQTT over WebSocket, for pages of these origins and for clients that are not browsers.
-    Ws(PageOrigins),
+    Ws(AllowedWebOrigins),
     /// MQTT over WebSocket over TLS.
-    Wss(Arc<Tls>, PageOrigins),
+    Wss(Arc<ReloadableTlsConfig>, AllowedWebOrigins),
 }

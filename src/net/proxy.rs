@@ -15,7 +15,7 @@ use ipnet::IpNet;
 use proxy_header::{ParseConfig, ProxyHeader};
 use tokio::io::AsyncReadExt;
 
-use super::opening_error::OpeningError;
+use super::opening_error::TransportHandshakeError;
 use super::transport::TcpTransport;
 use crate::machine::socket::SocketStream;
 
@@ -53,22 +53,22 @@ impl TrustedProxies {
         &self,
         mut stream: SocketStream,
         peer: SocketAddr,
-    ) -> Result<Option<TcpTransport>, OpeningError> {
+    ) -> Result<Option<TcpTransport>, TransportHandshakeError> {
         if !self.trusts(peer.ip()) {
-            return match begins_as_header(&mut stream).await.map_err(OpeningError::Proxy)? {
-                true => Err(OpeningError::UntrustedProxy(peer.ip())),
+            return match begins_as_header(&mut stream).await.map_err(TransportHandshakeError::Proxy)? {
+                true => Err(TransportHandshakeError::UntrustedProxy(peer.ip())),
                 false => Ok(Some(TcpTransport::new(stream, peer))),
             };
         }
         let mut header = [0; HEADER_MAX];
         let mut read = 0;
         loop {
-            let more = stream.peek(&mut header[read..]).await.map_err(OpeningError::Proxy)?;
+            let more = stream.peek(&mut header[read..]).await.map_err(TransportHandshakeError::Proxy)?;
             if more == 0 {
                 return if read == 0 {
                     Ok(None)
                 } else {
-                    Err(OpeningError::Proxy(io::ErrorKind::UnexpectedEof.into()))
+                    Err(TransportHandshakeError::Proxy(io::ErrorKind::UnexpectedEof.into()))
                 };
             }
             let (length, client) = match parse(&header[..read + more]) {
@@ -76,10 +76,10 @@ impl TrustedProxies {
                 // Everything that has arrived belongs to the header.
                 ParsedProxyHeader::Incomplete if read + more < HEADER_MAX => (read + more, None),
                 ParsedProxyHeader::Incomplete | ParsedProxyHeader::Other => {
-                    return Err(OpeningError::NoProxyHeader(peer.ip()));
+                    return Err(TransportHandshakeError::NoProxyHeader(peer.ip()));
                 }
             };
-            stream.read_exact(&mut header[read..length]).await.map_err(OpeningError::Proxy)?;
+            stream.read_exact(&mut header[read..length]).await.map_err(TransportHandshakeError::Proxy)?;
             read = length;
             if let Some(client) = client {
                 return Ok(Some(TcpTransport::new(stream, client.unwrap_or(peer))));

@@ -18,11 +18,11 @@ use tokio_rustls::rustls::server::{VerifierBuilderError, WebPkiClientVerifier};
 use tokio_rustls::rustls::{DEFAULT_VERSIONS, ServerConfig, SupportedProtocolVersion, version};
 use tokio_rustls::{TlsAcceptor, server};
 
-use super::opening_error::OpeningError;
+use super::opening_error::TransportHandshakeError;
 use super::transport::{ClientTransport, TcpTransport};
 use crate::machine::clock;
-use crate::pki::revocation::{RevokedCertificates, ShownCertificate};
-use crate::pki::{FileError, certificate, completed, files, has_issuer, tls_cryptography};
+use crate::pki::revocation::{RevokedCertificates, VerifiedClientCertificate};
+use crate::pki::{PkiFileError, certificate, completed, files, has_issuer, tls_cryptography};
 
 static ONLY_NEWEST: [&SupportedProtocolVersion; 1] = [&version::TLS13];
 
@@ -81,10 +81,10 @@ pub enum ClientCertificates {
 
 /// The reason why the files cannot be used for a TLS listener. The operator must correct all of these.
 #[derive(Debug, thiserror::Error)]
-pub enum TlsError {
+pub enum ListenerTlsFileError {
     /// A file cannot be used.
     #[error(transparent)]
-    File(#[from] FileError),
+    File(#[from] PkiFileError),
     /// The certificate and the key do not belong together, or are of an unsupported kind.
     #[error("the certificate {} and the key {} cannot be used: {error}; give the key that belongs to the certificate with --tls-key-file", certificate.display(), key.display())]
     Pair {
@@ -98,7 +98,7 @@ pub enum TlsError {
 }
 
 /// The configuration of handshakes, from the last time the files were read.
-pub struct Tls(RwLock<TlsConfig>);
+pub struct ReloadableTlsConfig(RwLock<TlsConfig>);
 
 /// Files, and what was read from them.
 #[derive(Clone)]
@@ -110,32 +110,32 @@ pub(crate) struct TlsConfig {
     expires: Option<SystemTime>,
 }
 
-impl Tls {
+impl ReloadableTlsConfig {
     /// Reads the files.
-    pub fn load(files: TlsFiles) -> Result<Tls, TlsError> {
-        Ok(Tls::new(TlsConfig::read(files)?))
+    pub fn load(files: TlsFiles) -> Result<ReloadableTlsConfig, ListenerTlsFileError> {
+        Ok(ReloadableTlsConfig::new(TlsConfig::read(files)?))
     }
 
     /// Uses files that were read.
-    pub(crate) fn new(read: TlsConfig) -> Tls {
-        Tls(RwLock::new(read))
+    pub(crate) fn new(read: TlsConfig) -> ReloadableTlsConfig {
+        ReloadableTlsConfig(RwLock::new(read))
     }
 
     /// Reads the files again. Later connections use their contents. After an error nothing has changed.
-    pub fn reload(&self) -> Result<(), TlsError> {
+    pub fn reload(&self) -> Result<(), ListenerTlsFileError> {
         self.replace(self.read_again()?);
         Ok(())
     }
 
-    /// Reads the files again for [`Tls::replace`].
-    pub(crate) fn read_again(&self) -> Result<TlsConfig, TlsError> {
+    /// Reads the files again for [`ReloadableTlsConfig::replace`].
+    pub(crate) fn read_again(&self) -> Result<TlsConfig, ListenerTlsFileError> {
         let files = self.0.read().files.clone();
         let next = TlsConfig::read(files)?;
         self.check_renewal(&next).map(|()| next)
     }
 
     /// Checks that a configuration may replace the present one.
-    pub(crate) fn check_renewal(&self, next: &TlsConfig) -> Result<(), TlsError> {
+    pub(crate) fn check_renewal(&self, next: &TlsConfig) -> Result<(), ListenerTlsFileError> {
         Ok(files::check_renewal(&next.files.certificate, self.0.read().expires, next.expires)?)
     }
 
@@ -155,17 +155,17 @@ impl Tls {
     }
 
     /// Runs the handshake with a client.
-    pub(super) async fn accept(&self, stream: TcpTransport) -> Result<TlsStream, OpeningError> {
-        let stream = self.acceptor().accept(stream).await.map_err(OpeningError::Tls)?;
+    pub(super) async fn accept(&self, stream: TcpTransport) -> Result<TlsStream, TransportHandshakeError> {
+        let stream = self.acceptor().accept(stream).await.map_err(TransportHandshakeError::Tls)?;
         let shown = stream.get_ref().1.peer_certificates();
-        let certificate = shown.map(|chain| Arc::new(ShownCertificate::of(chain)));
+        let certificate = shown.map(|chain| Arc::new(VerifiedClientCertificate::of(chain)));
         Ok(TlsStream { stream, certificate })
     }
 }
 
 impl TlsConfig {
-    /// Reads these files for [`Tls::replace`].
-    pub(crate) fn read(files: TlsFiles) -> Result<TlsConfig, TlsError> {
+    /// Reads these files for [`ReloadableTlsConfig::replace`].
+    pub(crate) fn read(files: TlsFiles) -> Result<TlsConfig, ListenerTlsFileError> {
         files.read()
     }
 
@@ -177,7 +177,7 @@ impl TlsConfig {
 
 impl TlsFiles {
     /// Reads the files into a configuration.
-    fn read(&self) -> Result<TlsConfig, TlsError> {
+    fn read(&self) -> Result<TlsConfig, ListenerTlsFileError> {
         let mut chain = files::chain(&self.certificate, "--tls-certificate-file")?;
         if let Some(path) = &self.chain {
             let (pool, flag) = (files::certificates(path, "--tls-chain-file")?, "--tls-chain-file");
@@ -185,7 +185,7 @@ impl TlsFiles {
             if chain.len() == 1 && !has_issuer(&pool, &chain[0]) {
                 let reason =
                     format!("none of them has issued the certificate in {}", self.certificate.display());
-                return Err(FileError::Authorities { path: path.clone(), reason, flag }.into());
+                return Err(PkiFileError::Authorities { path: path.clone(), reason, flag }.into());
             }
             chain = completed(chain, pool);
         }
@@ -195,8 +195,11 @@ impl TlsFiles {
         let expires = certificate::expiry(&chain[0]).map(|it| it.at);
         let key = files::private_key(&self.key, "--tls-key-file")?;
         let provider = tls_cryptography();
-        let pair =
-            |error| TlsError::Pair { certificate: self.certificate.clone(), key: self.key.clone(), error };
+        let pair = |error| ListenerTlsFileError::Pair {
+            certificate: self.certificate.clone(),
+            key: self.key.clone(),
+            error,
+        };
         let (verifier, revoked) = self.client_verifier()?;
         let mut config = ServerConfig::builder_with_provider(provider)
             .with_protocol_versions(if self.min_version == TlsVersion::V13 {
@@ -214,7 +217,9 @@ impl TlsFiles {
     }
 
     /// Returns the check of client certificates, with those that are revoked.
-    fn client_verifier(&self) -> Result<(Arc<dyn ClientCertVerifier>, RevokedCertificates), TlsError> {
+    fn client_verifier(
+        &self,
+    ) -> Result<(Arc<dyn ClientCertVerifier>, RevokedCertificates), ListenerTlsFileError> {
         let Some(path) = &self.client_ca else {
             return Ok((WebPkiClientVerifier::no_client_auth(), RevokedCertificates::default()));
         };
@@ -237,9 +242,9 @@ impl TlsFiles {
         let built = verifier.build().map_err(|error| match (&self.client_crl, error) {
             (Some(path), error @ VerifierBuilderError::InvalidCrl(_)) => {
                 let (path, flag) = (path.clone(), "--tls-client-crl-file");
-                FileError::Lists { path, reason: error.to_string(), flag }
+                PkiFileError::Lists { path, reason: error.to_string(), flag }
             }
-            (_, error) => FileError::Authorities { path: path.clone(), reason: error.to_string(), flag },
+            (_, error) => PkiFileError::Authorities { path: path.clone(), reason: error.to_string(), flag },
         });
         Ok((built?, revoked))
     }
@@ -270,7 +275,7 @@ impl fmt::Display for ClientCertificates {
 /// 64 KiB, until [`AsyncWrite::poll_flush`].
 pub struct TlsStream {
     stream: server::TlsStream<TcpTransport>,
-    certificate: Option<Arc<ShownCertificate>>,
+    certificate: Option<Arc<VerifiedClientCertificate>>,
 }
 
 impl ClientTransport for TlsStream {
@@ -286,7 +291,7 @@ impl ClientTransport for TlsStream {
         self.stream.get_ref().0.peer()
     }
 
-    fn certificate(&self) -> Option<&Arc<ShownCertificate>> {
+    fn certificate(&self) -> Option<&Arc<VerifiedClientCertificate>> {
         self.certificate.as_ref()
     }
 }

@@ -9,14 +9,14 @@ use std::task::{Context, Poll};
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use crate::broker::client::DirectWrite;
+use crate::broker::client::DirectSocketWrite;
 use crate::machine::socket::{SocketReader, SocketStream, SocketWriter};
-use crate::pki::revocation::ShownCertificate;
+use crate::pki::revocation::VerifiedClientCertificate;
 
 /// A stream that carries MQTT.
 pub trait ClientTransport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
     /// Returns a writer for other tasks, if the transport has one. Otherwise only the connection's own task writes.
-    fn direct(&self) -> Option<Arc<dyn DirectWrite>> {
+    fn direct(&self) -> Option<Arc<dyn DirectSocketWrite>> {
         None
     }
 
@@ -37,7 +37,7 @@ pub trait ClientTransport: AsyncRead + AsyncWrite + Unpin + Send + 'static {
     }
 
     /// Returns the client's verified certificate, if it has shown one.
-    fn certificate(&self) -> Option<&Arc<ShownCertificate>> {
+    fn certificate(&self) -> Option<&Arc<VerifiedClientCertificate>> {
         None
     }
 
@@ -69,7 +69,7 @@ impl ClientTransport for TcpTransport {
         self.write.control().tune_for_wan_link();
     }
 
-    fn direct(&self) -> Option<Arc<dyn DirectWrite>> {
+    fn direct(&self) -> Option<Arc<dyn DirectSocketWrite>> {
         Some(self.write.clone())
     }
 
@@ -82,7 +82,7 @@ impl ClientTransport for TcpTransport {
     }
 }
 
-impl DirectWrite for SocketWriter {
+impl DirectSocketWrite for SocketWriter {
     fn try_write_vectored(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
         self.try_write(slices)
     }

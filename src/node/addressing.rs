@@ -4,17 +4,17 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use rumormq_gossip::NodeName;
 
-use crate::cluster::addresses::{Addressing, MDNS_SEED, listening_at};
-use crate::cluster::link::Addresses;
+use crate::cluster::addresses::{MDNS_SEED, OwnAddressSettings, listening_at};
+use crate::cluster::link::AdvertisedAddresses;
 use crate::config::{Config, ConfigError, advertised};
 use crate::machine::socket;
 
 /// The addresses of a node at its start.
 pub(super) struct OwnAddresses {
-    pub advertise: Addresses,
+    pub advertise: AdvertisedAddresses,
     /// The advertised address for other nodes, resolved.
     pub socket: SocketAddr,
-    pub addressing: Addressing,
+    pub addressing: OwnAddressSettings,
 }
 
 impl OwnAddresses {
@@ -37,7 +37,8 @@ impl OwnAddresses {
             true => Some(first_address(bound[at]).to_string()),
             false => advertised(explicit[at].as_ref(), name, bound[at]).map(|it| it.to_string()),
         });
-        let advertise = Addresses { cluster: cluster.unwrap_or_else(|| bound[0].to_string()), mqtt, http };
+        let advertise =
+            AdvertisedAddresses { cluster: cluster.unwrap_or_else(|| bound[0].to_string()), mqtt, http };
         let socket =
             resolve(&advertise.cluster, bound[0]).await.ok_or_else(|| ConfigError::NothingToAdvertise {
                 listener: "cluster",
@@ -45,7 +46,7 @@ impl OwnAddresses {
                 host: name.host().to_owned(),
             })?;
         let discovers = config.finds_members || config.join.iter().any(|seed| seed.to_string() == MDNS_SEED);
-        let addressing = Addressing {
+        let addressing = OwnAddressSettings {
             bound: bound[0],
             announces: is_open(0) && (is_label || discovers || !socket.ip().is_loopback()),
             advertises_first: [0, 1, 2].map(|at| is_label && is_open(at)),

@@ -10,13 +10,13 @@ use crate::backlog::LossReport;
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::Cluster;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::sink::Sinks;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// Returns the budgets, the losses and the `limit` largest backlogs. Unless that is 0, it reads each session briefly.
 pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usize) -> BacklogsView {
-    let (blocks, clocks, mut backlogs) = (&broker.context.blocks, Clocks::read(), Vec::new());
+    let (blocks, clocks, mut backlogs) = (&broker.context.blocks, InstantWallConverter::read(), Vec::new());
     let mut add = |kind, receiver: &str, connected, BacklogSize { messages, bytes, oldest }| {
         if messages > 0 {
             let (messages, bytes, oldest_ms) = (messages as u64, bytes as u64, oldest.as_millis() as u64);

@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::clients::ClientPages;
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RestoredView, RetainedBackup, SessionBackup};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, next_page};
-use crate::broker::{BackupKey, Broker, NotRestored, RestoredMessages, SessionsBackup};
+use crate::broker::{BackupKeyKind, Broker, RestoreSkipReason, RestoredMessages, SessionsBackup};
 use crate::cluster::Cluster;
 use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
@@ -158,8 +158,8 @@ fn restore_counting(
     restored: &mut RestoredView,
 ) -> Result<(), Box<dyn Error>> {
     for AccessBackup { key, value } in &page.access {
-        let kind = BackupKey::of(key, value);
-        if kind == BackupKey::User {
+        let kind = BackupKeyKind::of(key, value);
+        if kind == BackupKeyKind::User {
             broker.permissions.require_passwords()?;
         }
         match broker.tables.import(key, value)? {
@@ -182,7 +182,7 @@ fn restore_counting(
         }
         match broker.imports.restore_backup(client, &session.0, &messages) {
             Ok(()) => restored.sessions += 1,
-            Err(NotRestored::Exists) => restored.sessions_kept += 1,
+            Err(RestoreSkipReason::Exists) => restored.sessions_kept += 1,
             Err(error) => return Err(error.into()),
         }
     }

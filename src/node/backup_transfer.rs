@@ -20,7 +20,7 @@ use tokio::task::AbortHandle;
 use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{Guard, MemberPageError, MemberPageRequest};
 use crate::cluster::Cluster;
-use crate::cluster::requests::{InterNodeRequest, RequestFormat, Unanswered};
+use crate::cluster::requests::{InterNodeRequest, NoResponseReason, RequestFormat};
 use crate::machine::{clock, spawn};
 use crate::text_file::TextFileKind;
 
@@ -38,7 +38,7 @@ const RETRY: Duration = Duration::from_millis(100);
 
 /// A question for a piece of a page.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct PieceQuestion {
+pub(super) struct BackupPieceRequest {
     transfer: u64,
     list: BackupList,
     after: Option<String>,
@@ -49,14 +49,14 @@ pub(super) struct PieceQuestion {
     bytes: usize,
 }
 
-impl InterNodeRequest for PieceQuestion {
-    type Response = PieceAnswer;
+impl InterNodeRequest for BackupPieceRequest {
+    type Response = BackupPieceResponse;
     const FORMAT: RequestFormat = RequestFormat::Fields("transfer");
     const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
 }
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
-pub(super) enum PieceAnswer {
+pub(super) enum BackupPieceResponse {
     /// The length of the page, and its bytes from the offset on.
     Piece(usize, #[serde(with = "serde_bytes")] Vec<u8>),
     /// The member is making the page, or has no room for it yet.
@@ -68,35 +68,35 @@ pub(super) enum PieceAnswer {
 }
 
 /// The pages that other nodes are fetching from this one.
-pub(super) struct OfferedPages {
+pub(super) struct OfferedBackupPages {
     guard: Guard,
     /// The pages by their transfers. A page that is being made is `None`.
-    pages: Arc<Mutex<BTreeMap<u64, Option<OfferedPage>>>>,
+    pages: Arc<Mutex<BTreeMap<u64, Option<OfferedBackupPage>>>>,
 }
 
-struct OfferedPage {
+struct OfferedBackupPage {
     json: Vec<u8>,
     expiry: AbortHandle,
 }
 
-impl OfferedPages {
-    pub fn new(guard: Guard) -> OfferedPages {
-        OfferedPages { guard, pages: Arc::default() }
+impl OfferedBackupPages {
+    pub fn new(guard: Guard) -> OfferedBackupPages {
+        OfferedBackupPages { guard, pages: Arc::default() }
     }
 
     /// Answers a question of another node. It blocks while `make` makes the page.
     pub fn piece(
         &self,
-        PieceQuestion { transfer, list, after, token, is_of_operator, offset, bytes }: PieceQuestion,
+        BackupPieceRequest { transfer, list, after, token, is_of_operator, offset, bytes }: BackupPieceRequest,
         make: impl FnOnce(BackupList, Option<String>) -> BackupPage,
-    ) -> PieceAnswer {
+    ) -> BackupPieceResponse {
         if !is_of_operator && let Some(reason) = self.guard.refusal_of_token(token.as_deref()) {
-            return PieceAnswer::Refused(reason);
+            return BackupPieceResponse::Refused(reason);
         }
         let mut pages = self.pages.lock();
         if offset == 0 && !pages.contains_key(&transfer) {
             if pages.len() >= PAGES_MAX {
-                return PieceAnswer::Wait;
+                return BackupPieceResponse::Wait;
             }
             pages.insert(transfer, None);
             drop(pages);
@@ -107,20 +107,20 @@ impl OfferedPages {
                 expiring.lock().remove(&transfer);
             });
             pages = self.pages.lock();
-            pages.insert(transfer, Some(OfferedPage { json, expiry: expiry.abort_handle() }));
+            pages.insert(transfer, Some(OfferedBackupPage { json, expiry: expiry.abort_handle() }));
         }
         match pages.get(&transfer) {
-            Some(Some(OfferedPage { json, .. })) if offset < json.len() => {
+            Some(Some(OfferedBackupPage { json, .. })) if offset < json.len() => {
                 let end = json.len().min(offset + bytes.min(PIECE_MAX));
-                PieceAnswer::Piece(json.len(), json[offset..end].to_vec())
+                BackupPieceResponse::Piece(json.len(), json[offset..end].to_vec())
             }
-            Some(Some(OfferedPage { expiry, .. })) => {
+            Some(Some(OfferedBackupPage { expiry, .. })) => {
                 expiry.abort();
                 pages.remove(&transfer);
-                PieceAnswer::Gone
+                BackupPieceResponse::Gone
             }
-            Some(None) => PieceAnswer::Wait,
-            None => PieceAnswer::Gone,
+            Some(None) => BackupPieceResponse::Wait,
+            None => BackupPieceResponse::Gone,
         }
     }
 }
@@ -131,18 +131,20 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
     let unavailable = |why: &str| MemberPageError::Unavailable(why.to_owned());
     let transfer = getrandom::u64().map_err(|error| unavailable(&error.to_string()))?;
     let mut question =
-        PieceQuestion { transfer, list, after, token, is_of_operator, offset: 0, bytes: PIECE_MIN };
+        BackupPieceRequest { transfer, list, after, token, is_of_operator, offset: 0, bytes: PIECE_MIN };
     let (mut page, began) = (Vec::new(), clock::now());
     while clock::since(began) < TRANSFER_MAX {
         let asked = clock::now();
         let answer = match cluster.requests.ask_one(&question, &member).await {
             Some(Ok(answer)) => answer,
-            Some(Err(Unanswered::Late | Unanswered::Busy | Unanswered::NoWay)) => PieceAnswer::Wait,
+            Some(Err(NoResponseReason::Late | NoResponseReason::Busy | NoResponseReason::NoWay)) => {
+                BackupPieceResponse::Wait
+            }
             Some(Err(dead)) => return Err(unavailable(&dead.to_string())),
             None => return Err(unavailable("it is no running member of this cluster")),
         };
         match answer {
-            PieceAnswer::Piece(length, piece) if length <= TextFileKind::BACKUP_PAGE.max_len() => {
+            BackupPieceResponse::Piece(length, piece) if length <= TextFileKind::BACKUP_PAGE.max_len() => {
                 page.extend(piece);
                 question.offset = page.len();
                 if page.len() >= length {
@@ -153,13 +155,15 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
                     question.bytes = PIECE_MAX.min(2 * question.bytes);
                 }
             }
-            PieceAnswer::Piece(..) => return Err(unavailable("its page is larger than a backup allows")),
-            PieceAnswer::Wait => {
+            BackupPieceResponse::Piece(..) => {
+                return Err(unavailable("its page is larger than a backup allows"));
+            }
+            BackupPieceResponse::Wait => {
                 question.bytes = PIECE_MIN.max(question.bytes / 4);
                 tokio::time::sleep(RETRY).await;
             }
-            PieceAnswer::Refused(reason) => return Err(MemberPageError::Refused(reason)),
-            PieceAnswer::Gone => return Err(unavailable("it has restarted meanwhile")),
+            BackupPieceResponse::Refused(reason) => return Err(MemberPageError::Refused(reason)),
+            BackupPieceResponse::Gone => return Err(unavailable("it has restarted meanwhile")),
         }
     }
     Err(unavailable(&format!("its page has not arrived within {} s", TRANSFER_MAX.as_secs())))
@@ -170,26 +174,26 @@ mod tests {
     use super::*;
 
     /// Asks for 4 bytes of a page that is `{"next":"a"}`, if it has to be made.
-    fn ask(pages: &OfferedPages, transfer: u64, offset: usize) -> PieceAnswer {
+    fn ask(pages: &OfferedBackupPages, transfer: u64, offset: usize) -> BackupPieceResponse {
         let (list, after, token) = Default::default();
         pages.piece(
-            PieceQuestion { transfer, list, after, token, is_of_operator: false, offset, bytes: 4 },
+            BackupPieceRequest { transfer, list, after, token, is_of_operator: false, offset, bytes: 4 },
             |_, _| BackupPage { next: Some("a".to_owned()), ..BackupPage::default() },
         )
     }
 
     #[tokio::test(start_paused = true)]
     async fn few_pages_are_kept_until_they_are_fetched_or_expire() {
-        let pages = OfferedPages::new(Guard::default());
-        let first = PieceAnswer::Piece(12, b"{\"ne".to_vec());
+        let pages = OfferedBackupPages::new(Guard::default());
+        let first = BackupPieceResponse::Piece(12, b"{\"ne".to_vec());
         for transfer in [1, 1, 2, 3, 4] {
             assert_eq!(ask(&pages, transfer, 0), first);
         }
-        assert_eq!(ask(&pages, 5, 0), PieceAnswer::Wait);
-        assert_eq!(ask(&pages, 1, 10), PieceAnswer::Piece(12, b"\"}".to_vec()));
-        assert_eq!(ask(&pages, 1, 12), PieceAnswer::Gone);
+        assert_eq!(ask(&pages, 5, 0), BackupPieceResponse::Wait);
+        assert_eq!(ask(&pages, 1, 10), BackupPieceResponse::Piece(12, b"\"}".to_vec()));
+        assert_eq!(ask(&pages, 1, 12), BackupPieceResponse::Gone);
         assert_eq!(ask(&pages, 5, 0), first);
         tokio::time::sleep(2 * TRANSFER_MAX).await;
-        assert_eq!(ask(&pages, 2, 4), PieceAnswer::Gone);
+        assert_eq!(ask(&pages, 2, 4), BackupPieceResponse::Gone);
     }
 }

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use super::sorted_pages::{NamedEntry, SortedPages};
+use super::sorted_pages::{NamedEntry, SortedPaginationCache};
 use crate::admin::view::{ClientView, ClientsPage, SubscriptionView, SubscriptionsPage};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, SubscriptionsQuery};
 use crate::broker::client::Client;
@@ -11,7 +11,7 @@ use crate::broker::{Broker, ClientSummary};
 use crate::codec::packet::ProtocolVersion;
 
 /// The ordered list of clients, which is read page by page.
-pub(super) type ClientPages = SortedPages<ClientsQuery, Arc<Client>>;
+pub(super) type ClientPages = SortedPaginationCache<ClientsQuery, Arc<Client>>;
 
 impl NamedEntry for Arc<Client> {
     fn name(&self) -> &str {

@@ -20,19 +20,19 @@ pub struct DrainPlan {
 
 /// The state of a node's end.
 #[derive(Debug)]
-pub struct NodeExit {
+pub struct NodeShutdownState {
     default: DrainPlan,
     /// Whether the node stops or leaves now.
     ending: AtomicBool,
     /// Whether the node was to be drained, and no other node stays that could take anything.
     is_last: AtomicBool,
-    drain: Mutex<Option<Drain>>,
+    drain: Mutex<Option<RunningDrain>>,
     drain_asked: Notify,
     leave_asked: Notify,
 }
 
 #[derive(Debug)]
-struct Drain {
+struct RunningDrain {
     plan: DrainPlan,
     since: Instant,
     progress: DrainProgress,
@@ -53,10 +53,10 @@ pub struct DrainProgress {
     pub sessions_moved: u64,
 }
 
-impl NodeExit {
+impl NodeShutdownState {
     /// Creates the state of a node that stays. `default` is the timing of a drain unless its request has another one.
-    pub fn new(default: DrainPlan) -> NodeExit {
-        NodeExit {
+    pub fn new(default: DrainPlan) -> NodeShutdownState {
+        NodeShutdownState {
             default,
             ending: AtomicBool::new(false),
             is_last: AtomicBool::new(false),
@@ -77,7 +77,7 @@ impl NodeExit {
             rate: request.rate.map_or(self.default.rate, u32::from),
             grace: request.grace().unwrap_or(self.default.grace),
         };
-        *drain = Some(Drain {
+        *drain = Some(RunningDrain {
             plan,
             since: clock::now(),
             progress: DrainProgress { clients, ..DrainProgress::default() },

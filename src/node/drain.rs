@@ -9,10 +9,10 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::departure::{DrainPlan, DrainProgress, NodeExit};
+use super::departure::{DrainPlan, DrainProgress, NodeShutdownState};
 use crate::admin::DrainStage;
 use crate::broker::client::Client;
-use crate::broker::{Broker, Whereabouts};
+use crate::broker::{Broker, ClientDrainState};
 use crate::cluster::Cluster;
 use crate::cluster::handover::DrainTarget;
 use crate::cluster::observe::LongWorkKind;
@@ -37,14 +37,14 @@ const OFFER_AGAIN: Duration = Duration::from_secs(3);
 pub struct DrainDriver {
     pub broker: Arc<Broker>,
     pub cluster: Arc<Cluster>,
-    pub departure: Arc<NodeExit>,
+    pub departure: Arc<NodeShutdownState>,
     /// Whether clients may be told the addresses of other nodes.
     pub names_nodes: bool,
 }
 
 /// The clients that are still on the node, by the stage of their move.
 #[derive(Default)]
-struct RemainingClients {
+struct ClientsLeftToDrain {
     /// Clients that must still be disconnected.
     connected: Vec<Arc<Client>>,
     /// Clients without a connection. Their sessions are not offered before the given time.
@@ -112,7 +112,7 @@ impl DrainDriver {
 
     /// Moves all clients. Returns when none is left.
     async fn move_all(&self, plan: DrainPlan) -> DrainProgress {
-        let (mut remaining, mut progress) = (RemainingClients::default(), DrainProgress::default());
+        let (mut remaining, mut progress) = (ClientsLeftToDrain::default(), DrainProgress::default());
         let (mut last, mut may_go) = (clock::now(), 0.0);
         let mut ticks = tokio::time::interval(TICK);
         loop {
@@ -145,13 +145,13 @@ impl DrainDriver {
     }
 
     /// Returns the clients on the node. Clients that were already disconnected need no time to return.
-    fn find(&self, now: Instant) -> RemainingClients {
-        let mut remaining = RemainingClients::default();
+    fn find(&self, now: Instant) -> ClientsLeftToDrain {
+        let mut remaining = ClientsLeftToDrain::default();
         for client in self.broker.sessions.residents() {
             match self.broker.intake.whereabouts(&client) {
-                Whereabouts::Here => remaining.connected.push(client),
-                Whereabouts::Offline => remaining.away.push_back((now, client)),
-                Whereabouts::Moved | Whereabouts::Over => {}
+                ClientDrainState::Here => remaining.connected.push(client),
+                ClientDrainState::Offline => remaining.away.push_back((now, client)),
+                ClientDrainState::Moved | ClientDrainState::Over => {}
             }
         }
         remaining
@@ -159,14 +159,14 @@ impl DrainDriver {
 
     fn send_off(
         &self,
-        remaining: &mut RemainingClients,
+        remaining: &mut ClientsLeftToDrain,
         may_go: &mut f64,
         progress: &mut DrainProgress,
         now: Instant,
     ) {
         while *may_go >= 1.0 {
             let Some(client) = remaining.connected.pop() else { return };
-            if self.broker.intake.whereabouts(&client) == Whereabouts::Here {
+            if self.broker.intake.whereabouts(&client) == ClientDrainState::Here {
                 self.broker.intake.send_off(&client);
                 *may_go -= 1.0;
                 progress.clients_sent_away += 1;
@@ -175,7 +175,7 @@ impl DrainDriver {
         }
     }
 
-    fn offer(&self, remaining: &mut RemainingClients, drain_targets: &[DrainTarget], now: Instant) {
+    fn offer(&self, remaining: &mut ClientsLeftToDrain, drain_targets: &[DrainTarget], now: Instant) {
         let context = &self.cluster.context;
         // On a full network, many moves at once would all time out.
         let most = match context.congestion_pause().is_zero() {
@@ -189,35 +189,35 @@ impl DrainDriver {
         {
             match self.broker.intake.whereabouts(&client) {
                 // The client is still disconnecting.
-                Whereabouts::Here => remaining.away.push_back((now + RETURN, client)),
-                Whereabouts::Offline => {
+                ClientDrainState::Here => remaining.away.push_back((now + RETURN, client)),
+                ClientDrainState::Offline => {
                     self.broker.intake.offer_session(&client, drain_targets);
                     remaining.offered.push((now, client));
                 }
-                Whereabouts::Moved | Whereabouts::Over => remaining.offered.push((now, client)),
+                ClientDrainState::Moved | ClientDrainState::Over => remaining.offered.push((now, client)),
             }
         }
     }
 
     /// Checks what has happened to the offered sessions.
-    fn review_offers(&self, remaining: &mut RemainingClients, progress: &mut DrainProgress, now: Instant) {
+    fn review_offers(&self, remaining: &mut ClientsLeftToDrain, progress: &mut DrainProgress, now: Instant) {
         let (away, patience) = (&mut remaining.away, OFFER_AGAIN + self.cluster.context.congestion_pause());
         remaining.offered.retain(|(since, client)| match self.broker.intake.whereabouts(client) {
-            Whereabouts::Moved => {
+            ClientDrainState::Moved => {
                 progress.sessions_moved += 1;
                 false
             }
-            Whereabouts::Over => false,
-            Whereabouts::Here | Whereabouts::Offline if now - *since >= patience => {
+            ClientDrainState::Over => false,
+            ClientDrainState::Here | ClientDrainState::Offline if now - *since >= patience => {
                 away.push_back((now, client.clone()));
                 false
             }
-            Whereabouts::Here | Whereabouts::Offline => true,
+            ClientDrainState::Here | ClientDrainState::Offline => true,
         });
     }
 }
 
-impl RemainingClients {
+impl ClientsLeftToDrain {
     fn is_empty(&self) -> bool {
         self.connected.is_empty() && self.away.is_empty() && self.offered.is_empty()
     }

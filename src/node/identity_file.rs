@@ -14,7 +14,7 @@ use crate::cluster::{Cluster, wakeups};
 use crate::config::{Config, Fsync};
 use crate::machine::clock;
 use crate::machine::spawn;
-use crate::store::LastRun;
+use crate::store::LastIncarnationState;
 use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity};
 
 /// Time between two checks for changes. New members are written at once: after a crash, a node that knows none
@@ -181,7 +181,7 @@ struct IdentityWriterState {
     cluster: Arc<Cluster>,
     written: StoredIdentity,
     failing: bool,
-    /// See [`LastRun::unsynced_on`].
+    /// See [`LastIncarnationState::unsynced_on`].
     unsynced_on: Option<String>,
     /// Whether the node runs with `new_cluster`.
     is_founder: bool,
@@ -229,7 +229,7 @@ impl IdentityWriterState {
             departed: self.cluster.sets.departed(),
             last_starts: self.cluster.sets.last_starts(),
             hints: self.cluster.transport.member_hints(),
-            last_run: LastRun {
+            last_run: LastIncarnationState {
                 time_ms: clock::cluster_ms(),
                 wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
                 start: Some(me.incarnation),
@@ -269,7 +269,7 @@ fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
         identity.peers.iter().map(|peer| (peer.name.clone(), peer.address.clone())).collect()
     };
     let without_times =
-        |it: &StoredIdentity| LastRun { time_ms: 0, wall_offset_ms: 0, ..it.last_run.clone() };
+        |it: &StoredIdentity| LastIncarnationState { time_ms: 0, wall_offset_ms: 0, ..it.last_run.clone() };
     places(written) != places(present)
         || written.founded_ms != present.founded_ms
         || written.departed != present.departed

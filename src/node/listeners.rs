@@ -6,8 +6,8 @@ use std::sync::Arc;
 use super::StartError;
 use crate::broker::Limits;
 use crate::config::{ClientListener, Config, ListenerProtocol};
-use crate::net::tls::{Tls, TlsConfig, TlsError};
-use crate::net::{ClientProtocol, Listener, PageOrigins};
+use crate::net::tls::{ListenerTlsFileError, ReloadableTlsConfig, TlsConfig};
+use crate::net::{AllowedWebOrigins, Listener, ListenerTransportProtocol};
 use crate::pki::revocation::RevokedCertificates;
 
 /// The name under which the HTTP API has its certificate. No listener for clients may have it.
@@ -15,7 +15,7 @@ const API: &str = "http";
 
 /// The certificates and keys of the listeners with TLS, by the name of the listener.
 #[derive(Clone)]
-pub(super) struct TlsByListener(HashMap<&'static str, Arc<Tls>>);
+pub(super) struct TlsByListener(HashMap<&'static str, Arc<ReloadableTlsConfig>>);
 
 /// The certificates and keys that the files of these listeners have.
 pub(super) type ReadTls = Vec<(&'static str, TlsConfig)>;
@@ -66,11 +66,13 @@ impl TlsByListener {
 
     /// Creates the configurations from these files.
     pub fn new(read: ReadTls) -> TlsByListener {
-        TlsByListener(read.into_iter().map(|(name, read)| (name, Arc::new(Tls::new(read)))).collect())
+        TlsByListener(
+            read.into_iter().map(|(name, read)| (name, Arc::new(ReloadableTlsConfig::new(read)))).collect(),
+        )
     }
 
     /// Returns the certificate and the key for `https`.
-    pub fn of_api(&self) -> Option<Arc<Tls>> {
+    pub fn of_api(&self) -> Option<Arc<ReloadableTlsConfig>> {
         self.0.get(API).cloned()
     }
 
@@ -84,9 +86,9 @@ impl TlsByListener {
     }
 
     /// Reads the same files again. After an error nothing has changed.
-    pub fn reload(&self) -> Result<(), TlsError> {
+    pub fn reload(&self) -> Result<(), ListenerTlsFileError> {
         let read = self.0.iter().map(|(name, tls)| Ok((*name, tls.read_again()?)));
-        self.replace(read.collect::<Result<_, TlsError>>()?);
+        self.replace(read.collect::<Result<_, ListenerTlsFileError>>()?);
         Ok(())
     }
 
@@ -102,14 +104,14 @@ pub(super) fn bind(
     config: &Config,
     tls: &TlsByListener,
 ) -> Result<Vec<(&'static str, Listener)>, StartError> {
-    let origins = PageOrigins::new(config.ws_origins.clone());
+    let origins = AllowedWebOrigins::new(config.ws_origins.clone());
     let bind = |ClientListener { name, protocol, address, .. }: ClientListener| {
         let tls = tls.0.get(name).cloned();
         let protocol = match (protocol, tls) {
-            (ListenerProtocol::Mqtts, Some(tls)) => ClientProtocol::Mqtts(tls),
-            (ListenerProtocol::Wss, Some(tls)) => ClientProtocol::Wss(tls, origins.clone()),
-            (ListenerProtocol::Ws, _) => ClientProtocol::Ws(origins.clone()),
-            _ => ClientProtocol::Mqtt,
+            (ListenerProtocol::Mqtts, Some(tls)) => ListenerTransportProtocol::Mqtts(tls),
+            (ListenerProtocol::Wss, Some(tls)) => ListenerTransportProtocol::Wss(tls, origins.clone()),
+            (ListenerProtocol::Ws, _) => ListenerTransportProtocol::Ws(origins.clone()),
+            _ => ListenerTransportProtocol::Mqtt,
         };
         let bound = Listener::bind(name.into(), address, protocol);
         bound.map(|listener| (name, listener)).map_err(|error| StartError::Bind {
@@ -127,7 +129,7 @@ pub(super) fn limits(config: &Config) -> HashMap<Arc<str>, Arc<Limits>> {
     tables.map(|listener| (listener.name.into(), Arc::new(listener.config.limits))).collect()
 }
 
-fn blame(listener: &ClientListener, error: TlsError) -> StartError {
+fn blame(listener: &ClientListener, error: ListenerTlsFileError) -> StartError {
     match listener.has_table() {
         true => StartError::ListenerTls { listener: listener.name.to_string(), error: Box::new(error) },
         false => error.into(),

@@ -40,48 +40,48 @@ use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
 use rumormq_gossip::{IncarnationId, LaneLimits, NodeName};
 use tokio::task::JoinHandle;
 
-use crate::access::Access;
-use crate::admin::{Guard, HttpServer, NodeView, RunningServer};
-use crate::backlog::Blocks;
-use crate::bridge::{Bridges, RemoteError};
-use crate::broker::client::Close;
-use crate::broker::{Broker, Limits, Load};
+use crate::access::AccessControl;
+use crate::admin::{Guard, HttpServer, NodeView, RunningHttpServer};
+use crate::backlog::BlockStore;
+use crate::bridge::{BridgeSetupError, Bridges};
+use crate::broker::client::BrokerCloseReason;
+use crate::broker::{Broker, Limits, ProcessLoadSample};
 pub use crate::broker::{Published, Unpublished};
 use crate::cluster::link::{LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::replicas::ReplicaScope;
-use crate::cluster::sites::{SiteConfig, SiteGreeting};
+use crate::cluster::sites::{SiteConfig, SiteHandshakeSettings};
 use crate::cluster::stream::ForwardLimits;
 use crate::cluster::wakeups::SLOW_ROUND;
-use crate::cluster::{Cluster, ClusterConfig, Endpoint, NameTaken, SecretsError};
+use crate::cluster::{Cluster, ClusterConfig, ClusterSockets, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS};
 use crate::edge::{self, Uplink};
 use crate::machine::{clock, spawn, spawn_blocking};
 pub use crate::message::Message;
-use crate::net::tls::TlsError;
+use crate::net::tls::ListenerTlsFileError;
 use crate::net::{ConnectionAdmission, TrustedProxies};
 use crate::sink::Sinks;
 use crate::store::{Fsync, StoreError, StoredIdentity};
 use crate::topic::Topic;
 use addressing::OwnAddresses;
 use authentication::AuthenticationServices;
-use configuration::{BridgePlacement, Configuration};
-use departure::{DrainPlan, NodeExit};
+use configuration::{BridgePlacement, ConfigApplier};
+use departure::{DrainPlan, NodeShutdownState};
 use drain::DrainDriver;
 use identity_file::{IdentityWriter, StartIdentity};
 pub(crate) use inspection::AUDIT_TARGET;
-use inspection::{AuditWriter, Inspected, Inspector};
+use inspection::{AuditWriter, ConsoleInspector, InspectedNodeParts};
 #[cfg(any(test, fuzzing))]
 pub(crate) use joining::fuzz as fuzz_invitation;
-use joining::{Cookies, Inviter, Rotation};
+use joining::{CookieRotationCoordinator, Cookies, Inviter};
 use listeners::TlsByListener;
 #[doc(hidden)]
 pub use preflight::unusable_files;
-use saver::{SaverDirectory, SaverHandle};
+use saver::{PersistenceDirectory, PersistenceHandle};
 pub use subscription::{SubscribeError, Subscription};
 use tls_files::TlsFilesInUse;
 pub(crate) use tls_files::tls_paths;
-use view::View;
+use view::NodeApiBackend;
 
 /// The reason why a node does not start.
 #[derive(Debug, thiserror::Error)]
@@ -107,21 +107,21 @@ pub enum StartError {
     Keys(#[from] KeyError),
     /// The certificates and keys for clients cannot be used.
     #[error(transparent)]
-    Tls(#[from] TlsError),
+    Tls(#[from] ListenerTlsFileError),
     /// The certificates and keys of a table `[[listener]]` cannot be used.
     #[error("[[listener]] {listener}: {error}")]
     ListenerTls {
         /// The name of the listener.
         listener: String,
         /// The error.
-        error: Box<TlsError>,
+        error: Box<ListenerTlsFileError>,
     },
     /// The certificates and keys for other nodes cannot be used.
     #[error(transparent)]
     LinkTls(#[from] LinkTlsError),
     /// A bridge cannot be set up.
     #[error(transparent)]
-    Bridge(#[from] RemoteError),
+    Bridge(#[from] BridgeSetupError),
     /// Another node has the same name.
     #[error(transparent)]
     NameTaken(#[from] NameTaken),
@@ -187,8 +187,8 @@ impl From<ConfigError> for ReloadError {
     }
 }
 
-impl From<TlsError> for ReloadError {
-    fn from(error: TlsError) -> ReloadError {
+impl From<ListenerTlsFileError> for ReloadError {
+    fn from(error: ListenerTlsFileError) -> ReloadError {
         StartError::from(error).into()
     }
 }
@@ -209,26 +209,26 @@ pub struct Node {
     listeners: Vec<(&'static str, SocketAddr)>,
     /// The lock lets only one reload run at a time.
     reloading: tokio::sync::Mutex<()>,
-    configuration: Arc<Configuration>,
+    configuration: Arc<ConfigApplier>,
     placement: Arc<BridgePlacement>,
     guard: Guard,
     tls: TlsByListener,
     http: SocketAddr,
     https: Option<SocketAddr>,
     audit: Arc<AuditWriter>,
-    http_server: RunningServer,
+    http_server: RunningHttpServer,
     cluster_addr: SocketAddr,
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
-    view: Arc<View>,
-    departure: Arc<NodeExit>,
+    view: Arc<NodeApiBackend>,
+    departure: Arc<NodeShutdownState>,
     drain: JoinHandle<()>,
     listening: Vec<JoinHandle<()>>,
     bridges: Bridges,
     sinks: Arc<Sinks>,
     cookies: Arc<Cookies>,
     identity_writer: Option<IdentityWriter>,
-    saver: Option<SaverHandle>,
+    saver: Option<PersistenceHandle>,
     tasks: Vec<JoinHandle<()>>,
 }
 
@@ -251,7 +251,7 @@ impl Node {
             .zip(tls.of_api())
             .map(|(address, tls)| http.bind_secure(address, tls).map_err(bind("https", address)));
         let https = https.transpose()?;
-        let endpoint = Endpoint::bind(config.cluster).map_err(bind("cluster", config.cluster))?;
+        let endpoint = ClusterSockets::bind(config.cluster).map_err(bind("cluster", config.cluster))?;
         let listeners: Vec<_> = clients.iter().map(|(name, listener)| (*name, listener.address())).collect();
         let mqtt = listeners[0].1;
         let http_addr = http.local_addr().map_err(bind("http", config.http))?;
@@ -271,7 +271,7 @@ impl Node {
         let broker = Arc::new(Broker::with_access(
             config.limits.clone(),
             config.extras.clone(),
-            Access::new(authentication.access(&config)),
+            AccessControl::new(authentication.access(&config)),
         ));
         broker.context.replace_listener_limits(listeners::limits(&config));
         let mut settings = cluster_config(&config, &start.identity, own, broker.context.blocks.clone())?;
@@ -288,16 +288,16 @@ impl Node {
         let is_prompt = config.fsync == Fsync::Always;
         broker.storage.let_qos0_wait(if is_prompt { Duration::ZERO } else { config.qos0_write_interval });
         let scope = if config.session_copies > 1 { ReplicaScope::Sessions } else { ReplicaScope::Wills };
-        let configuration = Configuration::new(config.clone(), authentication, broker.clone());
+        let configuration = ConfigApplier::new(config.clone(), authentication, broker.clone());
         let downtime = cluster.transport.check_clock(scope == ReplicaScope::Sessions).await;
-        let directory = dir.clone().map(|(dir, errors)| SaverDirectory {
+        let directory = dir.clone().map(|(dir, errors)| PersistenceDirectory {
             dir,
             fsync: config.fsync,
             errors,
             skipped: downtime.skipped,
             last_budget: start.identity.last_run.disk_budget,
         });
-        let saver = SaverHandle::start(
+        let saver = PersistenceHandle::start(
             directory,
             scope,
             budget::of(&config),
@@ -321,19 +321,19 @@ impl Node {
             let token = config.edge_token.clone();
             let opened =
                 spawn_blocking(move || Uplink::open(token, dir)).await.map_err(|error| error.to_string());
-            if let Some(uplink) = opened.flatten().map_err(RemoteError::Edge)? {
+            if let Some(uplink) = opened.flatten().map_err(BridgeSetupError::Edge)? {
                 own_topics = Some(uplink.topics());
                 bridges.add_uplink(uplink)?;
             }
         }
         let plan = DrainPlan { rate: config.drain_rate, grace: config.drain_grace };
-        let departure = Arc::new(NodeExit::new(plan));
+        let departure = Arc::new(NodeShutdownState::new(plan));
         let (sinks, serving) = Sinks::new(broker.clone(), cluster.clone());
         configuration.start_sinks(sinks.clone());
         let placement = BridgePlacement::new(configuration.clone(), cluster.clone(), common_bridges);
         let audit = Arc::new(AuditWriter::new(broker.tables.clone()));
-        let histories = histories::HistoryReading::new(broker.clone(), cluster.clone());
-        let inspector = Inspector::new(Inspected {
+        let histories = histories::HistoryReadService::new(broker.clone(), cluster.clone());
+        let inspector = ConsoleInspector::new(InspectedNodeParts {
             histories: histories.clone(),
             broker: broker.clone(),
             cluster: cluster.clone(),
@@ -342,7 +342,7 @@ impl Node {
             placement: placement.clone(),
             bridges: bridge_states,
             inviter: Inviter::start(broker.clone(), cluster.clone(), configuration.clone(), cookies.clone()),
-            rotation: Rotation::new(cluster.clone(), cookies.clone()),
+            rotation: CookieRotationCoordinator::new(cluster.clone(), cookies.clone()),
             cookies: cookies.clone(),
             listeners: listeners
                 .iter()
@@ -355,7 +355,8 @@ impl Node {
         let guard =
             Guard::default().with_hosts(hosts).with_counter(broker.context.metrics.http_refused.clone());
         configuration.configure(&guard);
-        let view = Arc::new(View::new(inspector.clone(), departure.clone(), tls_files, guard.clone()));
+        let view =
+            Arc::new(NodeApiBackend::new(inspector.clone(), departure.clone(), tls_files, guard.clone()));
         let drain = DrainDriver {
             broker: broker.clone(),
             cluster: cluster.clone(),
@@ -458,7 +459,7 @@ impl Node {
 
     /// Reads the certificates and keys for clients again. Open connections keep the previous ones, and those of clients
     /// with revoked certificates end. After an error, new connections also use the previous ones.
-    pub fn reload_certificates(&self) -> Result<(), TlsError> {
+    pub fn reload_certificates(&self) -> Result<(), ListenerTlsFileError> {
         let files = self.view.tls_files.lock().with_listeners_read_again();
         self.tls.reload()?;
         *self.view.tls_files.lock() = files;
@@ -546,7 +547,7 @@ impl Node {
     /// Stops the node: tells the other nodes and the clients, and ends all tasks.
     pub async fn stop(mut self) {
         note(&self.cluster, "stops");
-        self.say_goodbye(Close::ShuttingDown).await;
+        self.say_goodbye(BrokerCloseReason::ShuttingDown).await;
         self.hand_on(self.identity_writer.is_some()).await;
         self.end_as_member().await;
     }
@@ -599,7 +600,7 @@ impl Node {
         }
         note(&self.cluster, "leaves the cluster permanently");
         self.cluster.replicas.note_leaving();
-        self.say_goodbye(Close::Leaving).await;
+        self.say_goodbye(BrokerCloseReason::Leaving).await;
         // A drain promises that delayed messages go on, whatever `session_copies` says.
         let owes_delayed = self.broker.delayed.hold() && self.departure.is_draining();
         if let Some(saver) = self.saver.as_ref().filter(|_| owes_delayed) {
@@ -670,7 +671,7 @@ impl Node {
     }
 
     /// Tells the other nodes not to wait for this one, disconnects the clients, and ends the sinks.
-    async fn say_goodbye(&mut self, why: Close) {
+    async fn say_goodbye(&mut self, why: BrokerCloseReason) {
         self.departure.begin_end();
         self.audit.flush();
         self.cluster.replicas.ask_for_all_topics();
@@ -723,7 +724,7 @@ async fn tick(broker: Arc<Broker>, audit: Arc<AuditWriter>) {
         let lag = clock::since(activity.pause(TICK, if has_work { TICK } else { SLOW_ROUND }).await);
         if broker.intake.watches_load() {
             let memory = crate::machine::resident_bytes().unwrap_or(0);
-            broker.intake.note_load(Load { memory, lag });
+            broker.intake.note_load(ProcessLoadSample { memory, lag });
         }
         broker.handle_tick(clock::now());
         audit.handle_tick();
@@ -758,7 +759,7 @@ fn cluster_config(
     config: &Config,
     start: &StoredIdentity,
     own: OwnAddresses,
-    blocks: Arc<Blocks>,
+    blocks: Arc<BlockStore>,
 ) -> Result<ClusterConfig, StartError> {
     let keys = keys(&config.cluster_name, &config.cookies)?;
     let tls = config.cluster_tls_files()?.map(|files| LinkTls::load(&files, &start.node)).transpose()?;
@@ -793,7 +794,7 @@ fn cluster_config(
         puback_timeout: config.puback_timeout,
         takeover_timeout: config.takeover_timeout,
         site: SiteConfig {
-            greeting: SiteGreeting {
+            greeting: SiteHandshakeSettings {
                 name: config.site.as_str().into(),
                 line_rate: config.line_rate as u64,
                 compresses: config.line_compression,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::task::JoinSet;
 
-use crate::backlog::Run;
+use crate::backlog::MessageRun;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::machine::{clock, spawn_in};
@@ -70,6 +70,6 @@ pub(super) async fn serve_queues(broker: Arc<Broker>, cluster: Arc<Cluster>) {
     }
 }
 
-async fn load_for_group(broker: Arc<Broker>, share: Arc<SubscriptionFilter>, run: Run) {
+async fn load_for_group(broker: Arc<Broker>, share: Arc<SubscriptionFilter>, run: MessageRun) {
     broker.context.handle_group_loaded(&share, &broker.context.blocks.load(run).await);
 }

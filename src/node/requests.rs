@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::inspection::{Inspector, ReportAnswer, edges, queues};
-use super::joining::{CookieStep, InvitationClaims};
+use super::inspection::{ConsoleInspector, NodeReportResponse, edges, queues};
+use super::joining::{CookieRotationStep, InvitationClaims};
 use super::members::sites;
 use super::{histories, sinks};
 use crate::admin::view::{
@@ -15,10 +15,10 @@ use crate::admin::view::{
 use crate::cluster::requests::RequestFormat::{self, Json, Name};
 use crate::cluster::requests::{InterNodeRequest, Responses};
 
-/// A request that the [`Inspector`] answers.
-pub(super) trait NodeRequest: InterNodeRequest + Clone {
+/// A request that the [`ConsoleInspector`] answers.
+pub(super) trait InspectorRequest: InterNodeRequest + Clone {
     /// Returns this node's response. It blocks.
-    fn answer(&self, inspector: &Inspector) -> Self::Response;
+    fn answer(&self, inspector: &ConsoleInspector) -> Self::Response;
 }
 
 /// Declares each request: its fields, its format, its response, and the answer.
@@ -42,8 +42,8 @@ macro_rules! requests {
                 const FORMAT: RequestFormat = $format;
             }
 
-            impl NodeRequest for $name {
-                fn answer(&self, $here: &Inspector) -> $response {
+            impl InspectorRequest for $name {
+                fn answer(&self, $here: &ConsoleInspector) -> $response {
                     let $it = self;
                     $answer
                 }
@@ -51,7 +51,7 @@ macro_rules! requests {
         )*
 
         /// Has the inspector answer these requests.
-        pub(super) fn serve(inspector: &Arc<Inspector>) {
+        pub(super) fn serve(inspector: &Arc<ConsoleInspector>) {
             let dispatcher = &inspector.node.cluster.requests.dispatcher;
             $(dispatcher.serve(inspector, |it: &$name, here| Some(it.answer(here)));)*
         }
@@ -66,16 +66,16 @@ requests! {
     ActOnSink { name: String, action: SinkAction } as Json(&["act_on_sink"]) => Option<SinkActedView>,
         |it, here| tokio::runtime::Handle::current().block_on(sinks::act_here(&here.node.sinks, &it.name, it.action));
     /// `settings` is the checksum of the asking node's settings.
-    GetReport { settings: u32 } as Json(&["report"]) => ReportAnswer,
+    GetReport { settings: u32 } as Json(&["report"]) => NodeReportResponse,
         |it, here| here.answer(it.settings);
     GetEdges as Name("edges") => edges::EdgeSessions,
         |_, here| edges::sessions(&here.node.broker);
     GetClaims { invitation: String } as Json(&["claims"]) => InvitationClaims,
         |it, here| here.node.inviter.claims(&it.invitation);
     /// `by` is the node that coordinates the change. With the last step, `keeps` names the nodes that have the new cookie.
-    ChangeCookie { step: CookieStep, by: String, keeps: Option<Vec<String>> } as Json(&["cookie"]) => Result<String, String>,
+    ChangeCookie { step: CookieRotationStep, by: String, keeps: Option<Vec<String>> } as Json(&["cookie"]) => Result<String, String>,
         |it, here| here.node.cookies.take_step(&it.step, &it.by, it.keeps.clone());
-    GetQueues as Name("queues") => Vec<queues::QueuePart>,
+    GetQueues as Name("queues") => Vec<queues::NodeQueueStats>,
         |_, here| queues::of_node(&here.node.broker);
     GetHistories as Name("histories") => Vec<RecordedHistoryView>,
         |_, here| histories::of_node(&here.node.broker);

@@ -8,7 +8,7 @@ use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::rules::Value;
 use crate::sink::{SinkStatus, Sinks};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The most dead letters in an answer.
 const LETTERS_MAX: usize = 100;

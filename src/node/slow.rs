@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
 use crate::admin::{FirstEntries, SlowQuery};
-use crate::broker::{Broker, Lag};
+use crate::broker::{Broker, ClientBacklogLag};
 use crate::machine::clock;
 
 /// The time from which on a client is slow, if neither the request nor the setting has one.
@@ -32,7 +32,7 @@ pub(super) fn list(broker: &Broker, node: &str, query: &SlowQuery) -> SlowSubscr
             continue;
         }
         let connected = lag.is_some();
-        let Lag { waiting, topic, inflight, queued, outbox_bytes } = lag.unwrap_or_default();
+        let ClientBacklogLag { waiting, topic, inflight, queued, outbox_bytes } = lag.unwrap_or_default();
         let before = |at: Instant| now_ms.saturating_sub(millis(now.saturating_duration_since(at)));
         let since_ms =
             late.as_ref().map_or(now_ms.saturating_sub(millis(waiting)), |late| before(late.since));

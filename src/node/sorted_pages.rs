@@ -16,15 +16,15 @@ const WINDOW: usize = 1 << 16;
 
 /// The window of the last search. `C` is an entry, and `Q` is the query, by which lists differ in more than order.
 #[derive(Debug)]
-pub(super) struct SortedPages<Q, C> {
+pub(super) struct SortedPaginationCache<Q, C> {
     /// The lock guards only the reference, and is not held during a search.
-    window: Mutex<Option<Arc<EntryWindow<Q, C>>>>,
+    window: Mutex<Option<Arc<PaginationWindow<Q, C>>>>,
     size: usize,
 }
 
 /// Consecutive entries.
 #[derive(Debug)]
-struct EntryWindow<Q, C> {
+struct PaginationWindow<Q, C> {
     query: Q,
     /// The name that precedes the entries; `None` if they are the first.
     after: Option<String>,
@@ -39,13 +39,13 @@ pub(super) trait NamedEntry {
     fn name(&self) -> &str;
 }
 
-impl<Q, C> Default for SortedPages<Q, C> {
+impl<Q, C> Default for SortedPaginationCache<Q, C> {
     fn default() -> Self {
-        SortedPages { window: Mutex::default(), size: WINDOW }
+        SortedPaginationCache { window: Mutex::default(), size: WINDOW }
     }
 }
 
-impl<Q: Clone + PartialEq, C: NamedEntry> SortedPages<Q, C> {
+impl<Q: Clone + PartialEq, C: NamedEntry> SortedPaginationCache<Q, C> {
     /// Calls `take` for the entries after `after`, in order, until it says that this is enough. `all` returns all
     /// entries in any order, and `wanted` says which of them belong to `query`. An entry that exists from before the
     /// first page, which follows `None`, until after the last one is on one of the pages.
@@ -82,7 +82,7 @@ impl<Q: Clone + PartialEq, C: NamedEntry> SortedPages<Q, C> {
         query: &Q,
         after: Option<&str>,
         find: impl Fn(Option<&str>) -> (Vec<C>, bool),
-    ) -> Arc<EntryWindow<Q, C>> {
+    ) -> Arc<PaginationWindow<Q, C>> {
         // A reader who begins the list wants to see new entries.
         if let (Some(window), Some(after)) = (self.window.lock().clone(), after)
             && window.query == *query
@@ -92,14 +92,14 @@ impl<Q: Clone + PartialEq, C: NamedEntry> SortedPages<Q, C> {
         }
         let (entries, more) = find(after);
         let after = after.map(str::to_owned);
-        let window = Arc::new(EntryWindow { query: query.clone(), after, entries, more });
+        let window = Arc::new(PaginationWindow { query: query.clone(), after, entries, more });
         // If everything fits on a page, the window is not needed again.
         *self.window.lock() = (window.entries.len() > MAX_LIMIT.min(self.size - 1)).then(|| window.clone());
         window
     }
 }
 
-impl<Q, C: NamedEntry> EntryWindow<Q, C> {
+impl<Q, C: NamedEntry> PaginationWindow<Q, C> {
     fn goes_on_behind(&self, after: &str) -> bool {
         let begins = self.after.as_deref().is_none_or(|begin| begin <= after);
         begins && (!self.more || self.entries.last().is_some_and(|last| after < last.name()))
@@ -140,7 +140,7 @@ mod tests {
 
     /// Returns all pages, one after the other. `meanwhile` runs before each of them.
     fn pages(
-        roll: &SortedPages<u8, String>,
+        roll: &SortedPaginationCache<u8, String>,
         query: u8,
         limit: usize,
         all: impl Fn() -> Vec<String>,
@@ -176,7 +176,7 @@ mod tests {
             limit in 1..6_usize,
             size in 1..20_usize,
         ) {
-            let roll = SortedPages { window: Mutex::default(), size };
+            let roll = SortedPaginationCache { window: Mutex::default(), size };
             let here = Cell::new(0);
             let all = || -> Vec<String> { stay.iter().chain(&come[..here.get()]).rev().cloned().collect() };
             let mut others = 0;
@@ -196,7 +196,7 @@ mod tests {
 
     #[test]
     fn a_window_is_looked_for_once() {
-        let roll = SortedPages { window: Mutex::default(), size: 100 };
+        let roll = SortedPaginationCache { window: Mutex::default(), size: 100 };
         let looks = Cell::new(0);
         let names: Vec<String> = (0..1000).map(|number| format!("{number:04}")).collect();
         let all = || {

@@ -9,7 +9,7 @@ use std::time::Duration;
 use rumormq_gossip::NodeName;
 
 use crate::broker::client::Client;
-use crate::broker::{Broker, Whereabouts};
+use crate::broker::{Broker, ClientDrainState};
 use crate::cluster::observe::LongWorkKind;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
@@ -55,7 +55,7 @@ fn may_offer(broker: &Broker, cluster: &Cluster) -> bool {
 }
 
 fn is_away(broker: &Broker, client: &Client) -> bool {
-    broker.intake.whereabouts(client) == Whereabouts::Offline
+    broker.intake.whereabouts(client) == ClientDrainState::Offline
 }
 
 /// Offers the other nodes of the site their shares, in passes, until one moves no session.

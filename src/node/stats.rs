@@ -6,21 +6,21 @@ use parking_lot::Mutex;
 
 use super::members::{link_of, state_of};
 use crate::admin::view::{NodeStats, PeerStats};
-use crate::broker::{Broker, Census};
+use crate::broker::{Broker, BrokerGauges};
 use crate::cluster::{Cluster, ClusterStatus};
 use crate::machine::clock;
 
 /// Data that is kept between two requests.
-pub(super) struct Stats {
+pub(super) struct NodeStatsCache {
     started: Instant,
     /// The last census of all sessions. No other lock is taken while this one is held.
-    census: Mutex<Option<CachedCensus>>,
+    census: Mutex<Option<CachedSessionCensus>>,
 }
 
 /// A census, and the time until which it is used.
 #[derive(Clone, Copy)]
-struct CachedCensus {
-    census: Census,
+struct CachedSessionCensus {
+    census: BrokerGauges,
     until: Instant,
 }
 
@@ -28,10 +28,10 @@ struct CachedCensus {
 /// of the CPU time.
 const CENSUS_EVERY: Duration = Duration::from_secs(2);
 
-impl Stats {
+impl NodeStatsCache {
     /// Creates the statistics at the start of the node.
-    pub(super) fn new() -> Stats {
-        Stats { started: clock::now(), census: Mutex::default() }
+    pub(super) fn new() -> NodeStatsCache {
+        NodeStatsCache { started: clock::now(), census: Mutex::default() }
     }
 
     /// Returns the current statistics.
@@ -68,14 +68,14 @@ impl Stats {
         }
     }
 
-    fn census(&self, broker: &Broker, now: Instant) -> Census {
+    fn census(&self, broker: &Broker, now: Instant) -> BrokerGauges {
         if let Some(counted) = self.census.lock().filter(|counted| now < counted.until) {
             return counted.census;
         }
         let begun = clock::now();
         let census = broker.census.take();
         let until = now + CENSUS_EVERY.max(50 * clock::since(begun));
-        *self.census.lock() = Some(CachedCensus { census, until });
+        *self.census.lock() = Some(CachedSessionCensus { census, until });
         census
     }
 }

@@ -163,7 +163,7 @@ fn connect() -> Packet<'static> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::broker::client::Close;
+    use crate::broker::client::BrokerCloseReason;
     use crate::broker::{Capabilities, Limits};
     use crate::topic::Topic;
 
@@ -213,7 +213,7 @@ mod tests {
         while broker.census.take().subscriptions > 1 {
             tokio::task::yield_now().await;
         }
-        broker.sessions.close_all(Close::ShuttingDown);
+        broker.sessions.close_all(BrokerCloseReason::ShuttingDown);
         assert!(subscription.next().await.is_none());
     }
 

@@ -9,17 +9,17 @@ use crate::config::{Change, Config, Counts};
 use crate::pki::certificate::{self, CertificateExpiry};
 use crate::pki::files;
 use crate::text_file::{self, TextFileKind};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// Most certificates of a file whose end is kept: those that end first. A system's file of authorities has hundreds.
 const EXPIRIES_MAX: usize = 20;
 
 /// The files of listeners, links and bridges.
 #[derive(Debug, Default)]
-pub(super) struct TlsFilesInUse(Vec<FileInUse>);
+pub(super) struct TlsFilesInUse(Vec<TlsFileInUse>);
 
 #[derive(Clone, Debug)]
-struct FileInUse {
+struct TlsFileInUse {
     /// The setting that names the file, with its section or table.
     key: String,
     path: PathBuf,
@@ -107,15 +107,16 @@ impl TlsFilesInUse {
             certificates.iter().flatten().filter_map(certificate::expiry).collect();
         expiries.thin_sort_by_key(|expiry| expiry.at);
         expiries.truncate(EXPIRIES_MAX);
-        self.0.push(FileInUse { key, path: path.to_owned(), counts, digest, expiries });
+        self.0.push(TlsFileInUse { key, path: path.to_owned(), counts, digest, expiries });
     }
 
     /// Returns the files that have the same name in `next`, and another content.
     pub fn changes(&self, next: &TlsFilesInUse) -> Vec<Change> {
-        let has_changed = |file: &&FileInUse| {
+        let has_changed = |file: &&TlsFileInUse| {
             next.0.iter().any(|it| (&it.key, &it.path) == (&file.key, &file.path) && it.digest != file.digest)
         };
-        let change = |file: &FileInUse| Change { key: file.key.clone(), values: None, counts: file.counts };
+        let change =
+            |file: &TlsFileInUse| Change { key: file.key.clone(), values: None, counts: file.counts };
         self.0.iter().filter(has_changed).map(change).collect()
     }
 

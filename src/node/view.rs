@@ -10,10 +10,10 @@ use rumormq_gossip::{Head, IncarnationId, LaneStatus, MemberState as State, Memb
 use tokio::sync::watch;
 use tokio::sync::{mpsc, oneshot};
 
-use super::backup_transfer::{self, OfferedPages};
+use super::backup_transfer::{self, OfferedBackupPages};
 use super::clients::{self, ClientPages};
-use super::departure::NodeExit;
-use super::inspection::{Inspected, Inspector};
+use super::departure::NodeShutdownState;
+use super::inspection::{ConsoleInspector, InspectedNodeParts};
 use super::members::{link_of, sites, state_of};
 use super::metrics::gateway;
 use super::sinks;
@@ -35,8 +35,8 @@ use crate::admin::{
     MemberPageError, MemberPageRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery,
     SlowQuery, SubscriptionsQuery,
 };
-use crate::broker::{BansFull, Broker, Kick, NotPublished, Published, Unpublished, UserRefused};
-use crate::cluster::observe::{EventSubject, Newest, Occurrence};
+use crate::broker::{BansFull, Broker, DetailedPublishError, Kick, Published, Unpublished, UserRefused};
+use crate::cluster::observe::{EventSubject, Newest, RecordedClusterEvent};
 use crate::cluster::requests::EncodedRequest;
 use crate::cluster::sets::SETS;
 use crate::cluster::sets::is_shown;
@@ -45,9 +45,9 @@ use crate::machine::{clock, spawn};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
 use crate::observation::trace::{Order, TracePart, TracerFull};
-use crate::router::{MatchingFilter, MemberCount, PeerIndex};
+use crate::router::{GroupMemberCount, MatchingFilter, PeerIndex};
 use crate::sink::Sinks;
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 use crate::topic::Topic;
 
 /// The longest wait until a change of users, bans, edges or the configuration is written.
@@ -57,33 +57,33 @@ const ACCESS_STORED_WITHIN: Duration = Duration::from_secs(1);
 const BEHIND_MAX: Duration = Duration::from_secs(10);
 
 /// Answers requests about a node.
-pub struct View {
+pub struct NodeApiBackend {
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
     sinks: Arc<Sinks>,
     ready: AtomicBool,
-    departure: Arc<NodeExit>,
-    inspector: Arc<Inspector>,
+    departure: Arc<NodeShutdownState>,
+    inspector: Arc<ConsoleInspector>,
     client_pages: ClientPages,
-    offered_pages: OfferedPages,
+    offered_pages: OfferedBackupPages,
     /// The files for TLS. The node replaces them when it reads them again.
     pub(super) tls_files: Mutex<TlsFilesInUse>,
     /// The way to the command that runs the node, and knows the sources of its settings.
     pub(super) reloads: Mutex<Option<mpsc::Sender<oneshot::Sender<ReloadAnswer>>>>,
 }
 
-impl View {
+impl NodeApiBackend {
     /// Creates the view of a node that is not ready yet.
     pub(super) fn new(
-        inspector: Arc<Inspector>,
-        departure: Arc<NodeExit>,
+        inspector: Arc<ConsoleInspector>,
+        departure: Arc<NodeShutdownState>,
         tls_files: TlsFilesInUse,
         guard: Guard,
-    ) -> View {
-        let Inspected { broker, cluster, sinks, .. } = &inspector.node;
+    ) -> NodeApiBackend {
+        let InspectedNodeParts { broker, cluster, sinks, .. } = &inspector.node;
         let (broker, cluster, sinks) = (broker.clone(), cluster.clone(), sinks.clone());
         let (ready, client_pages) = Default::default();
-        View {
+        NodeApiBackend {
             broker,
             cluster,
             sinks,
@@ -91,7 +91,7 @@ impl View {
             departure,
             inspector,
             client_pages,
-            offered_pages: OfferedPages::new(guard),
+            offered_pages: OfferedBackupPages::new(guard),
             tls_files: Mutex::new(tls_files),
             reloads: Mutex::default(),
         }
@@ -117,13 +117,13 @@ impl View {
         super::requests::serve(&self.inspector);
         self.inspector.node.histories.serve_requests();
         dispatcher.serve(self, |_: &gateway::GetMetrics, view| gateway::pack(&view.metrics()));
-        dispatcher.serve(self, |piece: &backup_transfer::PieceQuestion, view| {
+        dispatcher.serve(self, |piece: &backup_transfer::BackupPieceRequest, view| {
             Some(view.offered_pages.piece(piece.clone(), |list, after| view.back_up(list, after)))
         });
     }
 }
 
-impl NodeView for View {
+impl NodeView for NodeApiBackend {
     fn name(&self) -> String {
         self.cluster.context.name_of_node().to_string()
     }
@@ -148,7 +148,7 @@ impl NodeView for View {
     }
 
     fn routes(&self, query: &RoutesQuery) -> RoutesPage {
-        let mut first = FirstRoutes::of(query);
+        let mut first = RoutesPageBuilder::of(query);
         self.cluster.sets.for_each_route(query.away, |filter, node, members| {
             first.handle_route(filter, node.as_str(), members);
         });
@@ -387,7 +387,7 @@ impl NodeView for View {
         Box::pin(async move { Ok(broker.publishing.publish_for_operator(message).await?) })
     }
 
-    fn publish_for_api(&self, message: Message) -> Later<Result<Published, NotPublished>> {
+    fn publish_for_api(&self, message: Message) -> Later<Result<Published, DetailedPublishError>> {
         let broker = self.broker.clone();
         Box::pin(async move { broker.publishing.publish_for_operator(message).await })
     }
@@ -432,7 +432,7 @@ impl NodeView for View {
     }
 
     fn metrics(&self) -> String {
-        let Inspected { configuration, placement, .. } = &self.inspector.node;
+        let InspectedNodeParts { configuration, placement, .. } = &self.inspector.node;
         let in_force = configuration.in_force();
         let faults = in_force.faults.len() + placement.faults().len();
         metrics::render(
@@ -478,7 +478,7 @@ impl NodeView for View {
     }
 }
 
-impl View {
+impl NodeApiBackend {
     /// Returns the shared subscriptions that match a topic, with the nodes that have members.
     fn matching_shares(&self, topic: Topic<'_>, me: &NodeName) -> Vec<RouteView> {
         let matching = self.broker.router.matching_shares(topic);
@@ -490,7 +490,7 @@ impl View {
                 Some((incarnation_id.name.to_string(), peer.members.total()))
             });
             let mut members: BTreeMap<String, u32> = visible.collect_map();
-            if share.members != MemberCount::default() {
+            if share.members != GroupMemberCount::default() {
                 members.insert(me.to_string(), share.members.total());
             }
             let nodes: Vec<String> = members.keys().cloned().collect();
@@ -501,7 +501,7 @@ impl View {
 }
 
 /// The first routes after the cursor. All others are compared, and not copied.
-struct FirstRoutes<'a> {
+struct RoutesPageBuilder<'a> {
     query: &'a RoutesQuery,
     /// The nodes of each filter. If the filter is that of a group, each has the number of its members.
     nodes: FirstEntries<(String, RouteNodes)>,
@@ -509,9 +509,9 @@ struct FirstRoutes<'a> {
 
 type RouteNodes = BTreeMap<String, Option<u32>>;
 
-impl<'a> FirstRoutes<'a> {
-    fn of(query: &'a RoutesQuery) -> FirstRoutes<'a> {
-        FirstRoutes { query, nodes: FirstEntries::of(&query.part) }
+impl<'a> RoutesPageBuilder<'a> {
+    fn of(query: &'a RoutesQuery) -> RoutesPageBuilder<'a> {
+        RoutesPageBuilder { query, nodes: FirstEntries::of(&query.part) }
     }
 
     /// Adds a route; routes may come in any order. If the query names a node, the other nodes are added later, when the
@@ -615,7 +615,7 @@ fn unheard(name: &NodeName) -> MemberView {
     }
 }
 
-fn event(occurrence: Occurrence) -> EventView {
+fn event(occurrence: RecordedClusterEvent) -> EventView {
     let kind = match occurrence.subject {
         EventSubject::Node => EventKind::Node,
         EventSubject::Member => EventKind::Member,
@@ -625,7 +625,7 @@ fn event(occurrence: Occurrence) -> EventView {
         EventSubject::Session => EventKind::Session,
         EventSubject::Alarm => EventKind::Alarm,
     };
-    let Occurrence { number, at_ms, node, text, .. } = occurrence;
+    let RecordedClusterEvent { number, at_ms, node, text, .. } = occurrence;
     EventView { number, at_ms, kind, node: node.map(|node| node.to_string()), text }
 }
 
@@ -660,7 +660,7 @@ mod tests {
             limit in 0..8_usize,
         ) {
             let query = RoutesQuery { filter, node, away: false, part: PageRange { after, limit } };
-            let mut first = FirstRoutes::of(&query);
+            let mut first = RoutesPageBuilder::of(&query);
             let mut all: BTreeMap<String, RouteNodes> = BTreeMap::new();
             let members = |filter: &str| filter.starts_with('a').then_some(2);
             for (filter, node) in &routes {

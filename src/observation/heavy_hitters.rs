@@ -12,7 +12,7 @@ use hashbrown::HashTable;
 #[derive(Debug)]
 pub struct HeavyHitters {
     capacity: usize,
-    counters: Vec<HitterCounter>,
+    counters: Vec<HeavyHitterCounter>,
     /// The counters as a binary heap with the lightest first. The elements are indices in `counters`.
     heap: Vec<usize>,
     /// The indices of the counters, by the hash of their text.
@@ -22,7 +22,7 @@ pub struct HeavyHitters {
 }
 
 #[derive(Debug)]
-struct HitterCounter {
+struct HeavyHitterCounter {
     text: Box<str>,
     hash: u64,
     weight: u64,
@@ -33,7 +33,7 @@ struct HitterCounter {
 
 /// A text with its weight.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hitter {
+pub struct HeavyHitter {
     /// The text.
     pub text: Box<str>,
     /// Its weight. The true weight may be lower.
@@ -84,20 +84,20 @@ impl HeavyHitters {
     }
 
     /// Returns the texts in the list, the heaviest first.
-    pub fn into_hitters(self) -> Vec<Hitter> {
-        let hitter = |counter: HitterCounter| Hitter {
+    pub fn into_hitters(self) -> Vec<HeavyHitter> {
+        let hitter = |counter: HeavyHitterCounter| HeavyHitter {
             text: counter.text,
             weight: counter.weight,
             error: counter.error,
         };
-        let mut hitters: Vec<Hitter> = self.counters.into_iter().map(hitter).collect();
+        let mut hitters: Vec<HeavyHitter> = self.counters.into_iter().map(hitter).collect();
         hitters.sort_unstable_by(|a, b| (b.weight, &a.text).cmp(&(a.weight, &b.text)));
         hitters
     }
 
     fn enter(&mut self, text: &str, hash: u64) -> usize {
         let at = self.counters.len();
-        self.counters.push(HitterCounter { text: text.into(), hash, weight: 0, error: 0, at });
+        self.counters.push(HeavyHitterCounter { text: text.into(), hash, weight: 0, error: 0, at });
         self.heap.push(at);
         let hash_of = |&at: &usize| self.counters[at].hash;
         self.table.insert_unique(hash, at, hash_of);

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use super::heavy_hitters::{HeavyHitters, Hitter};
+use super::heavy_hitters::{HeavyHitter, HeavyHitters};
 
 /// Most counts that run at a time.
 pub const COUNTS_MAX: usize = 4;
@@ -40,16 +40,16 @@ pub struct Counted {
     /// The duration of the count.
     pub time: Duration,
     /// The topics with the most publishes.
-    pub messages: Ranking,
+    pub messages: TopicRanking,
     /// The topics with the most bytes, including topic names and payloads.
-    pub bytes: Ranking,
+    pub bytes: TopicRanking,
 }
 
 /// Topics in descending order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Ranking {
+pub struct TopicRanking {
     /// The topics in the list.
-    pub topics: Vec<Hitter>,
+    pub topics: Vec<HeavyHitter>,
     /// The total of all publishes, or of all bytes.
     pub total: u64,
     /// The most that a topic can have if it is not in the list.
@@ -102,7 +102,7 @@ impl TopTopics {
         drop(counts);
         let ranking = |heavy: HeavyHitters| {
             let (total, unlisted_max) = (heavy.total(), heavy.unlisted_max());
-            Ranking { topics: heavy.into_hitters(), total, unlisted_max }
+            TopicRanking { topics: heavy.into_hitters(), total, unlisted_max }
         };
         let time = now.saturating_duration_since(count.begun);
         Some(Counted { time, messages: ranking(count.messages), bytes: ranking(count.bytes) })
@@ -131,7 +131,7 @@ mod tests {
         top.begin("two", time, now + time).expect("room");
         (0..3).for_each(|_| top.add("b", 1));
         let one = top.fetch("one", now + time).expect("counted");
-        let ranked = |ranking: &Ranking| -> Vec<(Box<str>, u64)> {
+        let ranked = |ranking: &TopicRanking| -> Vec<(Box<str>, u64)> {
             ranking.topics.iter().map(|topic| (topic.text.clone(), topic.weight)).collect()
         };
         assert_eq!((ranked(&one.messages), one.time), (vec![("b".into(), 3), ("a".into(), 1)], time));

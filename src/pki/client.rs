@@ -6,15 +6,15 @@ use std::sync::Arc;
 use tokio_rustls::rustls::client::WantsClientCert;
 use tokio_rustls::rustls::{ClientConfig, ConfigBuilder, RootCertStore, WantsVerifier};
 
-use super::server_check::{LenientVerifier, ServerCheck};
-use super::{FileError, files, tls_cryptography};
+use super::server_check::{LenientServerCertVerifier, ServerCheck};
+use super::{PkiFileError, files, tls_cryptography};
 
 /// The reason why the files of a client cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientTlsError {
     /// A file cannot be used.
     #[error(transparent)]
-    File(#[from] FileError),
+    File(#[from] PkiFileError),
     /// The certificate and the key do not fit.
     #[error(transparent)]
     Unfit(#[from] tokio_rustls::rustls::Error),
@@ -51,7 +51,7 @@ pub fn checking_client_config(
     if check == ServerCheck::Standard {
         return client_config(Some(trusted), identity);
     }
-    let verifier = Arc::new(LenientVerifier::read(trusted, check)?);
+    let verifier = Arc::new(LenientServerCertVerifier::read(trusted, check)?);
     with_identity(builder()?.dangerous().with_custom_certificate_verifier(verifier), identity)
 }
 

@@ -11,13 +11,13 @@ use super::certificate::is_version_1;
 use super::chain::in_order;
 use super::handshake_failure::ISSUE_VERSION_3;
 use super::pem::Pem;
-use super::revocation::{ListError, RevocationLists};
+use super::revocation::{RevocationListError, RevocationLists};
 use crate::machine::clock;
 use crate::text_file::{self, TextFileKind};
 
 /// The reason why a file cannot be used. The operator must correct all of these.
 #[derive(Debug, thiserror::Error)]
-pub enum FileError {
+pub enum PkiFileError {
     /// The file is missing, cannot be read, or is not PEM.
     #[error("cannot read {what} from {}: {error}; give the right file with {flag}", path.display())]
     Unreadable {
@@ -94,10 +94,10 @@ pub enum FileError {
 }
 
 /// Reads a certificate and the certificates that lead to its authority.
-pub fn chain(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, FileError> {
+pub fn chain(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, PkiFileError> {
     let chain = in_order(certificates(path, flag)?);
     match chain.first().is_some_and(is_version_1) {
-        true => Err(FileError::Version1 { path: path.to_owned(), flag }),
+        true => Err(PkiFileError::Version1 { path: path.to_owned(), flag }),
         false => Ok(chain),
     }
 }
@@ -107,31 +107,31 @@ pub fn check_renewal(
     path: &Path,
     present: Option<SystemTime>,
     next: Option<SystemTime>,
-) -> Result<(), FileError> {
+) -> Result<(), PkiFileError> {
     let has_expired = |end: Option<SystemTime>| end.is_some_and(|end| end < clock::wall());
     if has_expired(next) && !has_expired(present) {
-        Err(FileError::Expired { path: path.to_owned() })
+        Err(PkiFileError::Expired { path: path.to_owned() })
     } else {
         Ok(())
     }
 }
 
 /// Reads the first private key.
-pub fn private_key(path: &Path, flag: &'static str) -> Result<PrivateKeyDer<'static>, FileError> {
+pub fn private_key(path: &Path, flag: &'static str) -> Result<PrivateKeyDer<'static>, PkiFileError> {
     let content = read(path, TextFileKind::CERTIFICATES, "private key", flag)?;
     let pem = Pem::new(&content);
     if pem.is_encrypted() {
-        return Err(FileError::Encrypted { path: path.to_owned(), flag });
+        return Err(PkiFileError::Encrypted { path: path.to_owned(), flag });
     }
     PrivateKeyDer::from_pem_slice(pem.as_bytes())
         .map_err(|error| blame(error, &content, &pem, "private key", path, flag))
 }
 
 /// Reads the certificates of trusted authorities, at least one.
-pub fn authorities(path: &Path, flag: &'static str) -> Result<RootCertStore, FileError> {
+pub fn authorities(path: &Path, flag: &'static str) -> Result<RootCertStore, PkiFileError> {
     let mut roots = RootCertStore::empty();
     for authority in certificates(path, flag)? {
-        roots.add(authority).map_err(|error| FileError::Authorities {
+        roots.add(authority).map_err(|error| PkiFileError::Authorities {
             path: path.to_owned(),
             reason: error.to_string(),
             flag,
@@ -141,13 +141,13 @@ pub fn authorities(path: &Path, flag: &'static str) -> Result<RootCertStore, Fil
 }
 
 /// Reads the lists of revoked certificates, at least one. Warns about lists that should have been replaced.
-pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLists, FileError> {
+pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLists, PkiFileError> {
     let what = "revocation list";
     let content = read(path, TextFileKind::REVOCATION_LISTS, what, flag)?;
     let lists = RevocationLists::parse(&content, clock::wall()).map_err(|error| match error {
-        ListError::Pem(error) => blame(error, &content, &Pem::new(&content), what, path, flag),
-        ListError::Damaged => {
-            FileError::Lists { path: path.to_owned(), reason: "a list is damaged".to_owned(), flag }
+        RevocationListError::Pem(error) => blame(error, &content, &Pem::new(&content), what, path, flag),
+        RevocationListError::Damaged => {
+            PkiFileError::Lists { path: path.to_owned(), reason: "a list is damaged".to_owned(), flag }
         }
     })?;
     for (issuer, date) in &lists.outdated {
@@ -160,7 +160,7 @@ pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLis
 }
 
 /// Reads at least one certificate, in the order of the file.
-pub fn certificates(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, FileError> {
+pub fn certificates(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, PkiFileError> {
     let content = read(path, TextFileKind::CERTIFICATES, "certificate", flag)?;
     let pem = Pem::new(&content);
     let all = CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<Vec<_>, _>>();
@@ -174,8 +174,8 @@ fn read(
     kind: TextFileKind,
     what: &'static str,
     flag: &'static str,
-) -> Result<Vec<u8>, FileError> {
-    text_file::read_bytes(path, kind).map_err(|error| FileError::Unreadable {
+) -> Result<Vec<u8>, PkiFileError> {
+    text_file::read_bytes(path, kind).map_err(|error| PkiFileError::Unreadable {
         what,
         path: path.to_owned(),
         error: PemError::Io(error),
@@ -190,7 +190,7 @@ fn blame(
     what: &'static str,
     path: &Path,
     flag: &'static str,
-) -> FileError {
+) -> PkiFileError {
     let path = path.to_owned();
     // The library would print the marker as a list of numbers.
     let error = match error {
@@ -198,7 +198,7 @@ fn blame(
         error => error,
     };
     if !matches!(error, PemError::NoItemsFound) {
-        return FileError::Unreadable { what, path, error, flag };
+        return PkiFileError::Unreadable { what, path, error, flag };
     }
     let labels: Vec<&str> = pem.labels().take(3).collect();
     let instead = match content {
@@ -219,7 +219,7 @@ fn blame(
         }
         _ => String::new(),
     };
-    FileError::Nothing { what, path, instead, flag }
+    PkiFileError::Nothing { what, path, instead, flag }
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 pub use chain::{completed, has_issuer, is_root};
 pub use client::{ClientTlsError, checking_client_config, client_config, client_config_with};
-pub use files::FileError;
+pub use files::PkiFileError;
 pub use handshake_failure::{explain, explain_to_bridge, explain_to_client};
 pub use server_check::ServerCheck;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};

@@ -38,18 +38,18 @@ impl CertificateId {
 
 /// The verified certificate of a client.
 #[derive(Debug)]
-pub struct ShownCertificate {
+pub struct VerifiedClientCertificate {
     /// The name in the certificate.
     pub name: Option<Box<str>>,
     /// The certificate, and those that lead to its authority.
     pub chain: Box<[CertificateId]>,
 }
 
-impl ShownCertificate {
+impl VerifiedClientCertificate {
     /// Reads a certificate chain, which begins with the client's certificate.
-    pub fn of(chain: &[CertificateDer<'_>]) -> ShownCertificate {
+    pub fn of(chain: &[CertificateDer<'_>]) -> VerifiedClientCertificate {
         let name = chain.first().and_then(certificate::name).map(String::into_boxed_str);
-        ShownCertificate { name, chain: chain.iter().filter_map(CertificateId::of).collect() }
+        VerifiedClientCertificate { name, chain: chain.iter().filter_map(CertificateId::of).collect() }
     }
 }
 
@@ -71,7 +71,7 @@ impl RevokedCertificates {
 
 /// The reason why a file has no usable revocation lists.
 #[derive(Debug)]
-pub(super) enum ListError {
+pub(super) enum RevocationListError {
     /// The text is not valid PEM, or has no list.
     Pem(PemError),
     /// A list is not valid DER.
@@ -91,22 +91,22 @@ pub struct RevocationLists {
 
 impl RevocationLists {
     /// Reads all lists in PEM form, or a single one in DER.
-    pub(super) fn parse(content: &[u8], now: SystemTime) -> Result<RevocationLists, ListError> {
+    pub(super) fn parse(content: &[u8], now: SystemTime) -> Result<RevocationLists, RevocationListError> {
         let lists = match content {
             // DER begins with a sequence.
             [0x30, ..] => vec![CertificateRevocationListDer::from(content.to_vec())],
             _ => {
                 let pem = Pem::new(content);
                 let lists = CertificateRevocationListDer::pem_slice_iter(pem.as_bytes());
-                lists.collect::<Result<_, _>>().map_err(ListError::Pem)?
+                lists.collect::<Result<_, _>>().map_err(RevocationListError::Pem)?
             }
         };
         if lists.is_empty() {
-            return Err(ListError::Pem(PemError::NoItemsFound));
+            return Err(RevocationListError::Pem(PemError::NoItemsFound));
         }
         let (mut revoked, mut outdated) = (HashSet::new(), Vec::new());
         for list in &lists {
-            let damaged = |_| ListError::Damaged;
+            let damaged = |_| RevocationListError::Damaged;
             let list: CertificateList = CertificateList::from_der(list).map_err(damaged)?;
             let list = list.tbs_cert_list;
             let issuer = list.issuer.to_der().map_err(damaged)?;
@@ -178,7 +178,10 @@ mod tests {
         let both = list(&one).pem().unwrap() + &list(&other).pem().unwrap();
         let both = RevocationLists::parse(both.as_bytes(), now).expect("two lists");
         assert!(both.revoked.has_any(&[certificate(&other, 8), certificate(&other, 7)]));
-        assert!(matches!(RevocationLists::parse(&[0x30, 0], now), Err(ListError::Damaged)));
-        assert!(matches!(RevocationLists::parse(b"text", now), Err(ListError::Pem(PemError::NoItemsFound))));
+        assert!(matches!(RevocationLists::parse(&[0x30, 0], now), Err(RevocationListError::Damaged)));
+        assert!(matches!(
+            RevocationLists::parse(b"text", now),
+            Err(RevocationListError::Pem(PemError::NoItemsFound))
+        ));
     }
 }

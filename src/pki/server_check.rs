@@ -15,7 +15,7 @@ use x509_cert::ext::pkix::BasicConstraints;
 use x509_cert::{Certificate, Version};
 
 use super::certificate::{AlternativeName, alternative_names};
-use super::{FileError, files, is_root, tls_cryptography};
+use super::{PkiFileError, files, is_root, tls_cryptography};
 
 /// The way in which a server's certificate is checked against a file with trusted certificates.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -34,19 +34,19 @@ pub enum ServerCheck {
 
 /// Does all checks but the standard one.
 #[derive(Debug)]
-pub(super) struct LenientVerifier {
+pub(super) struct LenientServerCertVerifier {
     check: ServerCheck,
     trusted: Vec<CertificateDer<'static>>,
     roots: RootCertStore,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
-impl LenientVerifier {
-    pub fn read(path: &Path, check: ServerCheck) -> Result<LenientVerifier, FileError> {
+impl LenientServerCertVerifier {
+    pub fn read(path: &Path, check: ServerCheck) -> Result<LenientServerCertVerifier, PkiFileError> {
         let flag = if check == ServerCheck::Pinned { "tls_pinned_file" } else { "tls_ca_file" };
         let (trusted, mut roots) = (files::certificates(path, flag)?, RootCertStore::empty());
         roots.add_parsable_certificates(trusted.iter().filter(|it| may_issue(it)).cloned());
-        Ok(LenientVerifier {
+        Ok(LenientServerCertVerifier {
             check,
             trusted,
             roots,
@@ -66,7 +66,7 @@ impl LenientVerifier {
     }
 }
 
-impl ServerCertVerifier for LenientVerifier {
+impl ServerCertVerifier for LenientServerCertVerifier {
     fn verify_server_cert(
         &self,
         shown: &CertificateDer<'_>,

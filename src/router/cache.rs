@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use hashbrown::{DefaultHashBuilder, HashTable};
 
-use super::matched::Match;
+use super::matched::MatchedReceivers;
 use super::{Router, SubscriberKey};
 use crate::topic::Topic;
 
@@ -34,7 +34,7 @@ struct MatchCacheSlot<S> {
     /// Whether the topic was looked up again since the match was made, or since the hand passed. So topics that are
     /// seen once are removed before those in use.
     used: bool,
-    matched: Arc<Match<S>>,
+    matched: Arc<MatchedReceivers<S>>,
 }
 
 impl<S: SubscriberKey> MatchCache<S> {
@@ -58,7 +58,7 @@ impl<S: SubscriberKey> MatchCache<S> {
     }
 
     /// Returns the current match of a topic. It includes all changes of the router that have returned before this call.
-    pub fn look_up(&mut self, router: &Router<S>, topic: Topic<'_>) -> &Arc<Match<S>> {
+    pub fn look_up(&mut self, router: &Router<S>, topic: Topic<'_>) -> &Arc<MatchedReceivers<S>> {
         self.look_up_at(self.position(topic), router, topic)
     }
 
@@ -68,7 +68,7 @@ impl<S: SubscriberKey> MatchCache<S> {
         position: Option<usize>,
         router: &Router<S>,
         topic: Topic<'_>,
-    ) -> &Arc<Match<S>> {
+    ) -> &Arc<MatchedReceivers<S>> {
         let position = match position {
             Some(position) => {
                 if !router.is_current(&self.slots[position].matched) {

@@ -11,12 +11,12 @@ use super::share::ShareGroup;
 use super::subscribers::SubscriberMap;
 use super::{MatchOptions, SubscriberKey};
 use crate::topic::level_hash::LevelHasher;
-use crate::topic::level_tree::{LevelTree, NodeId, ROOT};
+use crate::topic::level_tree::{NodeId, ROOT, TopicLevelTree};
 use crate::topic::{Level, ShareName, SubscriptionFilter, Topic, TopicFilter};
 
 /// The trie. Branches that lead to no entry are removed.
 pub(super) struct FilterTrie<S> {
-    tree: LevelTree<FilterNode>,
+    tree: TopicLevelTree<FilterNode>,
     entries: Slab<FilterEntry<S>>,
     filters: usize,
     groups: usize,
@@ -26,12 +26,12 @@ struct FilterNode {
     /// The children for the wildcards; [`ROOT`] if there is none.
     single_level: NodeId,
     multi_level: NodeId,
-    receivers: Receivers,
+    receivers: FilterReceivers,
 }
 
 /// The receivers of the filter that ends at a node.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Receivers {
+enum FilterReceivers {
     None,
     /// Only this peer. In a large cluster most filters belong to one device on another node, and need no entry.
     Peer(PeerIndex),
@@ -54,13 +54,13 @@ pub(super) struct FilterGroups<S>(Vec<Arc<ShareGroup<S>>>);
 
 impl<S> Default for FilterTrie<S> {
     fn default() -> Self {
-        FilterTrie { tree: LevelTree::default(), entries: Slab::new(), filters: 0, groups: 0 }
+        FilterTrie { tree: TopicLevelTree::default(), entries: Slab::new(), filters: 0, groups: 0 }
     }
 }
 
 impl Default for FilterNode {
     fn default() -> Self {
-        FilterNode { single_level: ROOT, multi_level: ROOT, receivers: Receivers::None }
+        FilterNode { single_level: ROOT, multi_level: ROOT, receivers: FilterReceivers::None }
     }
 }
 
@@ -92,11 +92,11 @@ impl<S: SubscriberKey> FilterEntry<S> {
     }
 
     /// Returns the receivers in a form that needs no entry, if they have one.
-    fn simplified(&self) -> Option<Receivers> {
+    fn simplified(&self) -> Option<FilterReceivers> {
         match self.peers[..] {
             _ if !self.locals.is_empty() || self.groups.is_some() => None,
-            [] => Some(Receivers::None),
-            [peer] => Some(Receivers::Peer(peer)),
+            [] => Some(FilterReceivers::None),
+            [peer] => Some(FilterReceivers::Peer(peer)),
             _ => None,
         }
     }
@@ -220,7 +220,9 @@ impl<S: SubscriberKey> FilterTrie<S> {
         name: &ShareName,
         filter: &TopicFilter,
     ) -> Option<&Arc<ShareGroup<S>>> {
-        let Receivers::Entry(index) = self.tree[self.node(hasher, filter)?].receivers else { return None };
+        let FilterReceivers::Entry(index) = self.tree[self.node(hasher, filter)?].receivers else {
+            return None;
+        };
         let groups = self.entries[index as usize].groups.as_ref()?;
         groups.position(name).map(|at| &groups.0[at])
     }
@@ -273,9 +275,9 @@ impl<S: SubscriberKey> FilterTrie<S> {
 
     fn visit_entry(&self, id: NodeId, visit: &mut impl FnMut(NodeId, &FilterEntry<S>)) {
         match self.tree[id].receivers {
-            Receivers::None => {}
-            Receivers::Peer(peer) => visit(id, &FilterEntry::of_peer(peer)),
-            Receivers::Entry(index) => visit(id, &self.entries[index as usize]),
+            FilterReceivers::None => {}
+            FilterReceivers::Peer(peer) => visit(id, &FilterEntry::of_peer(peer)),
+            FilterReceivers::Entry(index) => visit(id, &self.entries[index as usize]),
         }
     }
 
@@ -299,16 +301,17 @@ impl<S: SubscriberKey> FilterTrie<S> {
     ) -> R {
         let before = self.tree[id].receivers;
         let mut entry = match before {
-            Receivers::None => FilterEntry::default(),
-            Receivers::Peer(peer) => FilterEntry::of_peer(peer),
-            Receivers::Entry(index) => self.entries.remove(index as usize),
+            FilterReceivers::None => FilterEntry::default(),
+            FilterReceivers::Peer(peer) => FilterEntry::of_peer(peer),
+            FilterReceivers::Entry(index) => self.entries.remove(index as usize),
         };
         let result = change(&mut entry);
         // There are no more entries than nodes, whose index has the same size.
-        let after = entry.simplified().unwrap_or_else(|| Receivers::Entry(self.entries.insert(entry) as u32));
+        let after =
+            entry.simplified().unwrap_or_else(|| FilterReceivers::Entry(self.entries.insert(entry) as u32));
         self.tree[id].receivers = after;
-        self.filters += usize::from(after != Receivers::None);
-        self.filters -= usize::from(before != Receivers::None);
+        self.filters += usize::from(after != FilterReceivers::None);
+        self.filters -= usize::from(before != FilterReceivers::None);
         self.prune(hasher, id);
         result
     }
@@ -366,6 +369,6 @@ impl<S: SubscriberKey> FilterTrie<S> {
 
 impl FilterNode {
     fn is_empty(&self) -> bool {
-        self.receivers == Receivers::None && self.single_level == ROOT && self.multi_level == ROOT
+        self.receivers == FilterReceivers::None && self.single_level == ROOT && self.multi_level == ROOT
     }
 }

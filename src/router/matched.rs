@@ -7,7 +7,7 @@ use smallvec::SmallVec;
 
 use super::filter_trie::FilterEntry;
 use super::peer::PeerSet;
-use super::share::{MemberCount, PeerMembers, ShareGroup};
+use super::share::{GroupMemberCount, PeerGroupMembers, ShareGroup};
 use super::stamp::CacheStamp;
 use super::subscribers::SubscriberMap;
 use super::{MatchOptions, SubscriberKey};
@@ -17,9 +17,9 @@ use crate::rules::SqlRule;
 
 /// All receivers of a publish to a topic.
 #[derive(Clone, Debug)]
-pub struct Match<S> {
+pub struct MatchedReceivers<S> {
     /// Local subscribers, each once, in no order.
-    pub locals: Box<[Local<S>]>,
+    pub locals: Box<[MatchedLocalSubscriber<S>]>,
     /// The peers with at least one matching route.
     pub peers: PeerSet,
     /// The groups of matching shared subscriptions, in no order. Each group gets one copy.
@@ -33,7 +33,7 @@ pub struct Match<S> {
     pub(super) stamp: CacheStamp,
 }
 
-impl<S> Match<S> {
+impl<S> MatchedReceivers<S> {
     /// Returns whether the topic has no subscriber on any node, no rule and no history.
     #[inline]
     pub fn is_empty(&self) -> bool {
@@ -47,7 +47,7 @@ impl<S> Match<S> {
 
 /// A local subscriber with the combined options of its matching subscriptions. It gets one copy (3.3.4).
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Local<S> {
+pub struct MatchedLocalSubscriber<S> {
     /// The subscriber.
     pub subscriber: S,
     /// The highest QoS of its subscriptions [MQTT-3.3.4-2].
@@ -78,9 +78,9 @@ pub struct MatchingShare {
     /// The filter with its `$share/` prefix, as in a SUBSCRIBE.
     pub share: String,
     /// The members of this node.
-    pub members: MemberCount,
+    pub members: GroupMemberCount,
     /// The members of other nodes.
-    pub peers: Vec<PeerMembers>,
+    pub peers: Vec<PeerGroupMembers>,
 }
 
 impl MatchingShare {
@@ -103,11 +103,12 @@ impl MatchingFilter {
     }
 }
 
-impl<S> Match<S> {
+impl<S> MatchedReceivers<S> {
     /// Returns the memory of this match in bytes, without the data that subscribers refer to.
     pub(super) fn bytes(&self) -> usize {
-        let spilled =
-            |local: &Local<S>| if local.identifiers.spilled() { local.identifiers.len() * 4 } else { 0 };
+        let spilled = |local: &MatchedLocalSubscriber<S>| {
+            if local.identifiers.spilled() { local.identifiers.len() * 4 } else { 0 }
+        };
         let lists = size_of_val(&*self.locals)
             + size_of_val(&*self.groups)
             + size_of_val(&*self.rules)
@@ -117,10 +118,10 @@ impl<S> Match<S> {
     }
 }
 
-/// Combines the matching entries into a [`Match`].
-pub(super) struct Collector<'a, S> {
+/// Combines the matching entries into a [`MatchedReceivers`].
+pub(super) struct MatchCollector<'a, S> {
     publisher: Option<&'a S>,
-    locals: SubscriberMap<S, CombinedOptions>,
+    locals: SubscriberMap<S, CombinedSubscriptionOptions>,
     peers: PeerSet,
     groups: Vec<Arc<ShareGroup<S>>>,
     histories: Vec<Arc<History>>,
@@ -128,16 +129,16 @@ pub(super) struct Collector<'a, S> {
 }
 
 /// The combined options of one subscriber's subscriptions.
-pub struct CombinedOptions {
+pub struct CombinedSubscriptionOptions {
     pub(crate) qos: QoS,
     pub(crate) retain_as_published: bool,
     pub(crate) restricted: bool,
     pub(crate) identifiers: SmallVec<[NonZeroU32; 4]>,
 }
 
-impl<'a, S: SubscriberKey> Collector<'a, S> {
+impl<'a, S: SubscriberKey> MatchCollector<'a, S> {
     pub(super) fn new(publisher: Option<&'a S>) -> Self {
-        Collector {
+        MatchCollector {
             publisher,
             locals: SubscriberMap::default(),
             peers: PeerSet::default(),
@@ -161,7 +162,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
             }
             match if first { None } else { self.locals.value_mut(subscriber) } {
                 Some(options) => options.add(subscription),
-                None => self.locals.push(subscriber.clone(), CombinedOptions::of(subscription)),
+                None => self.locals.push(subscriber.clone(), CombinedSubscriptionOptions::of(subscription)),
             }
         }
     }
@@ -174,15 +175,16 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
         self.histories.extend(histories);
     }
 
-    pub(super) fn finish(self, rules: Box<[Arc<SqlRule>]>, stamp: CacheStamp) -> Match<S> {
-        let locals = self.locals.into_list().into_iter().map(|(subscriber, options)| Local {
-            subscriber,
-            qos: options.qos,
-            retain_as_published: options.retain_as_published,
-            restricted: options.restricted,
-            identifiers: options.identifiers,
-        });
-        Match {
+    pub(super) fn finish(self, rules: Box<[Arc<SqlRule>]>, stamp: CacheStamp) -> MatchedReceivers<S> {
+        let locals =
+            self.locals.into_list().into_iter().map(|(subscriber, options)| MatchedLocalSubscriber {
+                subscriber,
+                qos: options.qos,
+                retain_as_published: options.retain_as_published,
+                restricted: options.restricted,
+                identifiers: options.identifiers,
+            });
+        MatchedReceivers {
             locals: locals.collect(),
             peers: self.peers,
             groups: self.groups.into(),
@@ -194,7 +196,7 @@ impl<'a, S: SubscriberKey> Collector<'a, S> {
     }
 }
 
-impl CombinedOptions {
+impl CombinedSubscriptionOptions {
     /// Combines these subscriptions, if there are any.
     pub fn of_all<'a>(mut subscriptions: impl Iterator<Item = &'a MatchOptions>) -> Option<Self> {
         let mut combined = Self::of(subscriptions.next()?);
@@ -203,7 +205,7 @@ impl CombinedOptions {
     }
 
     fn of(subscription: &MatchOptions) -> Self {
-        CombinedOptions {
+        CombinedSubscriptionOptions {
             qos: subscription.qos,
             retain_as_published: subscription.retain_as_published,
             restricted: subscription.restricted,

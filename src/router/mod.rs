@@ -1,7 +1,7 @@
 //! Finds the receivers of a publish, in a trie of topic filters with this node's subscribers and the peers that want
 //! each filter.
 //!
-//! Invariants: a filter is in the trie exactly while it has a subscriber or a peer. A [`Match`] is stamped before it is
+//! Invariants: a filter is in the trie exactly while it has a subscriber or a peer. A [`MatchedReceivers`] is stamped before it is
 //! made, so a match that [`Router::is_current`] accepts equals a new one. No lock is held while another one is taken.
 //! All functions are synchronous. The module knows no sockets, clocks or tasks.
 
@@ -25,10 +25,14 @@ use parking_lot::RwLock;
 use prefetch_index::prefetch_index;
 
 pub use cache::MatchCache;
-pub use matched::{CombinedOptions, Local, Match, MatchingFilter, MatchingShare};
+pub use matched::{
+    CombinedSubscriptionOptions, MatchedLocalSubscriber, MatchedReceivers, MatchingFilter, MatchingShare,
+};
 pub use peer::{PeerIndex, PeerSet};
 pub use retained::{RetainedSlot, RetainedTreeSearch, RetainedTrie};
-pub use share::{Choice, MemberCount, PeerMembers, ShareGroup, ShareMember, ShareTarget, Strategy};
+pub use share::{
+    GroupMemberCount, GroupMemberSelector, PeerGroupMembers, ShareGroup, ShareMember, ShareTarget, Strategy,
+};
 
 use crate::codec::packet::QoS;
 use crate::history::History;
@@ -37,7 +41,7 @@ use crate::topic::level_hash::{LevelHasher, Prefixes};
 use crate::topic::level_tree::NodeId;
 use crate::topic::{ShareName, SubscriptionFilter, Topic, TopicFilter};
 use filter_trie::{FilterEntry, FilterTrie};
-use matched::Collector;
+use matched::MatchCollector;
 use stamp::Stamps;
 
 /// A handle on a local subscriber that is cheap to clone and compare: a pointer, not a session. It is cloned, compared
@@ -110,7 +114,7 @@ struct RouterShard<S> {
 
 /// The shard of a filter, and the hash of its literal prefix.
 #[derive(Clone, Copy)]
-struct Location {
+struct FilterShardLocation {
     shard: usize,
     prefix: u64,
 }
@@ -188,7 +192,7 @@ impl<S: SubscriberKey> Router<S> {
         }
     }
 
-    fn insert_route_at(&self, location: Location, filter: &TopicFilter, peer: PeerIndex) -> bool {
+    fn insert_route_at(&self, location: FilterShardLocation, filter: &TopicFilter, peer: PeerIndex) -> bool {
         self.change_at(location, filter, |trie, hasher| {
             let inserted = trie.insert_route(hasher, filter, peer);
             (inserted, inserted)
@@ -239,7 +243,12 @@ impl<S: SubscriberKey> Router<S> {
     }
 
     /// Sets the members that a group has on a peer. Returns whether they have changed.
-    pub fn set_peer_members(&self, name: &ShareName, filter: &TopicFilter, members: PeerMembers) -> bool {
+    pub fn set_peer_members(
+        &self,
+        name: &ShareName,
+        filter: &TopicFilter,
+        members: PeerGroupMembers,
+    ) -> bool {
         self.change_group(name, filter, |trie, hasher| {
             let altered = trie.change_group(hasher, name, filter, |group| group.set_peer(members));
             (altered, altered)
@@ -280,10 +289,10 @@ impl<S: SubscriberKey> Router<S> {
 
     /// Returns all receivers of a publish to this topic, each once. `publisher` is the subscriber that published it, if
     /// it is one of this node's: its subscriptions with No Local are left out.
-    pub fn matches(&self, topic: Topic<'_>, publisher: Option<&S>) -> Match<S> {
+    pub fn matches(&self, topic: Topic<'_>, publisher: Option<&S>) -> MatchedReceivers<S> {
         let prefixes = Prefixes::of_topic(&self.hasher, topic);
         let stamp = self.stamps.stamp(&prefixes);
-        let mut collector = Collector::new(publisher);
+        let mut collector = MatchCollector::new(publisher);
         self.visit_matching(topic, &prefixes, |_, _, entry| collector.add(entry));
         if self.has_queues.load(Ordering::Acquire) {
             let queues = self.queues.read().clone();
@@ -373,7 +382,7 @@ impl<S: SubscriberKey> Router<S> {
 
     /// Returns whether a new match of the same topic would give the same result. The answer may be false for a match
     /// that is still correct. It is never true for a match that a finished change has made wrong.
-    pub fn is_current(&self, matched: &Match<S>) -> bool {
+    pub fn is_current(&self, matched: &MatchedReceivers<S>) -> bool {
         self.stamps.is_current(&matched.stamp)
     }
 
@@ -403,9 +412,9 @@ impl<S: SubscriberKey> Router<S> {
         }
     }
 
-    fn locate(&self, filter: &TopicFilter) -> Location {
+    fn locate(&self, filter: &TopicFilter) -> FilterShardLocation {
         let prefixes = Prefixes::of_filter(&self.hasher, filter);
-        Location { shard: shard_of_filter(&prefixes), prefix: prefixes.longest() }
+        FilterShardLocation { shard: shard_of_filter(&prefixes), prefix: prefixes.longest() }
     }
 
     /// Runs a change. It returns whether it changed the result of any match, and the value to return.
@@ -421,7 +430,7 @@ impl<S: SubscriberKey> Router<S> {
     /// steps after the change.
     fn change_at(
         &self,
-        location: Location,
+        location: FilterShardLocation,
         filter: &TopicFilter,
         change: impl FnOnce(&mut FilterTrie<S>, &LevelHasher) -> (bool, bool),
     ) -> bool {

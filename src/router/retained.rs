@@ -12,13 +12,13 @@ use std::collections::BTreeSet;
 
 use crate::topic::Topic;
 use crate::topic::level_hash::LevelHasher;
-use crate::topic::level_tree::{LevelTree, NodeId, ROOT};
+use crate::topic::level_tree::{NodeId, ROOT, TopicLevelTree};
 pub use search::RetainedTreeSearch;
 
 /// The retained messages, at most one for each topic.
 pub struct RetainedTrie<M> {
     hasher: LevelHasher,
-    tree: LevelTree<TopicNode<M>>,
+    tree: TopicLevelTree<TopicNode<M>>,
     /// (parent, child): the list that `+` and `#` go through.
     children: BTreeSet<(NodeId, NodeId)>,
     /// (grandparent, hash of the level, grandchild): the list for a `+` that is followed by a literal level. Of a
@@ -52,7 +52,7 @@ impl<M> Default for RetainedTrie<M> {
     fn default() -> Self {
         RetainedTrie {
             hasher: LevelHasher::default(),
-            tree: LevelTree::default(),
+            tree: TopicLevelTree::default(),
             children: BTreeSet::new(),
             grandchildren: BTreeSet::new(),
             born: 0,

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 use smol_str::SmolStr;
 
-use super::functions::{self, Call};
+use super::functions::{self, SqlFunctionCall};
 use super::operators::{SqlOperator, are_equal, truth};
-use super::syntax::{Expr, PathStep, Statement};
+use super::syntax::{Expr, FieldPathStep, Statement};
 use super::{ObjectFields, RowId, RuleFailure, RuleInput, Value};
 
 type Evaluated = Result<Value, RuleFailure>;
@@ -143,7 +143,7 @@ impl RowScope<'_, '_> {
             Expr::Call(function, arguments, regex, at) => {
                 let arguments: SmallVec<[Value; 4]> =
                     arguments.iter().map(|it| self.evaluate(it)).collect::<Result<_, _>>()?;
-                function.call(&Call {
+                function.call(&SqlFunctionCall {
                     arguments: &arguments,
                     regex: regex.as_ref(),
                     now_ns: self.input.now_ns,
@@ -167,10 +167,10 @@ impl RowScope<'_, '_> {
         }
     }
 
-    fn step(&self, value: &Value, step: &PathStep) -> Evaluated {
+    fn step(&self, value: &Value, step: &FieldPathStep) -> Evaluated {
         let found = match (functions::entered(value), step) {
-            (Value::Object(fields), PathStep::Key(key)) => fields.get(key).cloned(),
-            (Value::Array(elements), PathStep::Range(from, to)) => {
+            (Value::Object(fields), FieldPathStep::Key(key)) => fields.get(key).cloned(),
+            (Value::Array(elements), FieldPathStep::Range(from, to)) => {
                 let place = |index: i128| {
                     if index < 0 { index.saturating_add(elements.len() as i128) } else { index - 1 }
                 };
@@ -183,7 +183,7 @@ impl RowScope<'_, '_> {
                         .collect(),
                 )
             }
-            (value, PathStep::Index(index)) => match (value, self.evaluate(index)?) {
+            (value, FieldPathStep::Index(index)) => match (value, self.evaluate(index)?) {
                 (Value::Object(fields), Value::Text(key)) => fields.get(&key).cloned(),
                 (Value::Array(elements), Value::Int(index)) => Some(functions::element(&elements, index)?),
                 _ => None,

@@ -5,11 +5,11 @@
 
 use std::cell::Cell;
 
-use super::functions::{Call, EXPANDED_BYTES_MAX, SqlFunction, entered};
-use super::mistake::MistakeAt;
+use super::functions::{EXPANDED_BYTES_MAX, SqlFunction, SqlFunctionCall, entered};
+use super::mistake::SqlErrorAtOffset;
 use super::operators::{SqlOperator, are_equal, truth};
 use super::syntax::{Expr, Statement};
-use super::{RowId, RuleEvent, RuleFailure, SqlMistake, Value};
+use super::{RowId, RuleEvent, RuleFailure, SqlStatementError, Value};
 use crate::topic::TopicFilter;
 
 /// The most bytes of a constant that is followed further.
@@ -34,19 +34,20 @@ type ForecastResult = Result<PossibleValues, RuleFailure>;
 impl Statement {
     /// Returns the reason why the statement never gives a row, with its place in `sql`. `delays` is whether all
     /// publishes to `$delayed/` are known to lose that prefix.
-    pub fn futility(&self, sql: &str, delays: bool) -> Option<SqlMistake> {
-        let MistakeAt(at, cause) = self.unseen_source(delays).or_else(|| Forecast::of(self).err())?;
-        Some(MistakeAt(at, format!("no message can give a row, because {cause}")).within(sql))
+    pub fn futility(&self, sql: &str, delays: bool) -> Option<SqlStatementError> {
+        let SqlErrorAtOffset(at, cause) =
+            self.unseen_source(delays).or_else(|| SqlStaticAnalyzer::of(self).err())?;
+        Some(SqlErrorAtOffset(at, format!("no message can give a row, because {cause}")).within(sql))
     }
 
-    fn unseen_source(&self, delays: bool) -> Option<MistakeAt> {
+    fn unseen_source(&self, delays: bool) -> Option<SqlErrorAtOffset> {
         let causes: Vec<_> =
             self.filters.iter().map(|filter| why_unseen(filter, delays)).collect::<Option<_>>()?;
         causes
             .into_iter()
             .next()
             .filter(|_| self.events.is_empty())
-            .map(|cause| MistakeAt(self.places.from, cause))
+            .map(|cause| SqlErrorAtOffset(self.places.from, cause))
     }
 }
 
@@ -62,28 +63,29 @@ pub fn why_unseen(filter: &TopicFilter, delays: bool) -> Option<String> {
     Some(format!("{:?} {cause}", filter.as_str()))
 }
 
-struct Forecast {
+struct SqlStaticAnalyzer {
     columns: Vec<ForecastResult>,
     expansion_left: Cell<usize>,
 }
 
-impl Forecast {
+impl SqlStaticAnalyzer {
     /// Checks the clauses in the order in which they run.
-    fn of(statement: &Statement) -> Result<(), MistakeAt> {
-        let mut forecast = Forecast { columns: Vec::new(), expansion_left: Cell::new(EXPANDED_BYTES_MAX) };
+    fn of(statement: &Statement) -> Result<(), SqlErrorAtOffset> {
+        let mut forecast =
+            SqlStaticAnalyzer { columns: Vec::new(), expansion_left: Cell::new(EXPANDED_BYTES_MAX) };
         for column in &statement.columns {
             forecast.columns.push(forecast.outlook(&column.expr));
         }
         let Statement { condition, incase, places, outer, columns, .. } = statement;
         forecast
             .check_condition("WHERE", condition.as_ref())
-            .map_err(|cause| MistakeAt(places.condition, cause))?;
+            .map_err(|cause| SqlErrorAtOffset(places.condition, cause))?;
         if let Some(array) = outer.checked_sub(1) {
-            forecast.check_array(array).map_err(|cause| MistakeAt(columns[array].at, cause))?;
+            forecast.check_array(array).map_err(|cause| SqlErrorAtOffset(columns[array].at, cause))?;
         }
         forecast
             .check_condition("INCASE", incase.as_ref())
-            .map_err(|cause| MistakeAt(places.incase, cause))?;
+            .map_err(|cause| SqlErrorAtOffset(places.incase, cause))?;
         for (column, outlook) in columns.iter().zip(&forecast.columns).skip(*outer) {
             let failure = match outlook {
                 Err(failure) => failure.clone(),
@@ -94,7 +96,7 @@ impl Forecast {
                 }
                 Ok(_) => continue,
             };
-            return Err(MistakeAt(column.at, format!("this field always fails: {failure}")));
+            return Err(SqlErrorAtOffset(column.at, format!("this field always fails: {failure}")));
         }
         Ok(())
     }
@@ -199,7 +201,7 @@ impl Forecast {
         let Some(arguments) = constants(arguments).filter(|_| expansion_left.get() > 0) else {
             return Ok(unknown);
         };
-        let call = Call {
+        let call = SqlFunctionCall {
             arguments: &arguments,
             regex,
             now_ns: 0,

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use super::event::EDGE_FIELDS;
 use super::{ObjectFields, RuleEvent, RuleFailure, Value};
 use crate::message::ApplicationMessage;
-use crate::sparkplug::{BIRTH_MARK, Birth};
+use crate::sparkplug::{BIRTH_MARK, SparkplugBirth};
 
 /// The certificates of Sparkplug.
 pub(crate) trait Births {
     /// Returns a birth of the edge node or the device in this topic: the one that the message names, or else the last.
-    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<Birth>>;
+    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<SparkplugBirth>>;
 }
 
 /// One message or event, for all its rules.
@@ -54,7 +54,7 @@ impl<'a> RuleInput<'a> {
     }
 
     /// Returns the birth of the Sparkplug device that the message is from or for.
-    pub(super) fn birth(&self) -> Option<Arc<Birth>> {
+    pub(super) fn birth(&self) -> Option<Arc<SparkplugBirth>> {
         let mark =
             ["User-Property", BIRTH_MARK].into_iter().try_fold(self.field("pub_props"), |value, key| {
                 match value {

@@ -15,23 +15,23 @@ impl Value {
     pub fn parse_json(bytes: &[u8]) -> Result<Value, serde_json::Error> {
         let json = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
         let mut deserializer = serde_json::Deserializer::from_slice(json);
-        let value = ValueReader { unsearched: json }.deserialize(&mut deserializer)?;
+        let value = JsonValueReader { unsearched: json }.deserialize(&mut deserializer)?;
         deserializer.end().map(|()| value)
     }
 }
 
 impl<'de> Deserialize<'de> for Value {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Value, D::Error> {
-        ValueReader { unsearched: &[] }.deserialize(deserializer)
+        JsonValueReader { unsearched: &[] }.deserialize(deserializer)
     }
 }
 
-struct ValueReader<'a> {
+struct JsonValueReader<'a> {
     /// The JSON after the last long number.
     unsearched: &'a [u8],
 }
 
-impl<'a> ValueReader<'a> {
+impl<'a> JsonValueReader<'a> {
     /// Returns the digits of the next number that serde_json gives as a float of at least [`LONG`].
     fn next_long_number(&mut self) -> Option<&'a str> {
         let mut is_in_text = false;
@@ -55,7 +55,7 @@ impl<'a> ValueReader<'a> {
     }
 }
 
-impl<'de> DeserializeSeed<'de> for &mut ValueReader<'_> {
+impl<'de> DeserializeSeed<'de> for &mut JsonValueReader<'_> {
     type Value = Value;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Value, D::Error> {
@@ -63,7 +63,7 @@ impl<'de> DeserializeSeed<'de> for &mut ValueReader<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for &mut ValueReader<'_> {
+impl<'de> Visitor<'de> for &mut JsonValueReader<'_> {
     type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -3,7 +3,7 @@
 use smol_str::SmolStr;
 
 use super::Value;
-use super::mistake::MistakeAt;
+use super::mistake::SqlErrorAtOffset;
 
 /// Longer symbols come before their beginnings.
 const SYMBOLS: [&str; 21] = [
@@ -25,12 +25,12 @@ pub(super) enum SqlToken {
 }
 
 /// Returns the tokens, each with its first byte. The last one is [`SqlToken::End`].
-pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, SqlToken)>, MistakeAt> {
+pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, SqlToken)>, SqlErrorAtOffset> {
     let (mut tokens, mut rest) = (Vec::new(), sql);
     loop {
         rest = rest.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
         let at = sql.len() - rest.len();
-        let mistake = |reason: &str| MistakeAt(at, reason.to_owned());
+        let mistake = |reason: &str| SqlErrorAtOffset(at, reason.to_owned());
         let follows_dot = matches!(tokens.last(), Some((_, SqlToken::Symbol("."))));
         let (token, length) = match rest.chars().next() {
             None => {

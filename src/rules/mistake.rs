@@ -5,7 +5,7 @@ use super::ROW_BYTES_MAX;
 /// A mistake in a statement, with its place. Lines and columns count from 1.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}, column {column} of the statement: {reason}")]
-pub struct SqlMistake {
+pub struct SqlStatementError {
     /// The line.
     pub line: usize,
     /// The column, in characters.
@@ -15,18 +15,18 @@ pub struct SqlMistake {
 }
 
 /// A mistake at this byte of a statement.
-pub(super) struct MistakeAt(pub usize, pub String);
+pub(super) struct SqlErrorAtOffset(pub usize, pub String);
 
 /// The reason why a message gives no row, or a row cannot be written.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct RuleFailure(pub String);
 
-impl MistakeAt {
-    pub fn within(self, sql: &str) -> SqlMistake {
+impl SqlErrorAtOffset {
+    pub fn within(self, sql: &str) -> SqlStatementError {
         let before = sql.get(..self.0).unwrap_or(sql);
         let column = before.rsplit('\n').next().unwrap_or_default().chars().count() + 1;
-        SqlMistake { line: before.matches('\n').count() + 1, column, reason: self.1 }
+        SqlStatementError { line: before.matches('\n').count() + 1, column, reason: self.1 }
     }
 }
 

@@ -34,13 +34,13 @@ pub use functions::time::{parse_rfc3339, rfc3339};
 pub use futility::why_unseen;
 pub(crate) use input::Births;
 pub use input::{PublishFields, RuleInput};
-pub use mistake::{RuleFailure, SqlMistake, nearest};
+pub use mistake::{RuleFailure, SqlStatementError, nearest};
 pub use properties::RulePublishProperties;
-pub use row::{ROW_BYTES_MAX, Row, RowId, RowIds, RowOrigin};
-pub use set::{RuleConfig, RuleCounts, SinkKeys, SqlRule, SqlRuleSet};
+pub use row::{ROW_BYTES_MAX, Row, RowId, RowIdGenerator, RowOrigin};
+pub use set::{RuleConfig, RuleCounts, SinkBacklogKeys, SqlRule, SqlRuleSet};
 pub use syntax::Statement;
 pub use template::RowTemplate;
-pub use trial::{TrialError, TrialMessage};
+pub use trial::{RuleTrialError, TrialMessage};
 pub use value::{ObjectFields, Value};
 
 /// The user property of a republished message that an event has led to. Its value is the name of the rule.

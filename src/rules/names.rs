@@ -1,11 +1,11 @@
 //! Looks up the names of a statement: aliases, the element of FOREACH, and the fields of its messages and events.
 
 use super::RuleEvent;
-use super::mistake::{MistakeAt, nearest};
-use super::syntax::{DEPTH_MAX, Expr, PathStep, Statement, StatementColumn};
+use super::mistake::{SqlErrorAtOffset, nearest};
+use super::syntax::{DEPTH_MAX, Expr, FieldPathStep, Statement, StatementColumn};
 
 /// Replaces each name by its meaning.
-pub(super) fn resolve(mut statement: Statement) -> Result<Statement, MistakeAt> {
+pub(super) fn resolve(mut statement: Statement) -> Result<Statement, SqlErrorAtOffset> {
     let publish = (!statement.filters.is_empty()).then_some(RuleEvent::Publish);
     let fields: Vec<_> =
         statement.events.iter().copied().chain(publish).flat_map(RuleEvent::fields).collect();
@@ -38,7 +38,7 @@ struct NamesInScope<'a> {
 
 impl NamesInScope<'_> {
     /// Returns the levels of the expression.
-    fn resolve(&self, expr: &mut Expr) -> Result<usize, MistakeAt> {
+    fn resolve(&self, expr: &mut Expr) -> Result<usize, SqlErrorAtOffset> {
         let mut no_steps = Vec::new();
         let (root, steps) = match &mut *expr {
             Expr::Path(root, steps) => (&mut **root, steps),
@@ -46,9 +46,10 @@ impl NamesInScope<'_> {
         };
         if let Expr::Name(at, name, is_quoted) = root {
             let at = *at;
-            *root = self.find(name, steps).ok_or_else(|| MistakeAt(at, self.unknown(name, *is_quoted)))?;
+            *root =
+                self.find(name, steps).ok_or_else(|| SqlErrorAtOffset(at, self.unknown(name, *is_quoted)))?;
             if self.depth_of(root) >= DEPTH_MAX {
-                return Err(MistakeAt(
+                return Err(SqlErrorAtOffset(
                     at,
                     format!("with its aliases, this is more than {DEPTH_MAX} levels deep"),
                 ));
@@ -67,10 +68,10 @@ impl NamesInScope<'_> {
     }
 
     /// Returns the meaning of a name. The steps that are part of a dotted alias are removed.
-    fn find(&self, name: &str, steps: &mut Vec<PathStep>) -> Option<Expr> {
+    fn find(&self, name: &str, steps: &mut Vec<FieldPathStep>) -> Option<Expr> {
         let aliases = || self.columns.iter().enumerate().filter(|(_, it)| it.is_alias && it.path[0] == name);
         let is_meant = |(_, column): &(usize, &StatementColumn)| {
-            let is_step = |(at, key)| matches!(steps.get(at), Some(PathStep::Key(step)) if step == key);
+            let is_step = |(at, key)| matches!(steps.get(at), Some(FieldPathStep::Key(step)) if step == key);
             column.path[1..].iter().enumerate().all(is_step)
         };
         if let Some((index, column)) = aliases().rfind(is_meant) {

@@ -4,9 +4,9 @@ use regex_lite::Regex;
 use smol_str::SmolStr;
 
 use super::lexer::{SqlToken, tokens};
-use super::mistake::{MistakeAt, nearest};
+use super::mistake::{SqlErrorAtOffset, nearest};
 use super::operators::SqlOperator;
-use super::syntax::{DEPTH_MAX, Expr, PathStep, Statement, StatementColumn};
+use super::syntax::{DEPTH_MAX, Expr, FieldPathStep, Statement, StatementColumn};
 use super::{RuleEvent, Value, functions};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
@@ -42,7 +42,7 @@ const PRECEDENCE: [&[(&str, SqlOperator)]; 5] = [
 ];
 const COMPARISON: usize = 2;
 
-type ParseResult<T> = Result<T, MistakeAt>;
+type ParseResult<T> = Result<T, SqlErrorAtOffset>;
 
 /// Returns the statement, whose names are not looked up yet.
 pub(super) fn parse(sql: &str) -> ParseResult<Statement> {
@@ -82,7 +82,7 @@ impl SqlParser {
     fn foreach(&mut self, statement: &mut Statement) -> ParseResult<()> {
         let (at, mut columns) = (self.at(), self.columns(true)?);
         let Some(array) = columns.last_mut().filter(|it| !it.path.is_empty()) else {
-            return Err(MistakeAt(at, "FOREACH needs an array, such as payload.sensors".to_owned()));
+            return Err(SqlErrorAtOffset(at, "FOREACH needs an array, such as payload.sensors".to_owned()));
         };
         if !std::mem::replace(&mut array.is_alias, true) {
             array.path = vec!["item".into()];
@@ -103,7 +103,7 @@ impl SqlParser {
     fn columns(&mut self, in_foreach: bool) -> ParseResult<Vec<StatementColumn>> {
         let columns = self.list(|parser| parser.column(in_foreach))?;
         match columns.len() > COLUMNS_MAX {
-            true => Err(MistakeAt(
+            true => Err(SqlErrorAtOffset(
                 self.at(),
                 format!("there are more than {COLUMNS_MAX} fields: select an object"),
             )),
@@ -126,7 +126,7 @@ impl SqlParser {
                 }
                 _ => ".* follows a path or a function, as in payload.*",
             };
-            return Err(MistakeAt(at, reason.to_owned()));
+            return Err(SqlErrorAtOffset(at, reason.to_owned()));
         }
         if self.takes("as") {
             let mut path = vec![self.name()?];
@@ -135,7 +135,8 @@ impl SqlParser {
             }
             return Ok(StatementColumn { path, is_alias: true, expr, at });
         }
-        let key = |step: &PathStep| if let PathStep::Key(key) = step { Some(key.clone()) } else { None };
+        let key =
+            |step: &FieldPathStep| if let FieldPathStep::Key(key) = step { Some(key.clone()) } else { None };
         let path = match &expr {
             Expr::Name(_, name, _) => Some(vec![name.clone()]),
             Expr::Path(root, steps)
@@ -149,7 +150,7 @@ impl SqlParser {
         };
         let path = path.or(in_foreach.then(|| vec!["item".into()]));
         let path =
-            path.ok_or_else(|| MistakeAt(at, "this field has no name: add AS and a name".to_owned()))?;
+            path.ok_or_else(|| SqlErrorAtOffset(at, "this field has no name: add AS and a name".to_owned()))?;
         Ok(StatementColumn { path, is_alias: false, expr, at })
     }
 
@@ -161,12 +162,12 @@ impl SqlParser {
         let filter = match SubscriptionFilter::parse(&text) {
             Ok(SubscriptionFilter { share: None, filter }) => filter,
             Ok(shared) => {
-                return Err(MistakeAt(
+                return Err(SqlErrorAtOffset(
                     at,
                     format!("a rule runs once in the cluster: write \"{}\"", shared.filter),
                 ));
             }
-            Err(error) => return Err(MistakeAt(at, format!("{text:?} is no topic filter: {error}"))),
+            Err(error) => return Err(SqlErrorAtOffset(at, format!("{text:?} is no topic filter: {error}"))),
         };
         if filter.literal_prefix().next() != Some("$events") {
             statement.filters.push(filter);
@@ -177,7 +178,7 @@ impl SqlParser {
         let events: Vec<_> = RuleEvent::NAMED.into_iter().filter(is_meant).collect();
         if events.is_empty() {
             let known = nearest(&text, RuleEvent::NAMED.map(|event| event.names().1)).unwrap_or_default();
-            return Err(MistakeAt(at, format!("there is no event {text:?}: did you mean {known:?}?")));
+            return Err(SqlErrorAtOffset(at, format!("there is no event {text:?}: did you mean {known:?}?")));
         }
         statement.events.retain(|event| !events.contains(event));
         statement.events.extend(events);
@@ -196,7 +197,10 @@ impl SqlParser {
 
     fn nested(&mut self, read: impl FnOnce(&mut SqlParser) -> ParseResult<Expr>) -> ParseResult<Expr> {
         if self.depth == DEPTH_MAX {
-            return Err(MistakeAt(self.at(), format!("this is nested more than {DEPTH_MAX} levels deep")));
+            return Err(SqlErrorAtOffset(
+                self.at(),
+                format!("this is nested more than {DEPTH_MAX} levels deep"),
+            ));
         }
         self.depth += 1;
         let expr = read(self);
@@ -214,7 +218,7 @@ impl SqlParser {
             let (at, operand) = (self.at(), self.chain(level + 1)?);
             if level == COMPARISON {
                 check_comparison(*operator, &operand, rest.is_empty())
-                    .map_err(|reason| MistakeAt(at, reason))?;
+                    .map_err(|reason| SqlErrorAtOffset(at, reason))?;
             }
             rest.push((*operator, operand));
         }
@@ -259,7 +263,7 @@ impl SqlParser {
         let (root, mut steps) = (self.operand()?, Vec::new());
         loop {
             if !self.is_at_spread() && self.takes(".") {
-                steps.push(PathStep::Key(self.name()?));
+                steps.push(FieldPathStep::Key(self.name()?));
             } else if self.takes("[") {
                 steps.push(self.index()?);
                 self.expect("]")?;
@@ -269,17 +273,17 @@ impl SqlParser {
         }
     }
 
-    fn index(&mut self) -> ParseResult<PathStep> {
+    fn index(&mut self) -> ParseResult<FieldPathStep> {
         let at = self.at();
         match (self.expression()?, self.after("..")?) {
             (Expr::Constant(Value::Int(0)), _) | (_, Some(Expr::Constant(Value::Int(0)))) => {
-                Err(MistakeAt(at, "arrays count from 1: write [1] for the first element".to_owned()))
+                Err(SqlErrorAtOffset(at, "arrays count from 1: write [1] for the first element".to_owned()))
             }
             (Expr::Constant(Value::Int(from)), Some(Expr::Constant(Value::Int(to)))) => {
-                Ok(PathStep::Range(from, to))
+                Ok(FieldPathStep::Range(from, to))
             }
-            (_, Some(_)) => Err(MistakeAt(at, "a range has two numbers, as in [1..3]".to_owned())),
-            (index, None) => Ok(PathStep::Index(index)),
+            (_, Some(_)) => Err(SqlErrorAtOffset(at, "a range has two numbers, as in [1..3]".to_owned())),
+            (index, None) => Ok(FieldPathStep::Index(index)),
         }
     }
 
@@ -327,15 +331,16 @@ impl SqlParser {
 
     fn call(&mut self, at: usize, name: &str) -> ParseResult<Expr> {
         let arguments = self.arguments(")")?;
-        let function = functions::find(name, arguments.len()).map_err(|reason| MistakeAt(at, reason))?;
+        let function =
+            functions::find(name, arguments.len()).map_err(|reason| SqlErrorAtOffset(at, reason))?;
         let regex = match arguments.get(1) {
             _ if !function.takes_regex() => None,
             Some(Expr::Constant(Value::Text(pattern))) => Some(
                 Regex::new(pattern)
-                    .map_err(|error| MistakeAt(at, format!("the pattern of {name}: {error}")))?,
+                    .map_err(|error| SqlErrorAtOffset(at, format!("the pattern of {name}: {error}")))?,
             ),
             _ => {
-                return Err(MistakeAt(
+                return Err(SqlErrorAtOffset(
                     at,
                     format!("write the pattern of {name} as a string in 'single quotes'"),
                 ));
@@ -405,7 +410,7 @@ impl SqlParser {
         if self.takes(text) { Ok(()) } else { Err(self.expected(&text.to_ascii_uppercase())) }
     }
 
-    fn expected(&self, what: &str) -> MistakeAt {
+    fn expected(&self, what: &str) -> SqlErrorAtOffset {
         let found = match self.peek() {
             SqlToken::Word(text) | SqlToken::Quoted(text) | SqlToken::Text(text) => format!("{text:?}"),
             SqlToken::Symbol(symbol) => format!("{symbol:?}"),
@@ -421,7 +426,7 @@ impl SqlParser {
             () if self.is_at_spread() => ": .* stands only at the end of a field of SELECT or DO",
             () => "",
         };
-        MistakeAt(self.at(), format!("expected {what} but found {found}{advice}"))
+        SqlErrorAtOffset(self.at(), format!("expected {what} but found {found}{advice}"))
     }
 }
 

@@ -55,10 +55,10 @@ pub struct RowId {
 
 /// The source of a node's identifiers.
 #[derive(Debug)]
-pub struct RowIds(RowId);
+pub struct RowIdGenerator(RowId);
 
 #[derive(Serialize, Deserialize)]
-enum RowToken<'a> {
+enum EncodedRowValue<'a> {
     Null,
     Bool(bool),
     Int(i128),
@@ -110,10 +110,10 @@ impl RowId {
     }
 }
 
-impl RowIds {
+impl RowIdGenerator {
     /// Creates a source, which this random number tells from all others.
-    pub fn new(random: u64) -> RowIds {
-        RowIds(RowId { at_ns: 0, source: random })
+    pub fn new(random: u64) -> RowIdGenerator {
+        RowIdGenerator(RowId { at_ns: 0, source: random })
     }
 
     /// Returns a new identifier.
@@ -147,19 +147,18 @@ fn write_fields(fields: &ObjectFields, out: &mut BoundedBuffer, levels: usize) -
 fn write_value(value: &Value, out: &mut BoundedBuffer, levels: usize) -> Result<(), RuleFailure> {
     let levels = levels.checked_sub(1).ok_or("the row is nested too deeply")?;
     match value {
-        Value::Null => write(&RowToken::Null, out),
-        Value::Bool(truth) => write(&RowToken::Bool(*truth), out),
-        Value::Int(number) => write(&RowToken::Int(*number), out),
-        Value::Float(number) => write(&RowToken::Float(*number), out),
-        Value::Text(text) => write(&RowToken::Text(text), out),
-        Value::Binary(bytes) => write(&RowToken::Binary(bytes), out),
+        Value::Null => write(&EncodedRowValue::Null, out),
+        Value::Bool(truth) => write(&EncodedRowValue::Bool(*truth), out),
+        Value::Int(number) => write(&EncodedRowValue::Int(*number), out),
+        Value::Float(number) => write(&EncodedRowValue::Float(*number), out),
+        Value::Text(text) => write(&EncodedRowValue::Text(text), out),
+        Value::Binary(bytes) => write(&EncodedRowValue::Binary(bytes), out),
         Value::Array(values) => {
-            write(&RowToken::Array(values.len()), out)?;
+            write(&EncodedRowValue::Array(values.len()), out)?;
             values.iter().try_for_each(|value| write_value(value, out, levels))
         }
-        Value::Object(fields) => {
-            write(&RowToken::Object(fields.len()), out).and_then(|()| write_fields(fields, out, levels))
-        }
+        Value::Object(fields) => write(&EncodedRowValue::Object(fields.len()), out)
+            .and_then(|()| write_fields(fields, out, levels)),
     }
 }
 
@@ -180,13 +179,15 @@ fn read_fields(bytes: &mut &[u8], count: usize, levels: usize) -> Option<ObjectF
 fn read_value(bytes: &mut &[u8], levels: usize) -> Option<Value> {
     let levels = levels.checked_sub(1)?;
     Some(match read(bytes)? {
-        RowToken::Null => Value::Null,
-        RowToken::Bool(truth) => truth.into(),
-        RowToken::Int(number) => Value::Int(number),
-        RowToken::Float(number) => Value::finite(number).ok()?,
-        RowToken::Text(text) => text.into(),
-        RowToken::Binary(binary) => Value::of_bytes(binary),
-        RowToken::Array(count) => (0..count).map(|_| read_value(bytes, levels)).collect::<Option<_>>()?,
-        RowToken::Object(count) => read_fields(bytes, count, levels)?.into(),
+        EncodedRowValue::Null => Value::Null,
+        EncodedRowValue::Bool(truth) => truth.into(),
+        EncodedRowValue::Int(number) => Value::Int(number),
+        EncodedRowValue::Float(number) => Value::finite(number).ok()?,
+        EncodedRowValue::Text(text) => text.into(),
+        EncodedRowValue::Binary(binary) => Value::of_bytes(binary),
+        EncodedRowValue::Array(count) => {
+            (0..count).map(|_| read_value(bytes, levels)).collect::<Option<_>>()?
+        }
+        EncodedRowValue::Object(count) => read_fields(bytes, count, levels)?.into(),
     })
 }

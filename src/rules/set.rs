@@ -8,7 +8,7 @@ use serde::Deserialize;
 use smol_str::SmolStr;
 
 use super::{RuleEvent, Statement};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 use crate::topic::check_name;
 use crate::topic::{FilterIndex, Level, NodeId, SubscriptionFilter, Topic};
 
@@ -44,7 +44,7 @@ pub struct SqlRule {
     /// Its statement.
     pub statement: Arc<Statement>,
     /// The backlogs of its sinks.
-    pub sinks: Vec<SinkKeys>,
+    pub sinks: Vec<SinkBacklogKeys>,
     /// Whether one of them needs the properties of each publish.
     pub keeps_properties: bool,
     /// Its counts since the start of the node.
@@ -66,7 +66,7 @@ pub struct RuleCounts {
 
 /// The names of a sink's two backlogs.
 #[derive(Clone, Debug)]
-pub struct SinkKeys {
+pub struct SinkBacklogKeys {
     /// That of the rows.
     pub rows: Arc<SubscriptionFilter>,
     /// That of the dead letters.
@@ -119,23 +119,23 @@ impl fmt::Debug for RuleConfig {
     }
 }
 
-impl SinkKeys {
+impl SinkBacklogKeys {
     /// Returns the names of the backlogs of a sink, unless no sink can have this name.
-    pub fn of(sink: &str) -> Option<SinkKeys> {
+    pub fn of(sink: &str) -> Option<SinkBacklogKeys> {
         check_name(sink).ok()?;
         let key =
             |suffix| SubscriptionFilter::parse(&format!("{BACKLOG_PREFIX}{sink}{suffix}")).ok().map(Arc::new);
-        Some(SinkKeys { rows: key("")?, dead: key(DEAD_SUFFIX)? })
+        Some(SinkBacklogKeys { rows: key("")?, dead: key(DEAD_SUFFIX)? })
     }
 
     /// Returns the name of the sink.
     pub fn sink(&self) -> &str {
-        SinkKeys::sink_of(&self.rows).unwrap_or_default()
+        SinkBacklogKeys::sink_of(&self.rows).unwrap_or_default()
     }
 
     /// Returns whether this is the backlog of a sink's rows.
     pub fn is_of_rows(key: &SubscriptionFilter) -> bool {
-        SinkKeys::sink_of(key).is_some() && !key.filter.as_str().ends_with(DEAD_SUFFIX)
+        SinkBacklogKeys::sink_of(key).is_some() && !key.filter.as_str().ends_with(DEAD_SUFFIX)
     }
 
     /// Returns the name of the sink that has this backlog, if a sink has it.
@@ -158,7 +158,7 @@ impl SqlRuleSet {
         let mut set = SqlRuleSet::default();
         for RuleConfig { name, statement, to, .. } in configs {
             let counts = counts.get(&*name).map(|counts| Arc::clone(counts)).unwrap_or_default();
-            let sinks = to.iter().filter_map(|sink| SinkKeys::of(sink)).collect();
+            let sinks = to.iter().filter_map(|sink| SinkBacklogKeys::of(sink)).collect();
             let keeps_properties = to.iter().any(|sink| keeping.contains(&sink.as_str()));
             let rule = Arc::new(SqlRule { name: name.into(), statement, sinks, keeps_properties, counts });
             for filter in &rule.statement.filters {

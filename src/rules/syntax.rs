@@ -4,9 +4,9 @@ use regex_lite::Regex;
 use smol_str::SmolStr;
 
 use super::functions::SqlFunction;
-use super::mistake::MistakeAt;
+use super::mistake::SqlErrorAtOffset;
 use super::operators::SqlOperator;
-use super::{RuleEvent, SqlMistake, Value, names, parser};
+use super::{RuleEvent, SqlStatementError, Value, names, parser};
 use crate::topic::TopicFilter;
 
 /// The longest statement, in bytes.
@@ -27,12 +27,12 @@ pub struct Statement {
     pub(super) outer: usize,
     pub(super) incase: Option<Expr>,
     pub(super) condition: Option<Expr>,
-    pub(super) places: ClausePlaces,
+    pub(super) places: SqlClauseOffsets,
 }
 
 /// The bytes of a statement at which the contents of its clauses begin.
 #[derive(Debug, Default)]
-pub(super) struct ClausePlaces {
+pub(super) struct SqlClauseOffsets {
     pub from: usize,
     pub incase: usize,
     pub condition: usize,
@@ -63,7 +63,7 @@ pub(super) enum Expr {
     Columns(Vec<usize>),
     /// The element of FOREACH.
     Item,
-    Path(Box<Expr>, Vec<PathStep>),
+    Path(Box<Expr>, Vec<FieldPathStep>),
     Array(Vec<Expr>),
     Not(Box<Expr>),
     /// Operators of one precedence, from left to right.
@@ -80,7 +80,7 @@ pub(super) enum Expr {
 
 /// A step of a path. Indexes count from 1, or from -1 at the end.
 #[derive(Debug)]
-pub(super) enum PathStep {
+pub(super) enum FieldPathStep {
     Key(SmolStr),
     Index(Expr),
     Range(i128, i128),
@@ -88,17 +88,16 @@ pub(super) enum PathStep {
 
 impl Statement {
     /// Parses a statement, and checks its names.
-    pub fn parse(sql: &str) -> Result<Statement, SqlMistake> {
+    pub fn parse(sql: &str) -> Result<Statement, SqlStatementError> {
         if sql.len() > LENGTH_MAX {
-            return Err(
-                MistakeAt(0, format!("it has more than {LENGTH_MAX} bytes: split the rule")).within(sql)
-            );
+            return Err(SqlErrorAtOffset(0, format!("it has more than {LENGTH_MAX} bytes: split the rule"))
+                .within(sql));
         }
         parser::parse(sql).and_then(names::resolve).map_err(|mistake| mistake.within(sql))
     }
 
     /// Like [`Statement::parse`], and refuses a statement that gives no row on any node.
-    pub fn parse_new(sql: &str) -> Result<Statement, SqlMistake> {
+    pub fn parse_new(sql: &str) -> Result<Statement, SqlStatementError> {
         let statement = Statement::parse(sql)?;
         statement.futility(sql, false).map_or(Ok(statement), Err)
     }
@@ -141,9 +140,9 @@ impl Expr {
             | Expr::Columns(_)
             | Expr::Item => Vec::new(),
             Expr::Path(root, steps) => {
-                let indexes = steps
-                    .iter_mut()
-                    .filter_map(|step| if let PathStep::Index(index) = step { Some(index) } else { None });
+                let indexes = steps.iter_mut().filter_map(|step| {
+                    if let FieldPathStep::Index(index) = step { Some(index) } else { None }
+                });
                 indexes.chain([&mut **root]).collect()
             }
             Expr::Array(list) | Expr::Call(_, list, ..) => list.iter_mut().collect(),

@@ -12,8 +12,11 @@ pub(super) fn run(sql: &str, payload: &[u8]) -> Result<Json, String> {
         "clientid" => "probe".into(),
         _ => Value::Null,
     };
-    let (input, mut ids, mut rows) =
-        (RuleInput::new(statement.first_event(), payload, &field, NOW_NS), RowIds::new(7), Vec::new());
+    let (input, mut ids, mut rows) = (
+        RuleInput::new(statement.first_event(), payload, &field, NOW_NS),
+        RowIdGenerator::new(7),
+        Vec::new(),
+    );
     let result = statement.run(&input, &mut || ids.next(NOW_NS), &mut |id, fields| {
         let row = Row { id, origin: RowOrigin::default(), fields, reason: None };
         assert_eq!(Row::decode(&row.encode()?).as_ref(), Some(&row));
@@ -311,7 +314,7 @@ fn a_stored_row_of_version_1_is_read() {
 
 #[test]
 fn identifiers_differ_when_the_clock_stands_or_is_set_back() {
-    let mut ids = RowIds::new(1);
+    let mut ids = RowIdGenerator::new(1);
     let made = [NOW_NS, NOW_NS, NOW_NS - 1, 5, NOW_NS].map(|now| ids.next(now));
     assert_eq!(made.iter().map(ToString::to_string).collect::<std::collections::BTreeSet<_>>().len(), 5);
     assert_eq!(made[3].at_ns, 5);

@@ -3,7 +3,9 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{ObjectFields, PublishFields, RowIds, RuleEvent, RuleInput, SqlMistake, Statement, Value};
+use super::{
+    ObjectFields, PublishFields, RowIdGenerator, RuleEvent, RuleInput, SqlStatementError, Statement, Value,
+};
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::topic::Topic;
@@ -27,10 +29,10 @@ pub struct TrialMessage {
 
 /// The reason why a trial gives no result.
 #[derive(Debug, thiserror::Error)]
-pub enum TrialError {
+pub enum RuleTrialError {
     /// The statement has a mistake.
     #[error(transparent)]
-    Sql(#[from] SqlMistake),
+    Sql(#[from] SqlStatementError),
     /// The message cannot exist.
     #[error("{0}")]
     Message(String),
@@ -46,14 +48,15 @@ impl TrialMessage {
         sql: &str,
         payload: &[u8],
         now_ns: u64,
-    ) -> Result<Option<Vec<ObjectFields>>, TrialError> {
+    ) -> Result<Option<Vec<ObjectFields>>, RuleTrialError> {
         let statement = Statement::parse_new(sql)?;
         let event = statement.first_event();
         let topic =
             Topic::new(if self.topic.is_empty() && event != RuleEvent::Publish { "t" } else { &self.topic });
-        let topic = topic.map_err(|error| TrialError::Message(format!("the topic is not valid: {error}")))?;
-        let qos =
-            QoS::from_bits(self.qos).ok_or_else(|| TrialError::Message("the QoS is 0, 1 or 2".to_owned()))?;
+        let topic =
+            topic.map_err(|error| RuleTrialError::Message(format!("the topic is not valid: {error}")))?;
+        let qos = QoS::from_bits(self.qos)
+            .ok_or_else(|| RuleTrialError::Message("the QoS is 0, 1 or 2".to_owned()))?;
         if event == RuleEvent::Publish && !statement.filters.iter().any(|filter| filter.matches(topic)) {
             return Ok(None);
         }
@@ -65,7 +68,7 @@ impl TrialMessage {
             "peerhost" => "127.0.0.1".into(),
             _ => PublishFields(&message).get(name).unwrap_or_default(),
         };
-        let (mut ids, mut rows, mut bytes) = (RowIds::new(0), Vec::new(), 0);
+        let (mut ids, mut rows, mut bytes) = (RowIdGenerator::new(0), Vec::new(), 0);
         statement.run(
             &RuleInput::new(event, payload, &field, now_ns),
             &mut || ids.next(now_ns),

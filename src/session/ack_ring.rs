@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 
 use crate::codec::packet::{PacketId, QoS, ReasonCode};
-use crate::sparse::Empty;
+use crate::sparse::ConstDefault;
 
 /// Identifies one publish of one session, by its position among all publishes that ever entered the ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,7 +44,7 @@ pub struct AckRing {
     at_least_once: usize,
 }
 
-impl Empty for AckRing {
+impl ConstDefault for AckRing {
     const EMPTY: &'static AckRing = &AckRing { entries: VecDeque::new(), first: 0, at_least_once: 0 };
 }
 

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use prefetch_index::prefetch_index;
 use smallvec::SmallVec;
 
-use super::outbound_alias::{self, Naming};
+use super::outbound_alias::{self, TopicAliasUse};
 use super::outbox::{Outbox, recycle_buffer, spare_buffer};
 use crate::codec::packet::{PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS};
 use crate::codec::{PublishHead, encode_publish_head};
@@ -24,7 +24,7 @@ const CACHE_LINE: usize = 64;
 
 /// The options of one subscriber's copy of a message.
 #[derive(Clone, Copy, Debug)]
-pub struct CopyOptions<'a> {
+pub struct SubscriberCopyOptions<'a> {
     /// Protocol version of the subscriber's connection.
     pub version: ProtocolVersion,
     /// The subscriber's Maximum Packet Size, in bytes.
@@ -40,7 +40,7 @@ pub struct CopyOptions<'a> {
     /// Whether the message was sent before.
     pub dup: bool,
     /// Whether the topic is sent as a name or an alias.
-    pub naming: Naming,
+    pub naming: TopicAliasUse,
     /// Number of bytes at the beginning of the topic that the subscriber does not see.
     pub hidden: usize,
 }
@@ -48,20 +48,20 @@ pub struct CopyOptions<'a> {
 /// The packet would exceed the receiver's Maximum Packet Size [MQTT-3.1.2-24], or the receiver sees nothing of the
 /// topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TooLarge;
+pub struct UnsendablePacket;
 
 /// The encoded forms of one message. Each is created when a subscriber needs it.
 ///
 /// Frames are changed in place and never moved. Copying a struct just after its fields were written stalls the
 /// processor, and on the way of a message such stalls cost more than the work.
 #[derive(Debug)]
-pub struct Frames<'a> {
+pub struct PublishFrames<'a> {
     application: &'a ApplicationMessage<'a>,
     now: Instant,
     /// Whether a subscriber has got a copy.
     has_copy: bool,
     /// `None` until a second subscriber needs a copy.
-    encodings: Option<Encodings>,
+    encodings: Option<PublishEncodingCache>,
     topic_hash: Option<u64>,
     message: Option<Arc<Message>>,
     payload: Option<Bytes>,
@@ -70,7 +70,7 @@ pub struct Frames<'a> {
 
 /// The encoded forms from which subscribers' packets are copied.
 #[derive(Debug)]
-struct Encodings {
+struct PublishEncodingCache {
     bytes: Vec<u8>,
     /// One entry for each variant that was needed. There are rarely more than two.
     entries: SmallVec<[EncodedPublish; 2]>,
@@ -78,7 +78,7 @@ struct Encodings {
 
 /// The options in which encoded forms differ. Packet identifier and topic alias are written into each copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Variant {
+struct PublishEncodingKey {
     has_properties: bool,
     has_alias: bool,
     retain: bool,
@@ -88,22 +88,22 @@ struct Variant {
 
 #[derive(Clone, Debug)]
 struct EncodedPublish {
-    variant: Variant,
+    variant: PublishEncodingKey,
     bytes: Range<usize>,
     packet_id_at: usize,
     topic_alias_at: usize,
     frame_len: usize,
 }
 
-impl<'a> Frames<'a> {
+impl<'a> PublishFrames<'a> {
     /// Calls `act` with the frames of a message. Returns `None` if its topic is not valid.
     pub fn with_message<R>(
         message: &Arc<Message>,
         now: Instant,
-        act: impl FnOnce(&mut Frames<'_>) -> R,
+        act: impl FnOnce(&mut PublishFrames<'_>) -> R,
     ) -> Option<R> {
         message.with_application(|application| {
-            let mut frames = Frames::new(application, now);
+            let mut frames = PublishFrames::new(application, now);
             frames.set_message(Some(message.clone()));
             act(&mut frames)
         })
@@ -111,8 +111,8 @@ impl<'a> Frames<'a> {
 
     /// Creates the frames of `application`.
     #[inline]
-    pub fn new(application: &'a ApplicationMessage<'a>, now: Instant) -> Frames<'a> {
-        Frames {
+    pub fn new(application: &'a ApplicationMessage<'a>, now: Instant) -> PublishFrames<'a> {
+        PublishFrames {
             application,
             now,
             has_copy: false,
@@ -182,13 +182,21 @@ impl<'a> Frames<'a> {
 
     /// Appends the subscriber's copy to `outbox`.
     #[inline(always)]
-    pub fn append(&mut self, copy: &CopyOptions<'_>, outbox: &mut Outbox) -> Result<(), TooLarge> {
+    pub fn append(
+        &mut self,
+        copy: &SubscriberCopyOptions<'_>,
+        outbox: &mut Outbox,
+    ) -> Result<(), UnsendablePacket> {
         // Most messages have one subscriber, so the first copy is encoded in place and not kept.
         let is_first = !std::mem::replace(&mut self.has_copy, true);
-        if is_first || !copy.identifiers.is_empty() || copy.dup || matches!(copy.naming, Naming::Set(_)) {
+        if is_first
+            || !copy.identifiers.is_empty()
+            || copy.dup
+            || matches!(copy.naming, TopicAliasUse::Set(_))
+        {
             append_inline_part(self.application, copy, self.now, outbox.buffer())?;
         } else {
-            let encodings = self.encodings.get_or_insert_with(Encodings::new);
+            let encodings = self.encodings.get_or_insert_with(PublishEncodingCache::new);
             encodings.append(self.application, copy, self.now, outbox.buffer())?;
         }
         if is_shared(self.application) {
@@ -206,9 +214,9 @@ impl<'a> Frames<'a> {
     }
 }
 
-impl Encodings {
-    fn new() -> Encodings {
-        Encodings { bytes: spare_buffer(), entries: SmallVec::new() }
+impl PublishEncodingCache {
+    fn new() -> PublishEncodingCache {
+        PublishEncodingCache { bytes: spare_buffer(), entries: SmallVec::new() }
     }
 
     /// Like [`append_inline_part`], but encodes only the first copy of each variant.
@@ -216,13 +224,13 @@ impl Encodings {
     fn append(
         &mut self,
         application: &ApplicationMessage<'_>,
-        copy: &CopyOptions<'_>,
+        copy: &SubscriberCopyOptions<'_>,
         now: Instant,
         out: &mut Vec<u8>,
-    ) -> Result<(), TooLarge> {
-        let variant = Variant {
+    ) -> Result<(), UnsendablePacket> {
+        let variant = PublishEncodingKey {
             has_properties: copy.version == ProtocolVersion::V500,
-            has_alias: matches!(copy.naming, Naming::Alias(_)),
+            has_alias: matches!(copy.naming, TopicAliasUse::Alias(_)),
             retain: copy.retain,
             qos: copy.qos,
             hidden: copy.hidden,
@@ -233,7 +241,7 @@ impl Encodings {
         };
         let encoded = &self.entries[at];
         if encoded.frame_len > copy.max_packet_size as usize {
-            return Err(TooLarge);
+            return Err(UnsendablePacket);
         }
         let start = out.len();
         out.extend_from_slice(&self.bytes[encoded.bytes.clone()]);
@@ -241,7 +249,7 @@ impl Encodings {
             let at = start + encoded.packet_id_at;
             out[at..at + 2].copy_from_slice(&packet_id.get().to_be_bytes());
         }
-        if let Naming::Alias(alias) = copy.naming {
+        if let TopicAliasUse::Alias(alias) = copy.naming {
             let at = start + encoded.topic_alias_at;
             out[at..at + 2].copy_from_slice(&alias.get().to_be_bytes());
         }
@@ -253,11 +261,11 @@ impl Encodings {
     #[inline(never)]
     fn encode(
         &mut self,
-        variant: Variant,
+        variant: PublishEncodingKey,
         application: &ApplicationMessage<'_>,
-        copy: &CopyOptions<'_>,
+        copy: &SubscriberCopyOptions<'_>,
         now: Instant,
-    ) -> Result<usize, TooLarge> {
+    ) -> Result<usize, UnsendablePacket> {
         let start = self.bytes.len();
         // The packet identifier and the alias are overwritten in each copy.
         let head = encode_head(application, copy, now, &mut self.bytes)?;
@@ -275,7 +283,7 @@ impl Encodings {
     }
 }
 
-impl Drop for Encodings {
+impl Drop for PublishEncodingCache {
     fn drop(&mut self) {
         recycle_buffer(std::mem::take(&mut self.bytes));
     }
@@ -292,10 +300,10 @@ fn prefetch_room(buffer: &[u8]) {
 /// Appends a queued message to `outbox`.
 pub fn append_queued(
     queued: &QueuedMessage,
-    copy: &CopyOptions<'_>,
+    copy: &SubscriberCopyOptions<'_>,
     now: Instant,
     outbox: &mut Outbox,
-) -> Result<(), TooLarge> {
+) -> Result<(), UnsendablePacket> {
     let append = |application: &ApplicationMessage<'_>| {
         append_inline_part(application, copy, now, outbox.buffer())?;
         if is_shared(application) {
@@ -314,10 +322,10 @@ fn is_shared(application: &ApplicationMessage<'_>) -> bool {
 /// Appends a subscriber's packet, without a payload that [is shared](is_shared).
 fn append_inline_part(
     application: &ApplicationMessage<'_>,
-    copy: &CopyOptions<'_>,
+    copy: &SubscriberCopyOptions<'_>,
     now: Instant,
     out: &mut Vec<u8>,
-) -> Result<(), TooLarge> {
+) -> Result<(), UnsendablePacket> {
     let start = out.len();
     let frame_len = match is_plain(application, copy) {
         // Here the compiler sees that there are no properties, and writes the fields without building a packet.
@@ -326,7 +334,7 @@ fn append_inline_part(
     };
     if frame_len > copy.max_packet_size as usize {
         out.truncate(start);
-        return Err(TooLarge);
+        return Err(UnsendablePacket);
     }
     if !is_shared(application) {
         out.extend_from_slice(application.payload);
@@ -336,26 +344,26 @@ fn append_inline_part(
 
 /// Returns whether the subscriber's packet has the whole topic and no properties.
 #[inline]
-fn is_plain(application: &ApplicationMessage<'_>, copy: &CopyOptions<'_>) -> bool {
+fn is_plain(application: &ApplicationMessage<'_>, copy: &SubscriberCopyOptions<'_>) -> bool {
     copy.hidden == 0 && !has_properties(application, copy)
 }
 
 /// Returns whether the subscriber's packet has properties if its version carries them.
 #[inline]
-fn has_properties(application: &ApplicationMessage<'_>, copy: &CopyOptions<'_>) -> bool {
+fn has_properties(application: &ApplicationMessage<'_>, copy: &SubscriberCopyOptions<'_>) -> bool {
     application.expires_at.is_some()
         || !copy.identifiers.is_empty()
-        || !matches!(copy.naming, Naming::Name)
+        || !matches!(copy.naming, TopicAliasUse::Name)
         || forwarded(application.properties)
 }
 
 #[inline(never)]
 fn encode_head(
     application: &ApplicationMessage<'_>,
-    copy: &CopyOptions<'_>,
+    copy: &SubscriberCopyOptions<'_>,
     now: Instant,
     out: &mut Vec<u8>,
-) -> Result<PublishHead, TooLarge> {
+) -> Result<PublishHead, UnsendablePacket> {
     let set = application.properties;
     let (name, response_topic) = match copy.hidden {
         0 => (application.topic, set.response_topic),
@@ -363,13 +371,16 @@ fn encode_head(
             let (mountpoint, name) = application.topic.as_str().split_at(hidden);
             // The subscriber could not publish to a topic elsewhere.
             let response = set.response_topic.and_then(|topic| topic.as_str().strip_prefix(mountpoint));
-            (Topic::new(name).map_err(|_| TooLarge)?, response.and_then(|topic| Topic::new(topic).ok()))
+            (
+                Topic::new(name).map_err(|_| UnsendablePacket)?,
+                response.and_then(|topic| Topic::new(topic).ok()),
+            )
         }
     };
     let (topic, topic_alias) = match copy.naming {
-        Naming::Name => (Some(name), None),
-        Naming::Set(alias) => (Some(name), Some(alias)),
-        Naming::Alias(alias) => (None, Some(alias)),
+        TopicAliasUse::Name => (Some(name), None),
+        TopicAliasUse::Set(alias) => (Some(name), Some(alias)),
+        TopicAliasUse::Alias(alias) => (None, Some(alias)),
     };
     let properties = match has_properties(application, copy) {
         false => Properties::NONE,
@@ -391,11 +402,11 @@ fn encode_head(
 #[inline(always)]
 fn encode_publish(
     application: &ApplicationMessage<'_>,
-    copy: &CopyOptions<'_>,
+    copy: &SubscriberCopyOptions<'_>,
     topic: Option<Topic<'_>>,
     properties: Properties<'_>,
     out: &mut Vec<u8>,
-) -> Result<PublishHead, TooLarge> {
+) -> Result<PublishHead, UnsendablePacket> {
     let publish = Publish {
         dup: copy.dup,
         qos: copy.qos,
@@ -405,5 +416,5 @@ fn encode_publish(
         properties,
         payload: application.payload,
     };
-    encode_publish_head(&publish, copy.version, out).map_err(|_| TooLarge)
+    encode_publish_head(&publish, copy.version, out).map_err(|_| UnsendablePacket)
 }

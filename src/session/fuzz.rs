@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::ack_ring::{AckSlot, OwedAck};
-use super::frames::Frames;
-use super::image::AcceptLocal;
+use super::frames::PublishFrames;
+use super::image::LocalMessageAcceptor;
 use super::saved::SavedSessionState;
-use super::{DeliveryOptions, Incoming, Negotiated, Session, SessionLimits};
+use super::{DeliveryOptions, IncomingPublishAction, NegotiatedParameters, Session, SessionLimits};
 use crate::codec::packet::{Ack, PacketId, PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::message::{ApplicationMessage, PublishId};
 use crate::topic::Topic;
@@ -38,7 +38,7 @@ pub(crate) fn fuzz(data: &[u8]) {
         match kind % 16 {
             0 => {
                 let is_old = value & 1 == 0;
-                session.handle_connected(Negotiated {
+                session.handle_connected(NegotiatedParameters {
                     version: if is_old { ProtocolVersion::V311 } else { ProtocolVersion::V500 },
                     max_packet_size: if value & 2 == 0 { u32::MAX } else { 20 },
                     receive_maximum: u16::from(value >> 6) + 1,
@@ -49,7 +49,9 @@ pub(crate) fn fuzz(data: &[u8]) {
                 session.resume(now);
             }
             1 => session.handle_disconnected(),
-            2 if is_connected && session.handle_publish(qos, id, value & 64 != 0) == Incoming::New => {
+            2 if is_connected
+                && session.handle_publish(qos, id, value & 64 != 0) == IncomingPublishAction::New =>
+            {
                 let owed = OwedAck { packet_id: id, qos, reason };
                 slots.extend(session.acknowledge(owed, u32::from(value >> 7)));
             }
@@ -73,7 +75,7 @@ pub(crate) fn fuzz(data: &[u8]) {
                 let granted = if kind & 4 == 0 { QoS::ExactlyOnce } else { QoS::AtMostOnce };
                 let delivery = DeliveryOptions { qos: granted, retain: false, identifiers: &[], token: None };
                 let publish = PublishId { origin: 1, number: published };
-                let mut frames = Frames::new(&application, now);
+                let mut frames = PublishFrames::new(&application, now);
                 frames.set_publish(publish);
                 session.deliver(&mut frames, delivery);
             }
@@ -85,7 +87,7 @@ pub(crate) fn fuzz(data: &[u8]) {
             13 => now += Duration::from_secs(1),
             14 => {
                 session.handle_disconnected();
-                let image = session.image().into_portable(now).accept(&AcceptLocal, now);
+                let image = session.image().into_portable(now).accept(&LocalMessageAcceptor, now);
                 session = Session::from_image(image, limits.clone(), now).expect("it is a session's image");
                 (saved, slots) = (SavedSessionState::default(), Vec::new());
             }

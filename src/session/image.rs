@@ -1,6 +1,6 @@
 //! A session's messages and packet identifiers, in the one form in which they are stored, copied, moved and backed up.
 //!
-//! Each message has a number, which it keeps while it waits and while it is in flight. [`MessageProgress`] tells which
+//! Each message has a number, which it keeps while it waits and while it is in flight. [`SessionDeliveryProgress`] tells which
 //! messages wait and which are in flight.
 
 use std::collections::{BTreeMap, HashSet};
@@ -10,35 +10,35 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::reading::PortablePositions;
+use super::reading::PortableSessionPositions;
 use super::window::InFlightWindow;
 use super::{InFlight, Session, SessionLimits};
-use crate::backlog::Publishes;
-use crate::backlog::{BacklogItem, Blocks, PublishSet, Run, interleave};
+use crate::backlog::CountedPublishIds;
+use crate::backlog::{BacklogItem, BlockStore, MessageRun, PublishSet, interleave};
 use crate::codec::packet::{PacketId, QoS};
-use crate::custody::SessionPart;
-use crate::machine::clock::Clocks;
-use crate::message::{DeliveryToken, Message, PortableMessage, PortableToken, QueuedMessage};
+use crate::custody::SessionCatchUpRange;
+use crate::machine::clock::InstantWallConverter;
+use crate::message::{DeliveryToken, Message, PortableDeliveryToken, PortableMessage, QueuedMessage};
 
 /// No real session reaches a higher number. If a peer claims one, there must still be numbers left.
 pub const NUMBER_MAX: u64 = u64::MAX / 2;
 
-/// The protocol state of a session without a connection. `M` is [`PortableQueued`] on the way to another node.
+/// The protocol state of a session without a connection. `M` is [`PortableQueuedMessage`] on the way to another node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MessageImage<M = QueuedMessage> {
+pub struct SessionProtocolSnapshot<M = QueuedMessage> {
     /// Which messages wait and which are in flight.
-    pub progress: MessageProgress,
+    pub progress: SessionDeliveryProgress,
     /// The messages by number. A number that is missing here counts as acknowledged.
     pub messages: BTreeMap<u64, M>,
     /// Further queued messages, in the order of their numbers.
-    pub runs: Vec<Run>,
+    pub runs: Vec<MessageRun>,
     /// The publishes that the session has had since a stale session may turn up, see [`Session::note_publishes`].
     pub seen: Option<PublishSet>,
 }
 
 /// The progress of a session with its messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MessageProgress {
+pub struct SessionDeliveryProgress {
     /// The packet identifier of the first entry of `window`. If `window` is empty, that of the next message.
     pub first: PacketId,
     /// The numbers of the messages in flight.
@@ -50,25 +50,25 @@ pub struct MessageProgress {
     /// QoS 2 publishes that former copies of the session have sent and whose PUBCOMP is awaited.
     pub unreleased_elsewhere: Vec<PacketId>,
     /// The positions of a session that is not with its node in all streams.
-    pub positions: Option<PortablePositions>,
+    pub positions: Option<PortableSessionPositions>,
     /// Further messages, which come after the queue. Only earlier releases write any.
-    pub held: Vec<PortableQueued>,
+    pub held: Vec<PortableQueuedMessage>,
 }
 
 /// A message of a session, in a form that can be sent to another node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PortableQueued {
+pub struct PortableQueuedMessage {
     message: PortableMessage,
     qos: QoS,
     retain: bool,
     identifiers: Vec<NonZeroU32>,
-    token: Option<PortableToken>,
+    token: Option<PortableDeliveryToken>,
 }
 
 /// Takes over the messages of sessions that arrive from other nodes.
-pub trait MessageAcceptor {
+pub trait MovedMessageAcceptor {
     /// Converts the token of a message.
-    fn accept_token(&self, token: PortableToken) -> DeliveryToken {
+    fn accept_token(&self, token: PortableDeliveryToken) -> DeliveryToken {
         DeliveryToken::local(Arc::new(token.share))
     }
 
@@ -78,24 +78,24 @@ pub trait MessageAcceptor {
     }
 
     /// Returns the run with references to its blocks, or `None` if it is malformed.
-    fn accept_run(&self, _run: &Run) -> Option<Run> {
+    fn accept_run(&self, _run: &MessageRun) -> Option<MessageRun> {
         None
     }
 }
 
 /// Accepts messages that no other node has a copy of.
-pub struct AcceptLocal;
+pub struct LocalMessageAcceptor;
 
-impl MessageAcceptor for AcceptLocal {}
+impl MovedMessageAcceptor for LocalMessageAcceptor {}
 
 /// The error for a state that no session can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the session has an invalid state")]
-pub struct InvalidState;
+pub struct InvalidSessionState;
 
 impl Session {
     /// Returns the session as a disk would have it.
-    pub fn image(&self) -> MessageImage {
+    pub fn image(&self) -> SessionProtocolSnapshot {
         let mut last = self.numbered;
         let numbered = self.stored_singly().map(|queued| {
             last += u64::from(queued.saved == 0);
@@ -108,7 +108,7 @@ impl Session {
         let mut numbers = messages.keys();
         let progress = self.progress(|_| numbers.next().copied().unwrap_or_default(), queue_from);
         messages.retain(|_, queued| !queued.is_leased());
-        MessageImage {
+        SessionProtocolSnapshot {
             progress,
             messages,
             runs: self.queue.runs().cloned().collect(),
@@ -117,8 +117,8 @@ impl Session {
     }
 
     /// Returns the session for its next owner. This node goes on forwarding the client's publishes. For `own` and `reached`, see
-    /// [`Positions::export`](crate::custody::SessionPositions::export).
-    pub fn export(&self, own: &mut SessionPart, reached: &[(u64, u64)]) -> MessageImage {
+    /// [`Positions::export`](crate::custody::SessionCatchUpPositions::export).
+    pub fn export(&self, own: &mut SessionCatchUpRange, reached: &[(u64, u64)]) -> SessionProtocolSnapshot {
         let mut image = self.image();
         image.progress.unreleased = self.received();
         image.progress.positions = Some(self.export_positions(own, reached));
@@ -130,20 +130,22 @@ impl Session {
     /// # Errors
     /// The state is not one that a session can have.
     pub fn from_image(
-        image: MessageImage,
+        image: SessionProtocolSnapshot,
         limits: Arc<SessionLimits>,
         now: Instant,
-    ) -> Result<Session, InvalidState> {
-        let numbered = Some(image.last()).filter(|last| *last <= NUMBER_MAX).ok_or(InvalidState)?;
-        let MessageImage { progress, mut messages, runs, seen } = image;
-        if !runs.iter().all(Run::is_linked) || !runs.is_sorted_by(|run, next| run.last() < next.first()) {
-            return Err(InvalidState);
+    ) -> Result<Session, InvalidSessionState> {
+        let numbered = Some(image.last()).filter(|last| *last <= NUMBER_MAX).ok_or(InvalidSessionState)?;
+        let SessionProtocolSnapshot { progress, mut messages, runs, seen } = image;
+        if !runs.iter().all(MessageRun::is_linked)
+            || !runs.is_sorted_by(|run, next| run.last() < next.first())
+        {
+            return Err(InvalidSessionState);
         }
         messages.iter_mut().for_each(|(number, queued)| queued.saved = *number);
         let waiting = messages.split_off(&progress.queue_from);
         let entries = progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number)));
         let mut session = Session {
-            window: InFlightWindow::restore(progress.first, entries.collect()).ok_or(InvalidState)?,
+            window: InFlightWindow::restore(progress.first, entries.collect()).ok_or(InvalidSessionState)?,
             queue: waiting.into_values().collect(),
             unreleased: progress.unreleased.into_iter().collect(),
             numbered,
@@ -159,7 +161,9 @@ impl Session {
         }
         session.release_elsewhere(progress.unreleased_elsewhere);
         session.inherit(progress.positions.unwrap_or_default(), false);
-        for queued in progress.held.into_iter().filter_map(|held| held.into_queued(&AcceptLocal, now)) {
+        for queued in
+            progress.held.into_iter().filter_map(|held| held.into_queued(&LocalMessageAcceptor, now))
+        {
             session.note_publishes();
             session.push_unless_had(queued);
         }
@@ -171,7 +175,7 @@ impl Session {
         &self,
         mut number: impl FnMut(&QueuedMessage) -> u64,
         queue_from: u64,
-    ) -> MessageProgress {
+    ) -> SessionDeliveryProgress {
         let mut unreleased = self.received();
         // If this node crashes, the nodes that a publish waits for may never get it. The client has to send it again.
         if !self.acks.is_empty() {
@@ -179,7 +183,7 @@ impl Session {
             unreleased.retain(|packet_id| !unconfirmed.contains(packet_id));
         }
         let (first, entries) = self.window.ring();
-        MessageProgress {
+        SessionDeliveryProgress {
             first,
             window: entries.map(|entry| entry.as_ref().map(|queued| Some(number(queued)))).collect(),
             queue_from,
@@ -218,26 +222,26 @@ impl Session {
     }
 }
 
-impl<M> MessageImage<M> {
+impl<M> SessionProtocolSnapshot<M> {
     /// Creates an image without notes of the publishes that the session has had.
-    pub fn new(progress: MessageProgress, messages: BTreeMap<u64, M>) -> MessageImage<M> {
-        MessageImage { progress, messages, runs: Vec::new(), seen: None }
+    pub fn new(progress: SessionDeliveryProgress, messages: BTreeMap<u64, M>) -> SessionProtocolSnapshot<M> {
+        SessionProtocolSnapshot { progress, messages, runs: Vec::new(), seen: None }
     }
 
     /// Returns the image with these runs.
-    pub fn with_runs(self, runs: Vec<Run>) -> MessageImage<M> {
-        MessageImage { runs, ..self }
+    pub fn with_runs(self, runs: Vec<MessageRun>) -> SessionProtocolSnapshot<M> {
+        SessionProtocolSnapshot { runs, ..self }
     }
 
     /// Returns the highest number that a message has had.
     pub fn last(&self) -> u64 {
         let last = self.messages.last_key_value().map_or(0, |(last, _)| *last);
-        last.max(self.progress.queue_from.saturating_sub(1)).max(self.runs.last().map_or(0, Run::last))
+        last.max(self.progress.queue_from.saturating_sub(1)).max(self.runs.last().map_or(0, MessageRun::last))
     }
 
-    fn map<N>(self, convert: impl Fn(M) -> Option<N>) -> MessageImage<N> {
+    fn map<N>(self, convert: impl Fn(M) -> Option<N>) -> SessionProtocolSnapshot<N> {
         let messages = self.messages.into_iter().filter_map(|(number, it)| Some((number, convert(it)?)));
-        MessageImage {
+        SessionProtocolSnapshot {
             progress: self.progress,
             messages: messages.collect(),
             runs: self.runs,
@@ -246,23 +250,27 @@ impl<M> MessageImage<M> {
     }
 }
 
-impl MessageImage<PortableQueued> {
+impl SessionProtocolSnapshot<PortableQueuedMessage> {
     /// Takes over the messages. Those that no client may get are left out.
-    pub fn accept(self, accept: &dyn MessageAcceptor, now: Instant) -> MessageImage {
+    pub fn accept(self, accept: &dyn MovedMessageAcceptor, now: Instant) -> SessionProtocolSnapshot {
         let runs = self.runs.iter().filter_map(|run| accept.accept_run(run)).collect();
         self.map(|queued| queued.into_queued(accept, now)).with_runs(runs)
     }
 }
 
-impl MessageImage {
+impl SessionProtocolSnapshot {
     /// Returns the form that is sent to another node.
-    pub fn into_portable(self, now: Instant) -> MessageImage<PortableQueued> {
-        self.map(|queued| Some(PortableQueued::of(&queued, now)))
+    pub fn into_portable(self, now: Instant) -> SessionProtocolSnapshot<PortableQueuedMessage> {
+        self.map(|queued| Some(PortableQueuedMessage::of(&queued, now)))
     }
 
     /// Returns the image without runs, for a form that has none. It blocks the thread while it reads their messages.
     /// Returns `None` if a block has still to be fetched.
-    pub fn without_runs(mut self, blocks: &Blocks, clocks: Clocks) -> Option<MessageImage> {
+    pub fn without_runs(
+        mut self,
+        blocks: &BlockStore,
+        clocks: InstantWallConverter,
+    ) -> Option<SessionProtocolSnapshot> {
         for run in std::mem::take(&mut self.runs) {
             let (messages, _) = blocks.load_now(&run)?.entries::<QueuedMessage>(clocks);
             let waiting = messages.into_iter().filter(|queued| queued.saved >= self.progress.queue_from);
@@ -278,11 +286,11 @@ impl MessageImage {
     pub fn retain_topics(
         &mut self,
         stays: impl Fn(&str) -> bool,
-        blocks: &Blocks,
-        clocks: Clocks,
-    ) -> Option<Publishes> {
+        blocks: &BlockStore,
+        clocks: InstantWallConverter,
+    ) -> Option<CountedPublishIds> {
         let removed = self.messages.extract_if(.., |_, queued| !stays(queued.message.topic()));
-        let mut gone: Publishes =
+        let mut gone: CountedPublishIds =
             removed.filter(|(_, it)| it.token.is_none()).map(|(_, it)| it.message.publish).collect();
         for run in std::mem::take(&mut self.runs) {
             let (mut goes, _) = blocks.load_now(&run)?.entries::<QueuedMessage>(clocks);
@@ -298,7 +306,7 @@ impl MessageImage {
     /// Returns the publishes that the client may not have.
     pub fn waiting(&self) -> PublishSet {
         let mut waiting: PublishSet = self.messages.values().filter_map(|it| it.message.publish).collect();
-        for (number, origin, numbers) in self.runs.iter().flat_map(Run::publishes) {
+        for (number, origin, numbers) in self.runs.iter().flat_map(MessageRun::publishes) {
             let sent = self.progress.queue_from.saturating_sub(number);
             waiting.insert_range(origin, numbers.start().saturating_add(sent)..=*numbers.end());
         }
@@ -326,7 +334,8 @@ impl MessageImage {
     /// Returns the messages that the client may not have, oldest first, each with its number or 0. Those that were sent
     /// and not acknowledged are among them.
     pub fn into_undelivered(self, now: Instant) -> impl Iterator<Item = (u64, BacklogItem<QueuedMessage>)> {
-        let held = self.progress.held.into_iter().filter_map(move |it| it.into_queued(&AcceptLocal, now));
+        let held =
+            self.progress.held.into_iter().filter_map(move |it| it.into_queued(&LocalMessageAcceptor, now));
         let loose = self.messages.into_iter().map(|(number, queued)| queued.saved_as(number));
         let numbered = interleave(loose, self.runs).filter_map(move |item| match &item {
             BacklogItem::Loose(queued) => Some((queued.saved, item)),
@@ -338,9 +347,9 @@ impl MessageImage {
     }
 }
 
-impl PortableQueued {
-    fn of(queued: &QueuedMessage, now: Instant) -> PortableQueued {
-        PortableQueued {
+impl PortableQueuedMessage {
+    fn of(queued: &QueuedMessage, now: Instant) -> PortableQueuedMessage {
+        PortableQueuedMessage {
             message: PortableMessage::of(&queued.message, now),
             qos: queued.qos,
             retain: queued.retain,
@@ -350,7 +359,7 @@ impl PortableQueued {
     }
 
     /// Returns the message, unless no client may get it.
-    fn into_queued(self, accept: &dyn MessageAcceptor, now: Instant) -> Option<QueuedMessage> {
+    fn into_queued(self, accept: &dyn MovedMessageAcceptor, now: Instant) -> Option<QueuedMessage> {
         let token = self.token.map(|token| Arc::new(accept.accept_token(token)));
         // A message with QoS 0 would never be acknowledged.
         let Some(message) = self.message.into_message(now).filter(|_| self.qos != QoS::AtMostOnce) else {

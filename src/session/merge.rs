@@ -3,18 +3,24 @@
 use std::collections::{HashMap, HashSet, VecDeque};
 
 use super::Session;
-use super::image::MessageImage;
-use super::version::{Dot, SessionVersion};
-use crate::backlog::{BacklogEntry, BacklogItem, Run};
+use super::image::SessionProtocolSnapshot;
+use super::version::{SessionMessageId, SessionVersion};
+use crate::backlog::{BacklogEntry, BacklogItem, MessageRun};
 use crate::message::{PublishId, QueuedMessage};
 
 impl Session {
     /// Removes the queued messages that the client has got from another holding. `own` is this session's version.
-    pub fn forget_delivered(&mut self, own: &SessionVersion, other: &MessageImage, version: &SessionVersion) {
-        let loose: HashSet<Dot> = other.messages.keys().filter_map(|number| version.dot(*number)).collect();
+    pub fn forget_delivered(
+        &mut self,
+        own: &SessionVersion,
+        other: &SessionProtocolSnapshot,
+        version: &SessionVersion,
+    ) {
+        let loose: HashSet<SessionMessageId> =
+            other.messages.keys().filter_map(|number| version.dot(*number)).collect();
         let run_with = |number: u64| other.runs.get(other.runs.partition_point(|run| run.last() < number));
         let mut last_run: Option<(u64, Vec<u64>)> = None;
-        let mut waits = |number: u64, dot: Dot| {
+        let mut waits = |number: u64, dot: SessionMessageId| {
             let is_queued = number >= other.progress.queue_from && version.dot(number) == Some(dot);
             let Some(run) = run_with(number).filter(|_| is_queued) else { return loose.contains(&dot) };
             last_run.take_if(|(first, _)| *first != run.first());
@@ -32,8 +38,9 @@ impl Session {
             queued.token.is_none() && is_delivered(queued.saved, queued.message.publish)
         });
         if let Some(queue) = self.queue.if_allocated() {
-            let is_twin =
-                |run: &Run| run.first() >= other.progress.queue_from && run_with(run.first()) == Some(run);
+            let is_twin = |run: &MessageRun| {
+                run.first() >= other.progress.queue_from && run_with(run.first()) == Some(run)
+            };
             queue.backlog.retain_stubs(|run| !is_twin(run), |stub| !is_delivered(stub.number, stub.publish));
         }
         self.note_delivered(&other.delivered());
@@ -67,7 +74,8 @@ impl Session {
     fn first_out_of_order(&self) -> Option<u64> {
         let loose = self.queue.iter().filter_map(|it| Some((it.number(), name_of(it)?)));
         let loose = loose.map(|(number, publish)| (number, publish.origin, publish.number..=publish.number));
-        let mut named: Vec<_> = loose.chain(self.queue.unloaded_from(0).flat_map(Run::publishes)).collect();
+        let mut named: Vec<_> =
+            loose.chain(self.queue.unloaded_from(0).flat_map(MessageRun::publishes)).collect();
         named.sort_by_key(|(number, ..)| *number);
         let (mut lowest, mut first) = (HashMap::new(), None);
         for (number, origin, publishes) in named.into_iter().rev() {

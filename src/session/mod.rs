@@ -43,13 +43,13 @@ use std::time::Instant;
 use hashbrown::HashSet;
 
 use crate::message::{DeliveryToken, Message, QueuedMessage};
-use crate::sparse::Sparse;
+use crate::sparse::BoxOnWrite;
 use ack_ring::{AckRing, AckSlot, OwedAck};
-use frames::{CopyOptions, Frames, TooLarge, append_queued};
+use frames::{PublishFrames, SubscriberCopyOptions, UnsendablePacket, append_queued};
 pub use limits::SessionLimits;
-use outbound_alias::{Naming, OutboundAliases};
+use outbound_alias::{OutboundAliases, TopicAliasUse};
 use outbox::Outbox;
-pub use packed::{PackedProgress, PackedQueue};
+pub use packed::{PackedSessionProgress, PackedSessionQueue};
 use queue::SessionQueue;
 pub use reading::MessageSource;
 pub use sent::SentPacketCounts;
@@ -66,7 +66,7 @@ const FETCHING_INFLIGHT_MIN: usize = 128;
 
 /// The values that were agreed on for the current connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Negotiated {
+pub struct NegotiatedParameters {
     /// Protocol version, for the codec.
     pub version: ProtocolVersion,
     /// The client's Maximum Packet Size in bytes.
@@ -96,7 +96,7 @@ pub struct DeliveryOptions<'a> {
 
 /// The result of delivering a message to a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Delivered {
+pub enum SessionDeliveryOutcome {
     /// The message is in the outbox.
     Sent,
     /// The message waits in the queue.
@@ -136,7 +136,7 @@ impl DropReason {
 
 /// The next step for a PUBLISH from the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Incoming {
+pub enum IncomingPublishAction {
     /// Route it, then call [`Session::acknowledge`].
     New,
     /// The publish was routed before. Its answer has been sent, or will be.
@@ -149,22 +149,22 @@ pub enum Incoming {
 #[derive(Debug)]
 pub struct Session {
     /// `None` while the client is not connected.
-    negotiated: Option<Negotiated>,
+    negotiated: Option<NegotiatedParameters>,
     outbox: Outbox,
     /// `None` if the client accepts no topic aliases. An alias is set when its packet is in the outbox.
     aliases: Option<Box<OutboundAliases>>,
-    acks: Sparse<AckRing>,
+    acks: BoxOnWrite<AckRing>,
     /// The client's QoS 2 publishes without a PUBREL.
     unreleased: HashSet<PacketId>,
     /// The same identifiers as they were on disk when the node started, sorted. PUBREL may have arrived after they were
     /// written, and then the client may use the identifier for another publish.
-    in_doubt: Sparse<Vec<PacketId>>,
+    in_doubt: BoxOnWrite<Vec<PacketId>>,
     /// Set if messages may arrive from other sources than the session's routes.
     elsewhere: Option<Box<MovedSessionState>>,
     window: InFlightWindow,
     /// Messages of the window that were not sent on the current connection yet.
-    resend: Sparse<VecDeque<PacketId>>,
-    queue: Sparse<SessionQueue>,
+    resend: BoxOnWrite<VecDeque<PacketId>>,
+    queue: BoxOnWrite<SessionQueue>,
     /// The highest number that a message has got, see [`Session::number_messages`].
     numbered: u64,
     limits: Arc<SessionLimits>,
@@ -187,13 +187,13 @@ impl Session {
             negotiated: None,
             outbox: Outbox::default(),
             aliases: None,
-            acks: Sparse::default(),
+            acks: BoxOnWrite::default(),
             unreleased: HashSet::new(),
-            in_doubt: Sparse::default(),
+            in_doubt: BoxOnWrite::default(),
             elsewhere: None,
             window: InFlightWindow::default(),
-            resend: Sparse::default(),
-            queue: Sparse::default(),
+            resend: BoxOnWrite::default(),
+            queue: BoxOnWrite::default(),
             numbered: 0,
             limits,
             mountpoint: Box::default(),
@@ -208,7 +208,7 @@ impl Session {
     // Inputs: the connection.
 
     /// Notes a new connection. Send CONNACK with [`Session::send`], then call [`Session::resume`].
-    pub fn handle_connected(&mut self, negotiated: Negotiated) {
+    pub fn handle_connected(&mut self, negotiated: NegotiatedParameters) {
         self.handle_disconnected();
         self.negotiated = Some(negotiated);
         self.aliases = OutboundAliases::new(negotiated.topic_alias_maximum);
@@ -253,7 +253,7 @@ impl Session {
         if let Some(queue) = self.queue.if_allocated() {
             queue.fetcher = None;
         }
-        self.resend = Sparse::default();
+        self.resend = BoxOnWrite::default();
         self.end_leases();
     }
 
@@ -266,7 +266,7 @@ impl Session {
 
     /// Handles a PUBLISH with QoS 1 or 2 and this DUP flag.
     #[inline(always)]
-    pub fn handle_publish(&mut self, qos: QoS, packet_id: PacketId, dup: bool) -> Incoming {
+    pub fn handle_publish(&mut self, qos: QoS, packet_id: PacketId, dup: bool) -> IncomingPublishAction {
         if qos == QoS::ExactlyOnce && self.resolve_doubt(packet_id) && dup {
             self.unreleased.insert(packet_id); // [MQTT-3.3.1-1]: it is the same publish.
         }
@@ -274,16 +274,16 @@ impl Session {
             if !self.acks.allocate().ask_again(packet_id) {
                 self.send_pubrec(packet_id, ReasonCode::Success);
             }
-            return Incoming::Duplicate;
+            return IncomingPublishAction::Duplicate;
         }
         let announced = self.negotiated.and_then(|negotiated| negotiated.announced_receive_maximum);
         if announced.is_some_and(|maximum| self.unfinished() >= usize::from(maximum)) {
-            return Incoming::ReceiveMaximumExceeded;
+            return IncomingPublishAction::ReceiveMaximumExceeded;
         }
         if qos == QoS::ExactlyOnce {
             self.unreleased.insert(packet_id);
         }
-        Incoming::New
+        IncomingPublishAction::New
     }
 
     /// Acknowledges a publish that was routed. The acknowledgement is sent after `pending` confirmations, and after the
@@ -385,7 +385,11 @@ impl Session {
 
     /// Delivers a message that matches subscriptions of the client.
     #[inline]
-    pub fn deliver(&mut self, frames: &mut Frames<'_>, delivery: DeliveryOptions<'_>) -> Delivered {
+    pub fn deliver(
+        &mut self,
+        frames: &mut PublishFrames<'_>,
+        delivery: DeliveryOptions<'_>,
+    ) -> SessionDeliveryOutcome {
         match &self.elsewhere {
             None => self.take(frames, delivery),
             Some(_) => self.deliver_from(MessageSource::Route, frames, delivery),
@@ -397,9 +401,9 @@ impl Session {
     pub fn deliver_from(
         &mut self,
         source: MessageSource,
-        frames: &mut Frames<'_>,
+        frames: &mut PublishFrames<'_>,
         delivery: DeliveryOptions<'_>,
-    ) -> Delivered {
+    ) -> SessionDeliveryOutcome {
         let qos = frames.application().qos.min(delivery.qos);
         match self.intercept(source, frames, qos, &delivery) {
             Some(delivered) => delivered,
@@ -407,7 +411,11 @@ impl Session {
         }
     }
 
-    fn take(&mut self, frames: &mut Frames<'_>, delivery: DeliveryOptions<'_>) -> Delivered {
+    fn take(
+        &mut self,
+        frames: &mut PublishFrames<'_>,
+        delivery: DeliveryOptions<'_>,
+    ) -> SessionDeliveryOutcome {
         if self.sends_each && delivery.identifiers.len() > 1 {
             return self.take_each(frames, delivery);
         }
@@ -417,11 +425,11 @@ impl Session {
         let writable = self.outbox.len() <= self.limits.max_outbox_bytes;
         let Some(negotiated) = self.negotiated else {
             return match qos {
-                QoS::AtMostOnce => Delivered::Dropped(DropReason::Offline),
+                QoS::AtMostOnce => SessionDeliveryOutcome::Dropped(DropReason::Offline),
                 _ => self.enqueue(frames, qos, delivery),
             };
         };
-        let mut copy = CopyOptions {
+        let mut copy = SubscriberCopyOptions {
             version: negotiated.version,
             max_packet_size: negotiated.max_packet_size,
             qos,
@@ -429,18 +437,18 @@ impl Session {
             identifiers,
             packet_id: None,
             dup: false,
-            naming: Naming::Name,
+            naming: TopicAliasUse::Name,
             hidden: self.hidden(application.topic.as_str()),
         };
         if qos == QoS::AtMostOnce {
             return match writable {
-                false => Delivered::Dropped(DropReason::SlowConsumer),
+                false => SessionDeliveryOutcome::Dropped(DropReason::SlowConsumer),
                 true => match self.append_frame(frames, &copy) {
                     Ok(()) => {
                         token.inspect(|token| token.consume());
-                        Delivered::Sent
+                        SessionDeliveryOutcome::Sent
                     }
-                    Err(_) => Delivered::Dropped(DropReason::PacketTooLarge),
+                    Err(_) => SessionDeliveryOutcome::Dropped(DropReason::PacketTooLarge),
                 },
             };
         }
@@ -460,11 +468,11 @@ impl Session {
         self.forget_elsewhere(packet_id);
         copy.packet_id = Some(packet_id);
         match self.append_frame(frames, &copy) {
-            Ok(()) => Delivered::Sent,
+            Ok(()) => SessionDeliveryOutcome::Sent,
             Err(_) => {
                 // Continue as if the message had been sent and acknowledged [MQTT-3.1.2-25].
                 self.window.complete(packet_id);
-                Delivered::Dropped(DropReason::PacketTooLarge)
+                SessionDeliveryOutcome::Dropped(DropReason::PacketTooLarge)
             }
         }
     }
@@ -500,7 +508,7 @@ impl Session {
     // Queries.
 
     /// Returns the values that were agreed on, or `None` if the client is not connected.
-    pub fn negotiated(&self) -> Option<Negotiated> {
+    pub fn negotiated(&self) -> Option<NegotiatedParameters> {
         self.negotiated
     }
 
@@ -606,7 +614,12 @@ impl Session {
         self.send(&packet(Ack { packet_id, reason, properties: Properties::NONE }))
     }
 
-    fn enqueue(&mut self, frames: &mut Frames<'_>, qos: QoS, delivery: DeliveryOptions<'_>) -> Delivered {
+    fn enqueue(
+        &mut self,
+        frames: &mut PublishFrames<'_>,
+        qos: QoS,
+        delivery: DeliveryOptions<'_>,
+    ) -> SessionDeliveryOutcome {
         let message = frames.message().clone();
         let queued = QueuedMessage::new(message, qos, delivery.retain, delivery.identifiers);
         let queued = queued.with_token(delivery.token);
@@ -618,13 +631,13 @@ impl Session {
         if is_full(&self.queue) {
             self.expired += self.queue.allocate().purge_expired(frames.now());
             if is_full(&self.queue) {
-                return Delivered::Dropped(DropReason::QueueFull);
+                return SessionDeliveryOutcome::Dropped(DropReason::QueueFull);
             }
         }
         let publish = queued.message.publish.filter(|_| queued.token.is_none());
         self.queue.allocate().push(queued);
         self.note(publish);
-        Delivered::Queued
+        SessionDeliveryOutcome::Queued
     }
 
     /// Removes the queued messages for which `take` returns `true`. Returns them in order.
@@ -633,12 +646,17 @@ impl Session {
     }
 
     #[inline(always)]
-    fn append_frame(&mut self, frames: &mut Frames<'_>, copy: &CopyOptions<'_>) -> Result<(), TooLarge> {
+    fn append_frame(
+        &mut self,
+        frames: &mut PublishFrames<'_>,
+        copy: &SubscriberCopyOptions<'_>,
+    ) -> Result<(), UnsendablePacket> {
         match &mut self.aliases {
             None => frames.append(copy, &mut self.outbox)?,
             Some(aliases) => {
                 let (topic, hash) = (frames.application().topic, frames.topic_hash());
-                let append = |naming| frames.append(&CopyOptions { naming, ..*copy }, &mut self.outbox);
+                let append =
+                    |naming| frames.append(&SubscriberCopyOptions { naming, ..*copy }, &mut self.outbox);
                 aliases.append(topic, hash, append)?;
             }
         }
@@ -660,7 +678,7 @@ impl Session {
         }
     }
 
-    fn may_send(&self, negotiated: Negotiated) -> bool {
+    fn may_send(&self, negotiated: NegotiatedParameters) -> bool {
         self.resend.is_empty()
             && self.window.has_room(usize::from(negotiated.receive_maximum), self.limits.max_inflight_bytes())
     }
@@ -703,7 +721,7 @@ impl Session {
         }
     }
 
-    fn send_again(&mut self, packet_id: PacketId, negotiated: Negotiated, now: Instant) {
+    fn send_again(&mut self, packet_id: PacketId, negotiated: NegotiatedParameters, now: Instant) {
         let Some(InFlight::Published(queued)) = self.window.get_mut(packet_id) else { return };
         let queued = queued.clone();
         if !self.append(&queued, packet_id, true, negotiated, now) {
@@ -741,10 +759,10 @@ impl Session {
         queued: &QueuedMessage,
         packet_id: PacketId,
         dup: bool,
-        negotiated: Negotiated,
+        negotiated: NegotiatedParameters,
         now: Instant,
     ) -> bool {
-        let copy = CopyOptions {
+        let copy = SubscriberCopyOptions {
             version: negotiated.version,
             max_packet_size: negotiated.max_packet_size,
             qos: queued.qos,
@@ -752,15 +770,16 @@ impl Session {
             identifiers: queued.identifiers(),
             packet_id: Some(packet_id),
             dup,
-            naming: Naming::Name,
+            naming: TopicAliasUse::Name,
             hidden: self.hidden(queued.message.topic()),
         };
         let appended = match &mut self.aliases {
             None => append_queued(queued, &copy, now, &mut self.outbox),
             Some(aliases) => {
                 let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
-                let append =
-                    |naming| append_queued(queued, &CopyOptions { naming, ..copy }, now, &mut self.outbox);
+                let append = |naming| {
+                    append_queued(queued, &SubscriberCopyOptions { naming, ..copy }, now, &mut self.outbox)
+                };
                 aliases.append(topic, outbound_alias::hash(topic), append)
             }
         };

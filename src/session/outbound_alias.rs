@@ -34,7 +34,7 @@ struct AliasSlot {
 
 /// How a packet identifies its topic.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Naming {
+pub enum TopicAliasUse {
     /// By its name, without an alias.
     #[default]
     Name,
@@ -58,14 +58,14 @@ impl OutboundAliases {
         &mut self,
         topic: Topic<'_>,
         hash: u64,
-        mut append: impl FnMut(Naming) -> Result<(), E>,
+        mut append: impl FnMut(TopicAliasUse) -> Result<(), E>,
     ) -> Result<(), E> {
         let naming = self.naming(topic.as_str(), hash);
-        let Naming::Set(alias) = naming else { return append(naming) };
+        let TopicAliasUse::Set(alias) = naming else { return append(naming) };
         match append(naming) {
             // Store the alias only now, when the client will learn of it.
             Ok(()) => self.slots[usize::from(alias.get()) - 1].topic = topic.as_str().into(),
-            Err(_) => append(Naming::Name)?,
+            Err(_) => append(TopicAliasUse::Name)?,
         }
         Ok(())
     }
@@ -76,9 +76,9 @@ impl OutboundAliases {
         set.map(|(alias, slot)| (alias, slot.topic.clone())).collect()
     }
 
-    fn naming(&mut self, topic: &str, hash: u64) -> Naming {
+    fn naming(&mut self, topic: &str, hash: u64) -> TopicAliasUse {
         if !(TOPIC_LEN_MIN..=TOPIC_LEN_MAX).contains(&topic.len()) {
-            return Naming::Name;
+            return TopicAliasUse::Name;
         }
         if self.slots.is_empty() {
             self.slots = vec![AliasSlot::default(); self.maximum.into()];
@@ -88,14 +88,14 @@ impl OutboundAliases {
         let alias = NonZeroU16::MIN.saturating_add(at);
         if *slot.topic == *topic {
             slot.candidate = None;
-            return Naming::Alias(alias);
+            return TopicAliasUse::Alias(alias);
         }
         if slot.topic.is_empty() || slot.candidate == Some(hash) {
             slot.candidate = None;
-            return Naming::Set(alias);
+            return TopicAliasUse::Set(alias);
         }
         slot.candidate = Some(hash);
-        Naming::Name
+        TopicAliasUse::Name
     }
 }
 
@@ -117,13 +117,13 @@ mod tests {
 
     /// Returns how packets with these topics identify them, in order. Topics that begin with `LARGE` do not fit
     /// together with a new alias.
-    fn namings(aliases: &mut OutboundAliases, topics: &[&str]) -> Vec<Naming> {
+    fn namings(aliases: &mut OutboundAliases, topics: &[&str]) -> Vec<TopicAliasUse> {
         let said = topics.iter().map(|text| {
             let topic = Topic::new(text).expect("a topic");
-            let mut last = Naming::Name;
+            let mut last = TopicAliasUse::Name;
             let result = aliases.append(topic, hash(topic), |naming| {
                 last = naming;
-                let fits = !text.starts_with("LARGE") || !matches!(naming, Naming::Set(_));
+                let fits = !text.starts_with("LARGE") || !matches!(naming, TopicAliasUse::Set(_));
                 if fits { Ok(()) } else { Err(()) }
             });
             assert_eq!(result, Ok(()));
@@ -136,7 +136,7 @@ mod tests {
 
     #[test]
     fn a_topic_is_named_once() {
-        use Naming::{Alias, Set};
+        use TopicAliasUse::{Alias, Set};
         assert_eq!(
             namings(&mut aliases(1), &["topic", "topic", "topic"]),
             [Set(ONE), Alias(ONE), Alias(ONE)]
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn a_topic_that_is_sent_twice_in_a_row_takes_the_slot() {
-        use Naming::{Alias, Name, Set};
+        use TopicAliasUse::{Alias, Name, Set};
         let mut aliases = aliases(1);
         let once = namings(&mut aliases, &["topic", "passing", "other", "topic", "passing", "topic"]);
         assert_eq!(once, [Set(ONE), Name, Name, Alias(ONE), Name, Alias(ONE)]);
@@ -154,13 +154,13 @@ mod tests {
 
     #[test]
     fn a_packet_that_does_not_fit_with_an_alias_is_sent_without() {
-        assert_eq!(namings(&mut aliases(1), &["LARGE", "LARGE"]), [Naming::Name, Naming::Name]);
+        assert_eq!(namings(&mut aliases(1), &["LARGE", "LARGE"]), [TopicAliasUse::Name, TopicAliasUse::Name]);
     }
 
     #[test]
     fn short_and_very_long_topics_are_written_out() {
         let long = "x".repeat(TOPIC_LEN_MAX + 1);
-        assert_eq!(namings(&mut aliases(9), &["a/b", "a/b", &long, &long]), [Naming::Name; 4]);
+        assert_eq!(namings(&mut aliases(9), &["a/b", "a/b", &long, &long]), [TopicAliasUse::Name; 4]);
     }
 
     /// [MQTT-3.1.2-26], [MQTT-3.1.2-27].
@@ -172,8 +172,8 @@ mod tests {
             let mut seen = 0;
             for n in 0..10_000 {
                 match namings(&mut aliases, &[&format!("topic/{n}")])[0] {
-                    Naming::Set(alias) | Naming::Alias(alias) => seen = seen.max(alias.get()),
-                    Naming::Name => {}
+                    TopicAliasUse::Set(alias) | TopicAliasUse::Alias(alias) => seen = seen.max(alias.get()),
+                    TopicAliasUse::Name => {}
                 }
             }
             assert_eq!(seen, highest);

@@ -2,15 +2,19 @@
 
 use std::num::NonZeroU32;
 
-use super::frames::Frames;
-use super::{Delivered, DeliveryOptions, Session};
+use super::frames::PublishFrames;
+use super::{DeliveryOptions, Session, SessionDeliveryOutcome};
 use crate::message::QueuedMessage;
 
 impl Session {
     /// Sends or queues the copies. Returns the result of the last one.
     #[cold]
-    pub(super) fn take_each(&mut self, frames: &mut Frames<'_>, delivery: DeliveryOptions<'_>) -> Delivered {
-        distinct(delivery.identifiers).into_iter().fold(Delivered::Known, |_, it| {
+    pub(super) fn take_each(
+        &mut self,
+        frames: &mut PublishFrames<'_>,
+        delivery: DeliveryOptions<'_>,
+    ) -> SessionDeliveryOutcome {
+        distinct(delivery.identifiers).into_iter().fold(SessionDeliveryOutcome::Known, |_, it| {
             self.take(frames, DeliveryOptions { identifiers: &[it], ..delivery })
         })
     }

@@ -4,28 +4,28 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::frames::Frames;
-use super::image::MessageProgress;
+use super::frames::PublishFrames;
+use super::image::SessionDeliveryProgress;
 use super::queue::SessionQueue;
 use super::saved::SavedSessionState;
 use super::window::InFlightWindow;
 use super::{DeliveryOptions, SentPacketCounts, Session, SessionLimits};
-use crate::backlog::{Backlog, Blocks, PackedBacklog};
+use crate::backlog::{Backlog, BlockStore, PackedBacklog};
 use crate::message::QueuedMessage;
 
 /// The queue of a packed session. It takes messages without the rest of the session.
 #[derive(Debug)]
-pub struct PackedQueue {
+pub struct PackedSessionQueue {
     limits: Arc<SessionLimits>,
     backlog: Option<Box<PackedBacklog<QueuedMessage>>>,
 }
 
 /// The rest of a packed session, and of its stored copy.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct PackedProgress {
+pub struct PackedSessionProgress {
     ids: [u16; 3],
     numbered: u64,
-    saved: (Option<MessageProgress>, u64),
+    saved: (Option<SessionDeliveryProgress>, u64),
     /// Whether the session [notes its publishes](Session::note_publishes).
     pub has_notes: bool,
 }
@@ -70,8 +70,12 @@ impl Session {
     }
 
     /// Packs a session for which [`Session::may_pack`] holds.
-    pub fn pack(mut self, saved: SavedSessionState, blocks: &Arc<Blocks>) -> (PackedProgress, PackedQueue) {
-        let progress = PackedProgress {
+    pub fn pack(
+        mut self,
+        saved: SavedSessionState,
+        blocks: &Arc<BlockStore>,
+    ) -> (PackedSessionProgress, PackedSessionQueue) {
+        let progress = PackedSessionProgress {
             ids: self.window.ids(),
             numbered: self.numbered,
             saved: saved.into_progress(),
@@ -79,12 +83,15 @@ impl Session {
         };
         let backlog = Some(self.queue.take().backlog).filter(|backlog| !backlog.is_empty());
         let backlog = backlog.map(|backlog| Box::new(PackedBacklog::new(backlog, blocks)));
-        (progress, PackedQueue { limits: self.limits, backlog })
+        (progress, PackedSessionQueue { limits: self.limits, backlog })
     }
 
     /// Returns the session with the messages that its queue has taken meanwhile, and the state of its stored copy.
-    pub fn unpack(progress: PackedProgress, queue: PackedQueue) -> (Session, SavedSessionState) {
-        let PackedProgress { ids, numbered, saved, has_notes } = progress;
+    pub fn unpack(
+        progress: PackedSessionProgress,
+        queue: PackedSessionQueue,
+    ) -> (Session, SavedSessionState) {
+        let PackedSessionProgress { ids, numbered, saved, has_notes } = progress;
         let mut session =
             Session { window: InFlightWindow::with_ids(ids), numbered, ..Session::new(queue.limits) };
         let new = queue.backlog.map(|packed| {
@@ -101,16 +108,16 @@ impl Session {
     }
 }
 
-impl PackedProgress {
+impl PackedSessionProgress {
     /// Returns the stored progress, and whether packet identifiers are still to be left out.
-    pub fn stored(&self) -> Option<(&MessageProgress, bool)> {
+    pub fn stored(&self) -> Option<(&SessionDeliveryProgress, bool)> {
         Some((self.saved.0.as_ref()?, InFlightWindow::with_ids(self.ids).leaps()))
     }
 }
 
-impl PackedQueue {
+impl PackedSessionQueue {
     /// Numbers the new messages, and treats them as written. Returns `None` if the stored progress would leave them out.
-    pub fn save_new(&mut self, progress: &mut PackedProgress) -> Option<&[QueuedMessage]> {
+    pub fn save_new(&mut self, progress: &mut PackedSessionProgress) -> Option<&[QueuedMessage]> {
         progress.stored().filter(|(stored, _)| stored.queue_from <= progress.numbered + 1)?;
         let new = self.backlog.as_mut()?.unnumbered_mut();
         for queued in &mut *new {
@@ -130,9 +137,9 @@ impl PackedQueue {
     /// because the queue is long or full.
     pub fn push(
         &mut self,
-        frames: &mut Frames<'_>,
+        frames: &mut PublishFrames<'_>,
         delivery: DeliveryOptions<'_>,
-        blocks: &Arc<Blocks>,
+        blocks: &Arc<BlockStore>,
     ) -> bool {
         let qos = frames.application().qos.min(delivery.qos);
         let queued = QueuedMessage::new(frames.message().clone(), qos, delivery.retain, delivery.identifiers);

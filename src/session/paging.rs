@@ -4,8 +4,10 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Session;
-use crate::backlog::{Backlog, BacklogItem, Blocks, ClockSteps, MessageStub, Publishes, Run, UNLIMITED};
-use crate::machine::clock::Clocks;
+use crate::backlog::{
+    Backlog, BacklogItem, BlockStore, ClockSteps, CountedPublishIds, MessageRun, MessageStub, UNLIMITED,
+};
+use crate::machine::clock::InstantWallConverter;
 use crate::message::QueuedMessage;
 
 /// The part of a run that is worth a block, in a queue that is long already.
@@ -37,14 +39,14 @@ impl Session {
 
     /// Returns whether the queue has a whole run in memory that the client does not need soon.
     #[inline]
-    pub fn has_run_to_seal(&self, blocks: &Blocks) -> bool {
+    pub fn has_run_to_seal(&self, blocks: &BlockStore) -> bool {
         let budget = blocks.budget();
         let window = if self.negotiated.is_some() { budget.window_bytes() } else { 0 };
         self.queue.has_run_to_seal(window, budget.run_bytes())
     }
 
     /// Returns whether so many messages have come for a client that is away that they are cheaper to store as a block.
-    pub fn has_burst_to_seal(&self, blocks: &Blocks) -> bool {
+    pub fn has_burst_to_seal(&self, blocks: &BlockStore) -> bool {
         let new = self.queue.loose().iter().rev().take_while(|queued| queued.saved == 0);
         self.negotiated.is_none()
             && self.queue.has_runs()
@@ -53,7 +55,13 @@ impl Session {
 
     /// Seals the queued messages, but for the next `window` bytes if the client is connected. `is_shared` says whether
     /// other nodes may get the session.
-    pub fn seal(&mut self, window: usize, blocks: &Blocks, is_shared: bool, clocks: Clocks) {
+    pub fn seal(
+        &mut self,
+        window: usize,
+        blocks: &BlockStore,
+        is_shared: bool,
+        clocks: InstantWallConverter,
+    ) {
         self.number_messages();
         let Some(queue) = self.queue.if_allocated() else { return };
         if self.negotiated.is_none() {
@@ -65,13 +73,13 @@ impl Session {
     }
 
     /// See [`Backlog::join_last_runs`].
-    pub fn join_last_runs(&mut self, blocks: &Blocks) {
+    pub fn join_last_runs(&mut self, blocks: &BlockStore) {
         self.queue.allocate().backlog.join_last_runs(blocks.budget().run_bytes());
     }
 
     /// Tells the node's budget how much memory the queue takes.
     #[inline]
-    pub fn charge(&mut self, blocks: &Arc<Blocks>) {
+    pub fn charge(&mut self, blocks: &Arc<BlockStore>) {
         if let Some(queue) = self.queue.if_allocated() {
             queue.backlog.charge(blocks);
         }
@@ -79,7 +87,7 @@ impl Session {
 
     /// Returns the run that has to be loaded next, if the client is connected and has less than its window before it.
     #[inline]
-    pub fn poll_load(&mut self, blocks: &Blocks) -> Option<Run> {
+    pub fn poll_load(&mut self, blocks: &BlockStore) -> Option<MessageRun> {
         let queue = self.queue.if_allocated()?;
         if self.negotiated.is_none() || !queue.has_runs() {
             queue.fetcher = None;
@@ -91,7 +99,7 @@ impl Session {
 
     /// Takes the messages of a run that the client is to get, and sends the first. Returns `false` if the run is not
     /// needed any more.
-    pub fn handle_loaded(&mut self, run: &Run, messages: Vec<QueuedMessage>, now: Instant) -> bool {
+    pub fn handle_loaded(&mut self, run: &MessageRun, messages: Vec<QueuedMessage>, now: Instant) -> bool {
         let is_needed = self.queue.allocate().backlog.handle_loaded(run, messages);
         self.pump(now);
         is_needed
@@ -110,29 +118,29 @@ impl Session {
     }
 
     /// Drops the runs whose messages have all expired.
-    pub fn purge_runs(&mut self, clocks: Clocks, steps: &ClockSteps) {
+    pub fn purge_runs(&mut self, clocks: InstantWallConverter, steps: &ClockSteps) {
         if let Some(queue) = self.queue.if_allocated() {
-            let is_expired = |run: &Run| run.is_expired(clocks, steps);
+            let is_expired = |run: &MessageRun| run.is_expired(clocks, steps);
             self.expired +=
                 queue.backlog.retain_stubs(is_expired, |_| false) as u64 + queue.purge_expired(clocks.now);
         }
     }
 
     /// Removes the queued messages whose blocks no node has, and returns them.
-    pub fn remove_lost(&mut self, blocks: &Blocks) -> Publishes {
+    pub fn remove_lost(&mut self, blocks: &BlockStore) -> CountedPublishIds {
         self.queue.if_allocated().map(|queue| queue.backlog.remove_lost(blocks)).unwrap_or_default()
     }
 
     /// Drops the oldest queued message, or the oldest run, and returns them.
-    pub fn drop_oldest(&mut self) -> Publishes {
+    pub fn drop_oldest(&mut self) -> CountedPublishIds {
         self.number_messages();
-        let Some(queue) = self.queue.if_allocated() else { return Publishes::default() };
+        let Some(queue) = self.queue.if_allocated() else { return CountedPublishIds::default() };
         queue.backlog.remove_oldest(|queued| queued.consume())
     }
 
     /// Returns the messages that the client has not acknowledged, sent or not. Those of shared subscriptions are left
     /// out, because they go to other members.
-    pub fn owed(&self) -> Publishes {
+    pub fn owed(&self) -> CountedPublishIds {
         let mut owed = self.queue.publishes_if(0..=u64::MAX, |queued| queued.token.is_none());
         owed.extend(self.sent().filter(|it| it.token.is_none()).map(|it| it.message.publish));
         owed

@@ -5,11 +5,11 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::backlog::{Backlog, BacklogEntry, EncodedDelivery, Fetcher, MessageStub};
+use crate::backlog::{Backlog, BacklogEntry, BacklogLoadShare, EncodedDelivery, MessageStub};
 use crate::codec::packet::QoS;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, PublishId, QueuedMessage};
-use crate::sparse::Empty;
+use crate::sparse::ConstDefault;
 
 /// How often a full queue is searched for expired messages.
 const PURGE_INTERVAL: Duration = Duration::from_secs(1);
@@ -19,7 +19,7 @@ const PURGE_INTERVAL: Duration = Duration::from_secs(1);
 pub struct SessionQueue {
     pub(super) backlog: Backlog<QueuedMessage>,
     /// Set while the client is connected and has runs.
-    pub(super) fetcher: Option<Fetcher>,
+    pub(super) fetcher: Option<BacklogLoadShare>,
     purged_at: Option<Instant>,
     /// The numbers of messages that were removed or sealed, but not from the front.
     removed: Vec<u64>,
@@ -27,7 +27,7 @@ pub struct SessionQueue {
     notes_removed: bool,
 }
 
-impl Empty for SessionQueue {
+impl ConstDefault for SessionQueue {
     const EMPTY: &'static SessionQueue = &SessionQueue {
         backlog: Backlog::new(),
         fetcher: None,
@@ -149,7 +149,7 @@ impl BacklogEntry for QueuedMessage {
         (self.message.publish, how, self.message.taken_at)
     }
 
-    fn load(stub: &MessageStub, message: Message, _clocks: Clocks) -> Option<QueuedMessage> {
+    fn load(stub: &MessageStub, message: Message, _clocks: InstantWallConverter) -> Option<QueuedMessage> {
         let (qos, retain, identifiers): (QoS, bool, Vec<NonZeroU32>) =
             postcard::from_bytes(&stub.how).ok()?;
         let mut queued = QueuedMessage::new(Arc::new(message.named(stub.publish)), qos, retain, &identifiers);

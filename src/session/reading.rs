@@ -1,15 +1,17 @@
-//! A session and its [positions](SessionPositions): the messages that it passes over while it is behind, and those that it reads.
+//! A session and its [positions](SessionCatchUpPositions): the messages that it passes over while it is behind, and those that it reads.
 
 use std::collections::BTreeSet;
 use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use super::frames::Frames;
-use super::{Delivered, DeliveryOptions, Session};
+use super::frames::PublishFrames;
+use super::{DeliveryOptions, Session, SessionDeliveryOutcome};
 use crate::backlog::PublishSet;
 use crate::codec::packet::QoS;
-use crate::custody::{ArrivalVerdict, ReleasedPart, SessionPart, SessionPositions};
+use crate::custody::{
+    FinishedCatchUpRange, PublishArrivalVerdict, SessionCatchUpPositions, SessionCatchUpRange,
+};
 use crate::message::{PublishId, QueuedMessage};
 
 /// The way by which a message arrives.
@@ -25,8 +27,8 @@ pub enum MessageSource {
 
 /// The positions of a session as they are stored and moved.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PortablePositions {
-    parts: Vec<SessionPart>,
+pub struct PortableSessionPositions {
+    parts: Vec<SessionCatchUpRange>,
     had: Vec<(u64, u64)>,
     /// The numbers of further publishes that the session has had, by origin. Only earlier releases write any.
     seen: Vec<(u64, Vec<u64>)>,
@@ -34,7 +36,7 @@ pub struct PortablePositions {
     avoids_ids: bool,
 }
 
-impl PortablePositions {
+impl PortableSessionPositions {
     /// Lets a session that is behind read further origins. `others` is given those that it knows.
     pub fn meet(&mut self, others: impl FnOnce(&BTreeSet<u64>) -> Vec<u64>) {
         if !self.parts.is_empty() {
@@ -48,12 +50,12 @@ impl PortablePositions {
 
 impl Session {
     /// Returns the positions, unless the session is with its node in all streams.
-    pub fn positions(&self) -> Option<&SessionPositions> {
+    pub fn positions(&self) -> Option<&SessionCatchUpPositions> {
         self.elsewhere.as_ref().map(|it| &it.positions).filter(|positions| !positions.is_empty())
     }
 
     /// Calls `change` with the positions, if there are any.
-    pub fn with_positions<T>(&mut self, change: impl FnOnce(&mut SessionPositions) -> T) -> Option<T> {
+    pub fn with_positions<T>(&mut self, change: impl FnOnce(&mut SessionCatchUpPositions) -> T) -> Option<T> {
         let changed =
             self.elsewhere.as_mut().map(|it| &mut it.positions).filter(|it| !it.is_empty()).map(change);
         self.tidy_elsewhere();
@@ -65,10 +67,10 @@ impl Session {
     pub(super) fn intercept(
         &mut self,
         source: MessageSource,
-        frames: &mut Frames<'_>,
+        frames: &mut PublishFrames<'_>,
         qos: QoS,
         delivery: &DeliveryOptions<'_>,
-    ) -> Option<Delivered> {
+    ) -> Option<SessionDeliveryOutcome> {
         // A message for a group came to this session alone, so the session cannot have had it through another
         // subscription.
         if frames.application().qos == QoS::AtMostOnce || delivery.token.is_some() {
@@ -76,16 +78,19 @@ impl Session {
         }
         let publish = frames.publish()?;
         match (source, self.judge(publish), qos) {
-            _ if self.has_had(publish) => Some(Delivered::Known),
+            _ if self.has_had(publish) => Some(SessionDeliveryOutcome::Known),
             // A copy with QoS 0 waits for nothing, and nothing is read for it.
-            (MessageSource::Route, ArrivalVerdict::Has, _) | (MessageSource::Reader, _, QoS::AtMostOnce) => {
-                Some(Delivered::Known)
-            }
-            (MessageSource::Route, ArrivalVerdict::PassesOver, QoS::AtLeastOnce | QoS::ExactlyOnce) => {
+            (MessageSource::Route, PublishArrivalVerdict::Has, _)
+            | (MessageSource::Reader, _, QoS::AtMostOnce) => Some(SessionDeliveryOutcome::Known),
+            (
+                MessageSource::Route,
+                PublishArrivalVerdict::PassesOver,
+                QoS::AtLeastOnce | QoS::ExactlyOnce,
+            ) => {
                 let queued =
                     QueuedMessage::new(frames.message().clone(), qos, delivery.retain, delivery.identifiers);
                 self.with_positions(|positions| positions.remember(publish, queued));
-                Some(Delivered::PassedOver)
+                Some(SessionDeliveryOutcome::PassedOver)
             }
             _ => None,
         }
@@ -93,7 +98,7 @@ impl Session {
 
     /// Ends the reading in an origin, and queues the messages that have overtaken the last reply. Returns the parts that
     /// are not needed any more.
-    pub fn catch_up(&mut self, origin: u64, now: Instant) -> Vec<ReleasedPart> {
+    pub fn catch_up(&mut self, origin: u64, now: Instant) -> Vec<FinishedCatchUpRange> {
         let (overtaken, not_needed) = self.with_positions(|it| it.catch_up(origin)).unwrap_or_default();
         overtaken.into_iter().for_each(|queued| self.push_unless_had(queued));
         self.pump(now);
@@ -106,7 +111,7 @@ impl Session {
     pub fn absorb(&mut self, mut other: Session, claim: u64) {
         let known = self.publishes();
         let is_read = |session: &Session, publish: PublishId| {
-            let mut parts = session.positions().into_iter().flat_map(SessionPositions::parts);
+            let mut parts = session.positions().into_iter().flat_map(SessionCatchUpPositions::parts);
             parts.any(|part| part.claim == claim && part.after.contains_key(&publish.origin))
         };
         for queued in other.take_queued_if(|_| true) {
@@ -114,7 +119,7 @@ impl Session {
             // as well.
             let publish = queued.message.publish.filter(|_| queued.token.is_none());
             if publish.is_none_or(|it| {
-                !known.contains(it) && self.judge(it) != ArrivalVerdict::Has && !is_read(self, it)
+                !known.contains(it) && self.judge(it) != PublishArrivalVerdict::Has && !is_read(self, it)
             }) {
                 self.push_unless_had(queued);
             }
@@ -144,20 +149,25 @@ impl Session {
         });
     }
 
-    /// Returns the positions for the next owner. See [`SessionPositions::export`].
-    pub fn export_positions(&self, own: &mut SessionPart, reached: &[(u64, u64)]) -> PortablePositions {
-        let (parts, had) = self.positions().unwrap_or(&SessionPositions::default()).export(own, reached);
-        PortablePositions { parts, had, seen: Vec::new(), avoids_ids: self.window.leaps() }
+    /// Returns the positions for the next owner. See [`SessionCatchUpPositions::export`].
+    pub fn export_positions(
+        &self,
+        own: &mut SessionCatchUpRange,
+        reached: &[(u64, u64)],
+    ) -> PortableSessionPositions {
+        let (parts, had) =
+            self.positions().unwrap_or(&SessionCatchUpPositions::default()).export(own, reached);
+        PortableSessionPositions { parts, had, seen: Vec::new(), avoids_ids: self.window.leaps() }
     }
 
     /// Returns the positions that this owner needs after a restart, if it needs any.
-    pub(super) fn saved_positions(&self) -> Option<PortablePositions> {
-        self.positions().map(|_| self.export_positions(&mut SessionPart::default(), &[]))
+    pub(super) fn saved_positions(&self) -> Option<PortableSessionPositions> {
+        self.positions().map(|_| self.export_positions(&mut SessionCatchUpRange::default(), &[]))
     }
 
     /// Notes that the session continues from the replica of a lost node. `own` is the part of that node. It may have
     /// used packet identifiers that the replica does not know.
-    pub fn continue_from_replica(&mut self, own: &mut SessionPart) {
+    pub fn continue_from_replica(&mut self, own: &mut SessionCatchUpRange) {
         self.avoid_ids();
         self.inherit(self.export_positions(own, &[]), false);
     }
@@ -166,7 +176,7 @@ impl Session {
     /// parts count: what that one has had is merged by its names.
     pub fn inherit(
         &mut self,
-        PortablePositions { parts, had, seen, avoids_ids }: PortablePositions,
+        PortableSessionPositions { parts, had, seen, avoids_ids }: PortableSessionPositions,
         is_stale: bool,
     ) {
         if avoids_ids && !is_stale {
@@ -187,7 +197,7 @@ impl Session {
         self.tidy_elsewhere();
     }
 
-    /// Takes over what the holding `former` has passed over. See [`SessionPositions::keep_passed_over`].
+    /// Takes over what the holding `former` has passed over. See [`SessionCatchUpPositions::keep_passed_over`].
     pub fn keep_passed_over(&mut self, former: &mut Session, descends: bool) {
         if let Some(former) = former.with_positions(std::mem::take) {
             self.elsewhere.get_or_insert_default().positions.keep_passed_over(former, descends);
@@ -210,7 +220,7 @@ impl Session {
         }
     }
 
-    fn judge(&self, publish: PublishId) -> ArrivalVerdict {
-        self.positions().map_or(ArrivalVerdict::Takes, |positions| positions.judge(publish))
+    fn judge(&self, publish: PublishId) -> PublishArrivalVerdict {
+        self.positions().map_or(PublishArrivalVerdict::Takes, |positions| positions.judge(publish))
     }
 }

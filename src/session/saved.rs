@@ -11,17 +11,17 @@ use serde::{Deserialize, Serialize};
 
 use super::Session;
 use super::ack_ring::AckSlot;
-use super::image::{MessageImage, MessageProgress};
+use super::image::{SessionDeliveryProgress, SessionProtocolSnapshot};
 use super::queue::SessionQueue;
 use super::window::InFlightWindow;
-use crate::backlog::{Run, RunChanges, SavedRuns};
+use crate::backlog::{MessageRun, MessageRunChanges, SavedMessageRuns};
 use crate::codec::packet::{PacketId, QoS};
 use crate::message::{DeliveryToken, Message, QueuedMessage};
 use crate::topic::SubscriptionFilter;
 
 /// How a session has a message. The message itself is stored once for all sessions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SavedQueued {
+pub struct SavedQueueEntry {
     qos: QoS,
     retain: bool,
     identifiers: Vec<NonZeroU32>,
@@ -32,30 +32,30 @@ pub struct SavedQueued {
 /// The state of a session's copy on disk.
 #[derive(Debug, Default)]
 pub struct SavedSessionState {
-    progress: Option<MessageProgress>,
+    progress: Option<SessionDeliveryProgress>,
     /// The highest number that was written.
     last: u64,
     /// The numbers of the messages that are stored by themselves.
     singles: BTreeSet<u64>,
     /// Those of a holding which has been replaced.
     replaced: Vec<u64>,
-    runs: SavedRuns,
+    runs: SavedMessageRuns,
 }
 
 /// The changes that bring the copy on disk up to date.
 #[derive(Debug, Default)]
 pub struct SessionDiff {
     /// The new progress. `None` if it has not changed.
-    pub progress: Option<MessageProgress>,
+    pub progress: Option<SessionDeliveryProgress>,
     /// Messages that are not on disk yet, by number.
     pub added: Vec<(u64, QueuedMessage)>,
     /// Numbers of messages that are no longer needed on disk by themselves. They are removed before others are added.
     pub removed: Vec<u64>,
     /// The changes of the runs.
-    pub runs: RunChanges,
+    pub runs: MessageRunChanges,
 }
 
-impl MessageProgress {
+impl SessionDeliveryProgress {
     /// Returns the packet identifier with which a session continues from here.
     pub fn next_id(&self) -> PacketId {
         InFlightWindow::id_after(self.first, self.window.len())
@@ -67,10 +67,10 @@ impl MessageProgress {
     }
 }
 
-impl SavedQueued {
+impl SavedQueueEntry {
     /// Returns how a session has this message.
-    pub fn of(queued: &QueuedMessage) -> SavedQueued {
-        SavedQueued {
+    pub fn of(queued: &QueuedMessage) -> SavedQueueEntry {
+        SavedQueueEntry {
             qos: queued.qos,
             retain: queued.retain,
             identifiers: queued.identifiers().to_vec(),
@@ -91,13 +91,13 @@ impl SavedQueued {
 
 impl SavedSessionState {
     /// Describes an image that was read from the disk.
-    pub fn of(image: &MessageImage) -> SavedSessionState {
+    pub fn of(image: &SessionProtocolSnapshot) -> SavedSessionState {
         SavedSessionState {
             progress: Some(image.progress.clone()),
             last: image.last(),
             singles: image.messages.keys().copied().collect(),
             replaced: Vec::new(),
-            runs: SavedRuns::of(&image.runs),
+            runs: SavedMessageRuns::of(&image.runs),
         }
     }
 
@@ -109,21 +109,27 @@ impl SavedSessionState {
     }
 
     /// Returns the part that does not follow from a queue which it [describes](SavedSessionState::describes).
-    pub(super) fn into_progress(self) -> (Option<MessageProgress>, u64) {
+    pub(super) fn into_progress(self) -> (Option<SessionDeliveryProgress>, u64) {
         (self.progress, self.last)
     }
 
     /// Reverses [`SavedSessionState::into_progress`].
     pub(super) fn of_queue(
-        (progress, last): (Option<MessageProgress>, u64),
+        (progress, last): (Option<SessionDeliveryProgress>, u64),
         queue: &SessionQueue,
     ) -> SavedSessionState {
         let singles = queue.iter().map(|queued| queued.saved).collect();
-        SavedSessionState { progress, last, singles, replaced: Vec::new(), runs: SavedRuns::of(queue.runs()) }
+        SavedSessionState {
+            progress,
+            last,
+            singles,
+            replaced: Vec::new(),
+            runs: SavedMessageRuns::of(queue.runs()),
+        }
     }
 
     /// Returns the progress that was last written.
-    pub fn progress(&self) -> Option<&MessageProgress> {
+    pub fn progress(&self) -> Option<&SessionDeliveryProgress> {
         self.progress.as_ref()
     }
 
@@ -140,7 +146,7 @@ impl SavedSessionState {
     }
 
     /// Returns the stored runs.
-    pub fn runs(&self) -> impl Iterator<Item = &Run> {
+    pub fn runs(&self) -> impl Iterator<Item = &MessageRun> {
         self.runs.iter()
     }
 }
@@ -154,7 +160,7 @@ impl Session {
             progress: saved.progress.clone(),
             added: kept.map(|queued| (queued.saved, queued.clone())).collect(),
             removed: Vec::new(),
-            runs: RunChanges { added: saved.runs().cloned().collect(), removed: Vec::new() },
+            runs: MessageRunChanges { added: saved.runs().cloned().collect(), removed: Vec::new() },
         }
     }
 

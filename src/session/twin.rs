@@ -9,15 +9,15 @@ use std::collections::BTreeSet;
 
 use super::Session;
 use super::seen_publishes::SeenPublishes;
-use crate::backlog::{PublishSet, Run};
+use crate::backlog::{MessageRun, PublishSet};
 use crate::codec::packet::{PacketId, ReasonCode};
-use crate::custody::SessionPositions;
+use crate::custody::SessionCatchUpPositions;
 use crate::message::PublishId;
 
 /// The state of a session that has been on other nodes. Most sessions have none.
 #[derive(Debug, Default)]
 pub(super) struct MovedSessionState {
-    pub positions: SessionPositions,
+    pub positions: SessionCatchUpPositions,
     /// The publishes that the session has had. They are noted while they may come a second time.
     seen: Option<SeenPublishes>,
     /// The identifiers under which a twin has sent QoS 2 publishes. PUBREL is sent, and PUBCOMP is awaited.
@@ -93,7 +93,7 @@ impl Session {
     pub(super) fn publishes(&self) -> PublishSet {
         let plain = self.kept().filter(|queued| queued.token.is_none());
         let mut publishes: PublishSet = plain.filter_map(|queued| queued.message.publish).collect();
-        let sealed = self.queue.unloaded_from(0).flat_map(Run::publishes);
+        let sealed = self.queue.unloaded_from(0).flat_map(MessageRun::publishes);
         sealed.for_each(|(_, origin, numbers)| _ = publishes.insert_range(origin, numbers));
         publishes
     }

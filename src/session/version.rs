@@ -16,7 +16,7 @@ const MOVES_MAX: usize = 8;
 /// How recent a holding's knowledge of its client is. The holding with the highest rank has the packet identifiers
 /// that the client knows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Rank {
+pub struct SessionRecencyRank {
     /// The stamp of the claim with which the client has last connected.
     pub connected: u64,
     /// Counts what the client has changed on that connection.
@@ -27,13 +27,13 @@ pub struct Rank {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionVersion {
     /// The rank.
-    pub rank: Rank,
+    pub rank: SessionRecencyRank,
     /// The lines of its own messages, oldest first.
     all_series: Vec<NumberSeries>,
     /// Whether further messages continue the last line.
     is_open: bool,
     /// The lines of holdings that were merged into it.
-    merged: Vec<Dot>,
+    merged: Vec<SessionMessageId>,
     /// The claims of the last owners that have handed it over, oldest first.
     moved_from: Vec<u64>,
     /// Own messages up to this number may be missing because of damage, so they do not count as had.
@@ -42,18 +42,18 @@ pub struct SessionVersion {
 
 /// The name of a message in all holdings of its session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Dot {
+pub struct SessionMessageId {
     series: u64,
     number: u64,
 }
 
 /// A line is known by its last message.
-type NumberSeries = Dot;
+type NumberSeries = SessionMessageId;
 
 impl SessionVersion {
     /// The version of a holding that has had nothing.
     pub const NONE: SessionVersion = SessionVersion {
-        rank: Rank { connected: 0, changes: 0 },
+        rank: SessionRecencyRank { connected: 0, changes: 0 },
         all_series: Vec::new(),
         is_open: false,
         merged: Vec::new(),
@@ -64,7 +64,7 @@ impl SessionVersion {
     /// Returns the version of this holding if it may lack messages that its client has not got. Any twin outranks it.
     pub fn damaged(self) -> SessionVersion {
         SessionVersion {
-            rank: Rank { changes: 0, ..self.rank },
+            rank: SessionRecencyRank { changes: 0, ..self.rank },
             merged: Vec::new(),
             // Messages after the last one of a stored version count, too, until the holding forks.
             damaged_through: u64::MAX,
@@ -121,13 +121,13 @@ impl SessionVersion {
     }
 
     /// Returns the name of the message with this number.
-    pub fn dot(&self, number: u64) -> Option<Dot> {
+    pub fn dot(&self, number: u64) -> Option<SessionMessageId> {
         let series = self.all_series.iter().find(|series| series.number >= number).filter(|_| number > 0)?;
-        Some(Dot { number, ..*series })
+        Some(SessionMessageId { number, ..*series })
     }
 
     /// Returns whether the holding has had a message.
-    pub fn has_had(&self, dot: Dot) -> bool {
+    pub fn has_had(&self, dot: SessionMessageId) -> bool {
         let all_series = self.all_series.iter().filter(|_| dot.number > self.damaged_through);
         all_series.chain(&self.merged).any(|own| own.series == dot.series && own.number >= dot.number)
     }

@@ -7,10 +7,12 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-use super::credentials::{Secret, SecretGate, SinkCredentials, literal_secrets, references_in};
+use super::credentials::{
+    SecretAccessPolicy, SinkCredentials, SinkSecretSource, literal_secrets, references_in,
+};
 use super::keys::{SinkTable, kind_of};
 use super::targets::TargetConfig;
-use crate::cluster::sites::SiteGreeting;
+use crate::cluster::sites::SiteHandshakeSettings;
 use crate::rules::{RuleConfig, Statement};
 use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
 
@@ -51,7 +53,7 @@ impl SinkConfig {
     }
 
     /// Has the sink pass this gate whenever it reads its files and variables.
-    pub(crate) fn confine(&mut self, gate: Arc<dyn SecretGate>) {
+    pub(crate) fn confine(&mut self, gate: Arc<dyn SecretAccessPolicy>) {
         self.credentials.gate = Some(gate);
     }
 
@@ -89,7 +91,7 @@ impl SinkConfig {
             true => Ok(value),
             false => Err(format!("{key} is from {least} to {most}")),
         };
-        if let Some(site) = common.site.as_deref().filter(|site| !SiteGreeting::is_name(site)) {
+        if let Some(site) = common.site.as_deref().filter(|site| !SiteHandshakeSettings::is_name(site)) {
             return Err(format!("site {site:?} is not the name of a site"));
         }
         common.dead_letters.as_deref().map(|topic| check_topic("dead_letters", topic)).transpose()?;
@@ -118,7 +120,7 @@ impl SinkConfig {
             (None, None) => None,
             _ => return Err("tls_certificate_file and tls_key_file go together".to_owned()),
         };
-        let password = Secret::of("password", &server.password_file, &server.password_env)?;
+        let password = SinkSecretSource::of("password", &server.password_file, &server.password_env)?;
         if table.postgres.postgres.is_none() && password.is_some() != server.username.is_some() {
             return Err("username goes together with password_file or password_env".to_owned());
         }
@@ -128,7 +130,7 @@ impl SinkConfig {
             gate: None,
             username: server.username.clone(),
             password,
-            token: Secret::of("token", &table.service.token_file, &table.service.token_env)?,
+            token: SinkSecretSource::of("token", &table.service.token_file, &table.service.token_env)?,
             header_file: table.http.header_file.clone(),
             ca_file: server.tls_ca_file.clone(),
             identity,

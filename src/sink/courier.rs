@@ -10,10 +10,10 @@ use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
 use super::delivery::{BATCH_BYTES, Sink};
-use super::writing::{Blame, TargetUnavailable, WriteAttempt, WriteFailure, WritePurpose};
+use super::writing::{TargetUnavailable, WriteAttemptOutcome, WriteFailure, WriteFailureBlame, WritePurpose};
 use super::{SinkConfig, Sinks};
 use crate::broker::StoredRow;
-use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat, Unanswered};
+use crate::cluster::requests::{InterNodeRequest, NoResponseReason, RequestClass, RequestFormat};
 use crate::machine::clock;
 use crate::rules::Row;
 use crate::sensitive::Sensitive;
@@ -29,7 +29,7 @@ pub(super) const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The request to write rows. Its response is `None` if the other node does not run the sink.
 #[derive(Serialize, Deserialize)]
-pub(super) struct WriteRows {
+pub(super) struct WriteRowsRequest {
     sink: String,
     rows: Vec<ByteBuf>,
     purpose: WritePurpose,
@@ -37,8 +37,8 @@ pub(super) struct WriteRows {
     patience: Duration,
 }
 
-impl InterNodeRequest for WriteRows {
-    type Response = Option<CourierAnswer>;
+impl InterNodeRequest for WriteRowsRequest {
+    type Response = Option<WriteRowsResponse>;
     const FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
     const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(&[]);
     const CLASS: RequestClass = RequestClass::Rows;
@@ -48,39 +48,39 @@ impl InterNodeRequest for WriteRows {
     }
 }
 
-/// An [`WriteAttempt`] as it is sent.
+/// An [`WriteAttemptOutcome`] as it is sent.
 #[derive(Serialize, Deserialize)]
-pub(super) struct CourierAnswer {
+pub(super) struct WriteRowsResponse {
     done: usize,
     refused: Vec<(usize, Sensitive)>,
     away: Option<TargetUnavailable>,
     skipped: usize,
     is_rehearsal: bool,
-    blame: Blame,
+    blame: WriteFailureBlame,
     among: usize,
 }
 
 /// The sending end.
-pub(super) struct Courier {
+pub(super) struct SinkRowForwarder {
     pub batch_bytes: usize,
     /// It chooses the node, and goes on after each failure.
     turn: usize,
 }
 
-impl Default for Courier {
-    fn default() -> Courier {
-        Courier { batch_bytes: FIRST_BYTES, turn: getrandom::u32().unwrap_or_default() as usize / 2 }
+impl Default for SinkRowForwarder {
+    fn default() -> SinkRowForwarder {
+        SinkRowForwarder { batch_bytes: FIRST_BYTES, turn: getrandom::u32().unwrap_or_default() as usize / 2 }
     }
 }
 
-impl Courier {
+impl SinkRowForwarder {
     pub async fn send(
         &mut self,
         sink: &Sink,
         config: Option<&SinkConfig>,
         rows: &[StoredRow],
         purpose: WritePurpose,
-    ) -> WriteAttempt {
+    ) -> WriteAttemptOutcome {
         let context = &sink.cluster.context;
         let site = config.and_then(SinkConfig::site).unwrap_or(context.site().name());
         let mut peers = context.peers();
@@ -97,7 +97,7 @@ impl Courier {
                 })
                 .into();
         };
-        let request = WriteRows {
+        let request = WriteRowsRequest {
             sink: sink.keys.sink().to_owned(),
             rows: rows.iter().take(ROWS_MAX).map(|(_, row)| row.to_vec().into()).collect(),
             purpose,
@@ -105,10 +105,11 @@ impl Courier {
         };
         let (length, began) = (request.rows.iter().map(|row| row.len()).sum::<usize>(), clock::now());
         let answer = sink.cluster.requests.ask_one(&request, peer.name().as_str()).await;
-        let read =
-            |answer: CourierAnswer| answer.into_attempt(request.rows.len()).ok_or(Unanswered::Malformed);
+        let read = |answer: WriteRowsResponse| {
+            answer.into_attempt(request.rows.len()).ok_or(NoResponseReason::Malformed)
+        };
         let mut attempt =
-            match answer.unwrap_or(Err(Unanswered::NoWay)).and_then(|it| it.map(read).transpose()) {
+            match answer.unwrap_or(Err(NoResponseReason::NoWay)).and_then(|it| it.map(read).transpose()) {
                 Ok(Some(attempt)) => attempt,
                 Ok(None) if config.is_none() => unknown().into(),
                 Ok(None) => {
@@ -120,7 +121,7 @@ impl Courier {
         match &mut attempt.failure {
             Some(failure) => {
                 self.turn += 1;
-                if failure.blame == Blame::Target {
+                if failure.blame == WriteFailureBlame::Target {
                     failure.away.reason =
                         Sensitive::new(format!("{}: {}", peer.name(), failure.away.reason.reveal()));
                     self.batch_bytes = FIRST_BYTES;
@@ -138,36 +139,46 @@ impl Courier {
 
 /// Sends the rows of another node to the target.
 pub(super) async fn answer(
-    WriteRows { sink, rows, purpose, .. }: WriteRows,
+    WriteRowsRequest { sink, rows, purpose, .. }: WriteRowsRequest,
     sinks: Arc<Sinks>,
-) -> Option<CourierAnswer> {
+) -> Option<WriteRowsResponse> {
     let rows: Vec<Row> = rows.into_iter().take(ROWS_MAX).map_while(|row| Row::decode(&row)).collect();
     let sink = sinks.find(&sink)?;
     let config = sink.own_target()?;
-    Some(CourierAnswer::of(match rows.is_empty() {
+    Some(WriteRowsResponse::of(match rows.is_empty() {
         true => TargetUnavailable::because("it cannot read the rows: upgrade it").into(),
         false => sink.attempt(config, &rows, purpose).await,
     }))
 }
 
-impl CourierAnswer {
-    fn of(WriteAttempt { done, mut refused, skipped, is_rehearsal, failure }: WriteAttempt) -> CourierAnswer {
+impl WriteRowsResponse {
+    fn of(
+        WriteAttemptOutcome { done, mut refused, skipped, is_rehearsal, failure }: WriteAttemptOutcome,
+    ) -> WriteRowsResponse {
         for (_, reason) in &mut refused {
             let whole = reason.reveal();
             *reason = Sensitive::new(&whole[..whole.floor_char_boundary(REASON_MAX)]);
         }
         let (blame, among) = failure.as_ref().map(|it| (it.blame, it.among)).unwrap_or_default();
-        CourierAnswer { done, refused, away: failure.map(|it| it.away), skipped, is_rehearsal, blame, among }
+        WriteRowsResponse {
+            done,
+            refused,
+            away: failure.map(|it| it.away),
+            skipped,
+            is_rehearsal,
+            blame,
+            among,
+        }
     }
 
     /// Returns the result for so many rows, or `None` if the answer does not fit them.
-    fn into_attempt(self, rows: usize) -> Option<WriteAttempt> {
-        let CourierAnswer { done, refused, away, skipped, is_rehearsal, blame, among } = self;
+    fn into_attempt(self, rows: usize) -> Option<WriteAttemptOutcome> {
+        let WriteRowsResponse { done, refused, away, skipped, is_rehearsal, blame, among } = self;
         let failure = away.map(|away| WriteFailure { away, blame, among: among.max(1) });
         let fits = failure.as_ref().map_or(0, |it| it.among) <= rows.checked_sub(done)?
             && skipped <= done.checked_sub(refused.len())?
             && refused.iter().all(|(index, _)| *index < done);
-        fits.then_some(WriteAttempt { done, refused, skipped, is_rehearsal, failure })
+        fits.then_some(WriteAttemptOutcome { done, refused, skipped, is_rehearsal, failure })
     }
 }
 
@@ -175,9 +186,9 @@ impl CourierAnswer {
 mod tests {
     use super::*;
 
-    fn attempt() -> WriteAttempt {
-        let failure = Some(WriteFailure::of(Blame::Data, 2, "no"));
-        WriteAttempt {
+    fn attempt() -> WriteAttemptOutcome {
+        let failure = Some(WriteFailure::of(WriteFailureBlame::Data, 2, "no"));
+        WriteAttemptOutcome {
             done: 3,
             refused: vec![(1, Sensitive::new("x"))],
             skipped: 1,
@@ -188,14 +199,14 @@ mod tests {
 
     #[test]
     fn an_answer_has_the_bytes_of_the_release_before() {
-        let released = [1, 3, 1, 1, 1, b'x', 1, 2, b'n', b'o', 0, 0, 1, 1, Blame::Data as u8, 2];
-        assert_eq!(postcard::to_stdvec(&Some(CourierAnswer::of(attempt()))).unwrap(), released);
+        let released = [1, 3, 1, 1, 1, b'x', 1, 2, b'n', b'o', 0, 0, 1, 1, WriteFailureBlame::Data as u8, 2];
+        assert_eq!(postcard::to_stdvec(&Some(WriteRowsResponse::of(attempt()))).unwrap(), released);
     }
 
     #[test]
     fn an_answer_about_more_rows_than_were_sent_is_none() {
         assert_eq!(
-            [5, 4, 2].map(|rows| CourierAnswer::of(attempt()).into_attempt(rows)),
+            [5, 4, 2].map(|rows| WriteRowsResponse::of(attempt()).into_attempt(rows)),
             [Some(attempt()), None, None]
         );
     }

@@ -9,7 +9,9 @@ use tokio::sync::{mpsc, oneshot};
 use super::REVIEW_EVERY;
 use super::delivery::{BATCH_BYTES, Sink};
 use super::targets::republish::message;
-use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason, Publishes};
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
+};
 use crate::broker::StoredRow;
 use crate::codec::packet::QoS;
 use crate::rules::{Row, Value};
@@ -36,14 +38,14 @@ pub enum SinkAction {
 
 /// The result of an order on one node.
 #[derive(Debug, Default)]
-pub struct SinkActed {
+pub struct SinkCommandResult {
     /// The number of letters and rows that it concerns.
     pub count: u64,
     /// The letters that are shown.
     pub letters: Vec<Value>,
 }
 
-pub(super) type DeadLetterCommand = (SinkAction, oneshot::Sender<SinkActed>);
+pub(super) type DeadLetterCommand = (SinkAction, oneshot::Sender<SinkCommandResult>);
 
 /// Publishes the dead letters of a sink, and carries out the orders for them, for ever.
 pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCommand>) {
@@ -53,8 +55,10 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
             if sink.publish_letters(&mut unpublished).await { Default::default() } else { REVIEW_EVERY };
         let Ok(Some((action, done))) = tokio::time::timeout(pause, orders.recv()).await else { continue };
         let (dead, rows) = (&sink.keys.dead, &sink.keys.rows);
-        let mut acted =
-            SinkActed { count: sink.broker.rules.waiting_rows(dead).messages as u64, letters: Vec::new() };
+        let mut acted = SinkCommandResult {
+            count: sink.broker.rules.waiting_rows(dead).messages as u64,
+            letters: Vec::new(),
+        };
         match action {
             SinkAction::Show => {
                 let stored = sink.broker.rules.first_rows(dead, SHOWN.0, SHOWN.1).await;
@@ -65,7 +69,11 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
                 let keys = [Some(dead), sink.config.borrow().is_none().then_some(rows)].into_iter().flatten();
                 acted.count = keys
                     .map(|key| {
-                        sink.broker.rules.remove_rows(key, u64::MAX, Exit::End(EndReason::Discarded)) as u64
+                        sink.broker.rules.remove_rows(
+                            key,
+                            u64::MAX,
+                            BacklogRemovalReason::End(NoLongerOwedReason::Discarded),
+                        ) as u64
                     })
                     .sum();
             }
@@ -83,7 +91,7 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
 }
 
 impl Sink {
-    pub async fn act(&self, action: SinkAction) -> Option<SinkActed> {
+    pub async fn act(&self, action: SinkAction) -> Option<SinkCommandResult> {
         let (done, acted) = oneshot::channel();
         self.orders.send((action, done)).await.ok()?;
         acted.await.ok()
@@ -114,9 +122,11 @@ impl Sink {
         let publishable = |row: Row| {
             let payload = self.letter(&row, usize::MAX).to_json().or_else(|_| {
                 if hands_over {
-                    let (exit, receiver) =
-                        (Exit::Loss(LossReason::Limit), BacklogReceiver::Group(&self.keys.dead));
-                    self.broker.context.blocks.note_exit(exit, receiver, || Publishes::unnamed(1));
+                    let (exit, receiver) = (
+                        BacklogRemovalReason::Loss(LossReason::Limit),
+                        BacklogReceiver::Group(&self.keys.dead),
+                    );
+                    self.broker.context.blocks.note_exit(exit, receiver, || CountedPublishIds::unnamed(1));
                 }
                 self.letter(&row, 0).to_json()
             });
@@ -158,9 +168,9 @@ impl Sink {
     }
 
     fn remove_letters(&self, stored: &[StoredRow]) {
-        stored
-            .last()
-            .inspect(|(place, _)| _ = self.broker.rules.remove_rows(&self.keys.dead, *place, Exit::Receipt));
+        stored.last().inspect(|(place, _)| {
+            _ = self.broker.rules.remove_rows(&self.keys.dead, *place, BacklogRemovalReason::Receipt)
+        });
     }
 
     /// Returns a letter as its receivers get it. Its content is left out if that has more than `bytes_max` bytes.

@@ -7,18 +7,18 @@ use parking_lot::Mutex;
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
-use super::courier::{self, Courier};
+use super::courier::{self, SinkRowForwarder};
 use super::dead_letters::DeadLetterCommand;
-use super::inquiry::{AttemptEffects, Inquiry, RowSelection, Timing};
+use super::inquiry::{RowSelection, SinkRetryState, WriteAttemptEffects, WriteAttemptTiming};
 use super::targets::TargetConnection;
-use super::writing::{Blame, WriteAttempt, WritePurpose};
+use super::writing::{WriteAttemptOutcome, WriteFailureBlame, WritePurpose};
 use super::{REVIEW_EVERY, SinkConfig};
-use crate::backlog::{BacklogSize, Exit, LossReason};
+use crate::backlog::{BacklogRemovalReason, BacklogSize, LossReason};
 use crate::broker::{Broker, StoredRow};
 use crate::cluster::Cluster;
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
-use crate::rules::{Row, SinkKeys};
+use crate::rules::{Row, SinkBacklogKeys};
 use crate::sensitive::Sensitive;
 use crate::suspicion::SHORT_PAUSES;
 use crate::topic::SubscriptionFilter;
@@ -30,17 +30,17 @@ const ORDERS_MAX: usize = 8;
 
 /// A sink on this node.
 pub(super) struct Sink {
-    pub keys: SinkKeys,
+    pub keys: SinkBacklogKeys,
     pub broker: Arc<Broker>,
     pub cluster: Arc<Cluster>,
     /// `None` while rows wait for a sink that is not configured here.
     pub config: watch::Sender<Option<Arc<SinkConfig>>>,
     pub orders: mpsc::Sender<DeadLetterCommand>,
-    connection: tokio::sync::Mutex<Option<OpenConnection>>,
+    connection: tokio::sync::Mutex<Option<OpenTargetConnection>>,
     status: Mutex<SinkStatus>,
 }
 
-struct OpenConnection {
+struct OpenTargetConnection {
     connection: TargetConnection,
     /// The configuration for which it was opened, and the time.
     config: Arc<SinkConfig>,
@@ -74,7 +74,7 @@ pub struct SinkStatus {
 
 impl Sink {
     pub fn new(
-        keys: SinkKeys,
+        keys: SinkBacklogKeys,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
     ) -> (Arc<Sink>, mpsc::Receiver<DeadLetterCommand>) {
@@ -109,19 +109,19 @@ impl Sink {
         config: Arc<SinkConfig>,
         rows: &[Row],
         purpose: WritePurpose,
-    ) -> WriteAttempt {
+    ) -> WriteAttemptOutcome {
         let mut slot = self.connection.lock().await;
         let mut open = match slot.take().filter(|open| Arc::ptr_eq(&open.config, &config)) {
             Some(open) => open,
             None => match TargetConnection::open(&config, &self.broker).await {
-                Ok(connection) => OpenConnection { connection, config, opened: clock::now() },
+                Ok(connection) => OpenTargetConnection { connection, config, opened: clock::now() },
                 Err(away) => return away.into(),
             },
         };
         let attempt = open.connection.attempt(rows, purpose, open.config.timeout).await;
         // A new connection reads the secrets again, and may reach another server.
         let is_kept = attempt.failure.as_ref().is_none_or(|failure| match failure.blame {
-            Blame::Target | Blame::NoAnswer => false,
+            WriteFailureBlame::Target | WriteFailureBlame::NoAnswer => false,
             _ => clock::since(open.opened) < SHORT_PAUSES.longest,
         });
         *slot = is_kept.then_some(open);
@@ -132,7 +132,7 @@ impl Sink {
     pub fn decode(&self, key: &Arc<SubscriptionFilter>, stored: &[StoredRow]) -> Vec<Row> {
         let rows: Vec<Row> = stored.iter().map_while(|(_, bytes)| Row::decode(bytes)).collect();
         if let Some((place, _)) = stored.first().filter(|_| rows.is_empty()) {
-            self.broker.rules.remove_rows(key, *place, Exit::Loss(LossReason::Damage));
+            self.broker.rules.remove_rows(key, *place, BacklogRemovalReason::Loss(LossReason::Damage));
         }
         rows
     }
@@ -148,15 +148,16 @@ impl Sink {
     }
 
     /// Removes the rows that are done, after the refused ones have become dead letters.
-    fn settle(&self, stored: &[StoredRow], ruling: &AttemptEffects) {
+    fn settle(&self, stored: &[StoredRow], ruling: &WriteAttemptEffects) {
         let done = &stored[..ruling.done];
         for (index, reason) in &ruling.refused {
             if let Some(row) = Row::decode(&done[*index].1) {
                 self.broker.rules.keep_dead_letter(&self.keys, row, reason.reveal());
             }
         }
-        done.last()
-            .inspect(|(place, _)| _ = self.broker.rules.remove_rows(&self.keys.rows, *place, Exit::Receipt));
+        done.last().inspect(|(place, _)| {
+            _ = self.broker.rules.remove_rows(&self.keys.rows, *place, BacklogRemovalReason::Receipt)
+        });
         let mut status = self.status.lock();
         status.written += (done.len() - ruling.refused.len() - ruling.skipped) as u64;
         status.skipped += ruling.skipped as u64;
@@ -175,13 +176,14 @@ impl Sink {
 /// Takes the rows of a sink to its target, one request at a time, for ever.
 pub(super) async fn run(sink: Arc<Sink>) {
     let (mut changes, mut begun) = (sink.config.subscribe(), sink.broker.rules.watch_backlogs());
-    let (mut courier, mut inquiry, mut log) = (Courier::default(), Inquiry::default(), ProblemLog::default());
+    let (mut courier, mut inquiry, mut log) =
+        (SinkRowForwarder::default(), SinkRetryState::default(), SinkProblemLog::default());
     let mut config = None;
     loop {
         let latest = changes.borrow_and_update().clone();
         if latest.as_ref().map(Arc::as_ptr) != config.as_ref().map(Arc::as_ptr) {
             // The evidence was about another target.
-            (config, inquiry) = (latest, Inquiry::default());
+            (config, inquiry) = (latest, SinkRetryState::default());
         }
         let (request, waiting) = (inquiry.poll_request(), sink.broker.rules.waiting_rows(&sink.keys.rows));
         let (batch_rows, wait, limit) =
@@ -217,7 +219,8 @@ pub(super) async fn run(sink: Arc<Sink>) {
                     }
                 };
                 let places: Vec<u64> = stored.iter().map(|(place, _)| *place).collect();
-                let timing = Timing { took: clock::since(began), timeout: limit, now: clock::now() };
+                let timing =
+                    WriteAttemptTiming { took: clock::since(began), timeout: limit, now: clock::now() };
                 inquiry.handle_attempt(&places, attempt, timing)
             }
         };
@@ -231,13 +234,13 @@ pub(super) async fn run(sink: Arc<Sink>) {
 }
 
 #[derive(Default)]
-struct ProblemLog {
+struct SinkProblemLog {
     away: LogThrottle<60>,
     refused: LogThrottle<60>,
 }
 
-impl ProblemLog {
-    fn note(&mut self, sink: &str, ruling: &AttemptEffects) {
+impl SinkProblemLog {
+    fn note(&mut self, sink: &str, ruling: &WriteAttemptEffects) {
         if let Some(reason) = &ruling.waiting_for
             && self.away.admit(clock::now()).is_some()
         {

@@ -30,8 +30,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 pub use config::SinkConfig;
-pub(crate) use credentials::{Secret, SecretGate};
-pub use dead_letters::{SinkActed, SinkAction};
+pub(crate) use credentials::{SecretAccessPolicy, SinkSecretSource};
+pub use dead_letters::{SinkAction, SinkCommandResult};
 use delivery::Sink;
 pub use delivery::SinkStatus;
 use parking_lot::Mutex;
@@ -40,7 +40,7 @@ use tokio::task::JoinSet;
 use crate::broker::Broker;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn_in};
-use crate::rules::{RuleConfig, SinkKeys};
+use crate::rules::{RuleConfig, SinkBacklogKeys};
 use crate::topic::SubscriptionFilter;
 
 /// The time between two searches for backlogs that this node has taken over.
@@ -94,12 +94,12 @@ impl Sinks {
 
     /// Returns whether this is the backlog of a sink whose target takes rows.
     pub fn is_taking(&self, key: &SubscriptionFilter) -> bool {
-        let sink = SinkKeys::sink_of(key).and_then(|name| self.find(name));
+        let sink = SinkBacklogKeys::sink_of(key).and_then(|name| self.find(name));
         sink.is_some_and(|sink| *sink.keys.rows == *key && !sink.status().is_failing)
     }
 
     /// Does what an operator asks of a sink's backlogs on this node. Returns `None` if it has no such sink.
-    pub async fn act(&self, name: &str, action: SinkAction) -> Option<SinkActed> {
+    pub async fn act(&self, name: &str, action: SinkAction) -> Option<SinkCommandResult> {
         self.find(name)?.act(action).await
     }
 
@@ -127,7 +127,7 @@ impl Sinks {
     }
 
     fn start(&self, running: &mut BTreeMap<String, RunningSink>, name: &str) {
-        let Some(keys) = SinkKeys::of(name).filter(|_| !running.contains_key(name)) else { return };
+        let Some(keys) = SinkBacklogKeys::of(name).filter(|_| !running.contains_key(name)) else { return };
         let (sink, orders) = Sink::new(keys, self.broker.clone(), self.cluster.clone());
         let mut tasks = JoinSet::new();
         spawn_in(&mut tasks, delivery::run(sink.clone()));

@@ -5,7 +5,8 @@ use serde_json::json;
 use super::SinkConfig;
 use super::targets::TargetConfig;
 use super::writing::{
-    Blame, SinkTarget, TargetConfirmation, WriteAttempt, WriteFailure, WritePurpose, attempt,
+    SinkTarget, TargetConfirmation, WriteAttemptOutcome, WriteFailure, WriteFailureBlame, WritePurpose,
+    attempt,
 };
 use crate::rules::{Row, RowId, RowOrigin, RuleFailure, Value};
 
@@ -43,7 +44,11 @@ impl SinkTarget for Picky {
     async fn send(&mut self, items: &[i128], _: WritePurpose) -> Result<TargetConfirmation, WriteFailure> {
         let items = &items[..items.len().min(10)];
         if items.iter().any(|number| number % 25 == 0) {
-            return Err(WriteFailure::of(Blame::Data, items.len(), format!("request {}: round", items[0])));
+            return Err(WriteFailure::of(
+                WriteFailureBlame::Data,
+                items.len(),
+                format!("request {}: round", items[0]),
+            ));
         }
         self.written.extend(items);
         Ok(TargetConfirmation::all(items.len()))
@@ -53,16 +58,18 @@ impl SinkTarget for Picky {
 #[tokio::test(start_paused = true)]
 async fn an_attempt_ends_with_the_first_failure_and_counts_in_rows() {
     let (rows, mut target): (Vec<_>, _) = ((1..50).map(|n| row(json!({"n": n}))).collect(), Picky::default());
-    let WriteAttempt { done, refused, failure, .. } =
+    let WriteAttemptOutcome { done, refused, failure, .. } =
         attempt(&mut target, &rows, WritePurpose::Write, Duration::MAX).await;
     assert_eq!(target.written, (1..=22).filter(|n| n % 10 != 3).collect::<Vec<_>>());
     assert_eq!((done, refused.iter().map(|it| it.0).collect::<Vec<_>>()), (23, vec![2, 12, 22]));
-    assert_eq!(failure.map(|it| (it.blame, it.among)), Some((Blame::Data, 11)));
+    assert_eq!(failure.map(|it| (it.blame, it.among)), Some((WriteFailureBlame::Data, 11)));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_dead_letter_that_fails_as_before_needs_no_evidence() {
-    for (reason, blame) in [("request 7: round", Blame::Row), ("too long", Blame::Data)] {
+    for (reason, blame) in
+        [("request 7: round", WriteFailureBlame::Row), ("too long", WriteFailureBlame::Data)]
+    {
         let letter = Row { reason: Some(reason.to_owned()), ..row(json!({"n": 25})) };
         let result = attempt(&mut Picky::default(), &[letter], WritePurpose::Write, Duration::MAX).await;
         assert_eq!(result.failure.map(|it| it.blame), Some(blame));
@@ -71,8 +78,11 @@ async fn a_dead_letter_that_fails_as_before_needs_no_evidence() {
 
 #[test]
 fn failures_are_alike_if_only_numbers_paths_and_remarks_differ() {
-    let failure =
-        WriteFailure::of(Blame::Data, 1, r#"status 400: {"trace":"a1f","error":"no route /d/x (pump)"}"#);
+    let failure = WriteFailure::of(
+        WriteFailureBlame::Data,
+        1,
+        r#"status 400: {"trace":"a1f","error":"no route /d/x (pump)"}"#,
+    );
     assert!(failure.is_like(r#"status 400: {"trace":"7be","error":"no route /d/y (fan)"}"#));
     assert!(!failure.is_like(r#"status 400: {"trace":"a1f","error":"no value /d/x (pump)"}"#));
 }

@@ -1,4 +1,4 @@
-//! One attempt to write rows to a target, and its result. The [`Inquiry`](super::inquiry::Inquiry) decides what follows.
+//! One attempt to write rows to a target, and its result. The [`Inquiry`](super::inquiry::SinkRetryState) decides what follows.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::machine::clock;
 use crate::rules::{Row, RuleFailure};
 use crate::sensitive::Sensitive;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// After this time, an attempt that needs many requests reports what is done.
 const REPORT_AFTER: Duration = Duration::from_secs(1);
@@ -55,14 +55,14 @@ pub(super) struct TargetConfirmation {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct WriteFailure {
     pub away: TargetUnavailable,
-    pub blame: Blame,
+    pub blame: WriteFailureBlame,
     /// The number of items or rows in the request.
     pub among: usize,
 }
 
 /// The party at fault, as far as one answer says. Later variants point more to a row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(super) enum Blame {
+pub(super) enum WriteFailureBlame {
     /// No row can be the cause: the target cannot be reached, refuses the login or asks for a pause.
     #[default]
     Target,
@@ -88,7 +88,7 @@ pub(super) struct TargetUnavailable {
 
 /// The result of an attempt.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct WriteAttempt {
+pub(super) struct WriteAttemptOutcome {
     /// The number of rows at its beginning that are written, skipped or refused.
     pub done: usize,
     /// The indexes of the refused ones, with the reasons.
@@ -107,10 +107,10 @@ pub(super) async fn attempt<T: SinkTarget>(
     rows: &[Row],
     purpose: WritePurpose,
     timeout: Duration,
-) -> WriteAttempt {
+) -> WriteAttemptOutcome {
     let is_rehearsal = T::REHEARSES && purpose == WritePurpose::Evidence;
     let (mut items, mut indexes, mut result) =
-        (Vec::new(), Vec::new(), WriteAttempt { is_rehearsal, ..WriteAttempt::default() });
+        (Vec::new(), Vec::new(), WriteAttemptOutcome { is_rehearsal, ..WriteAttemptOutcome::default() });
     for (index, row) in rows.iter().enumerate() {
         match target.encode(row) {
             Ok(item) => {
@@ -125,7 +125,7 @@ pub(super) async fn attempt<T: SinkTarget>(
     {
         let late = |_| {
             Err(WriteFailure::of(
-                Blame::NoAnswer,
+                WriteFailureBlame::NoAnswer,
                 items.len() - next,
                 TargetUnavailable::late(timeout).reason.reveal(),
             ))
@@ -139,8 +139,8 @@ pub(super) async fn attempt<T: SinkTarget>(
                 failure.among = indexes[next + failure.among - 1] - indexes[next] + 1;
                 // A dead letter that is tried again has had its inquiry.
                 let is_as_before = rows[indexes[next]].reason.as_ref().is_some_and(|it| failure.is_like(it));
-                if is_as_before && failure.blame != Blame::Target {
-                    failure.blame = Blame::Row;
+                if is_as_before && failure.blame != WriteFailureBlame::Target {
+                    failure.blame = WriteFailureBlame::Row;
                 }
                 result.failure = Some(failure);
             }
@@ -152,7 +152,7 @@ pub(super) async fn attempt<T: SinkTarget>(
     result
 }
 
-impl WriteAttempt {
+impl WriteAttemptOutcome {
     /// Returns whether the target has confirmed a row.
     pub fn has_passed(&self) -> bool {
         self.done > self.refused.len()
@@ -166,7 +166,7 @@ impl TargetConfirmation {
 }
 
 impl WriteFailure {
-    pub fn of(blame: Blame, among: usize, reason: impl ToString) -> WriteFailure {
+    pub fn of(blame: WriteFailureBlame, among: usize, reason: impl ToString) -> WriteFailure {
         WriteFailure { away: TargetUnavailable::because(reason), blame, among }
     }
 
@@ -200,12 +200,12 @@ impl TargetUnavailable {
 
 impl From<TargetUnavailable> for WriteFailure {
     fn from(away: TargetUnavailable) -> WriteFailure {
-        WriteFailure { away, blame: Blame::Target, among: 1 }
+        WriteFailure { away, blame: WriteFailureBlame::Target, among: 1 }
     }
 }
 
-impl From<TargetUnavailable> for WriteAttempt {
-    fn from(away: TargetUnavailable) -> WriteAttempt {
-        WriteAttempt { failure: Some(away.into()), ..WriteAttempt::default() }
+impl From<TargetUnavailable> for WriteAttemptOutcome {
+    fn from(away: TargetUnavailable) -> WriteAttemptOutcome {
+        WriteAttemptOutcome { failure: Some(away.into()), ..WriteAttemptOutcome::default() }
     }
 }

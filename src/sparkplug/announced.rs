@@ -7,23 +7,23 @@ use super::value::is_sign_unknown;
 
 /// The metrics of a birth, or the members of one of its templates.
 #[derive(Debug, Default)]
-pub(super) struct Announced {
+pub(super) struct SparkplugBirthMetrics {
     names: HashMap<u64, String>,
     types: HashMap<String, u32>,
     parameter_types: HashMap<String, u32>,
-    templates: HashMap<String, Announced>,
+    templates: HashMap<String, SparkplugBirthMetrics>,
 }
 
-impl Announced {
-    pub fn of(metrics: Vec<Metric>, parameters: Vec<Parameter>) -> Announced {
+impl SparkplugBirthMetrics {
+    pub fn of(metrics: Vec<Metric>, parameters: Vec<Parameter>) -> SparkplugBirthMetrics {
         let parameter_types = parameters.into_iter().filter_map(|it| it.name.zip(it.r#type)).collect();
-        let mut announced = Announced { parameter_types, ..Announced::default() };
+        let mut announced = SparkplugBirthMetrics { parameter_types, ..SparkplugBirthMetrics::default() };
         for Metric { name, alias, datatype, template_value, .. } in metrics {
             let Some(name) = name else { continue };
             announced.names.extend(alias.map(|alias| (alias, name.clone())));
-            announced
-                .templates
-                .extend(template_value.map(|it| (name.clone(), Announced::of(it.metrics, it.parameters))));
+            announced.templates.extend(
+                template_value.map(|it| (name.clone(), SparkplugBirthMetrics::of(it.metrics, it.parameters))),
+            );
             announced.types.extend(datatype.map(|datatype| (name, datatype)));
         }
         announced
@@ -32,7 +32,7 @@ impl Announced {
     /// Gives metrics the names and types that they lack. The names may take `room` bytes. Fails for a number that may be negative,
     /// and whose type stays unknown.
     pub fn complete(&self, metrics: &mut [Metric], room: &mut usize) -> Result<(), String> {
-        let unknown = Announced::default();
+        let unknown = SparkplugBirthMetrics::default();
         for metric in metrics {
             if metric.name.as_ref().is_none_or(String::is_empty) {
                 metric.name = metric.alias.and_then(|alias| self.names.get(&alias)).cloned();

@@ -14,10 +14,10 @@ mod witness;
 
 use std::io::{self, Write};
 
-use announced::Announced;
+use announced::SparkplugBirthMetrics;
 use packing::decode;
-use schema::Payload;
-pub use witness::BirthWitness;
+use schema::SparkplugPayload;
+pub use witness::SparkplugBirthTracker;
 
 /// The beginning of the topics of certificates. The topic of the birth follows.
 pub const CERTIFICATES: &str = "$sparkplug/certificates/";
@@ -71,19 +71,23 @@ pub fn birth_id(payload: &[u8]) -> String {
 
 /// The metrics that a birth has announced.
 #[derive(Debug, Default)]
-pub struct Birth {
+pub struct SparkplugBirth {
     /// Its [`birth_id`].
     pub id: String,
     /// Its size, after it is unpacked.
     pub bytes: usize,
-    metrics: Announced,
+    metrics: SparkplugBirthMetrics,
 }
 
-impl Birth {
+impl SparkplugBirth {
     /// Reads a birth. One that cannot be read has no metrics.
-    pub fn read(payload: &[u8]) -> Birth {
+    pub fn read(payload: &[u8]) -> SparkplugBirth {
         let (birth, bytes) = decode(payload, PAYLOAD_MAX).unwrap_or_default();
-        Birth { id: birth_id(payload), bytes, metrics: Announced::of(birth.metrics, Vec::new()) }
+        SparkplugBirth {
+            id: birth_id(payload),
+            bytes,
+            metrics: SparkplugBirthMetrics::of(birth.metrics, Vec::new()),
+        }
     }
 }
 
@@ -91,9 +95,9 @@ impl Birth {
 ///
 /// # Errors
 /// It is no such payload, a value cannot be read, or the JSON would be longer than `most` bytes.
-pub fn to_json(payload: &[u8], birth: Option<&Birth>, most: usize) -> Result<String, String> {
+pub fn to_json(payload: &[u8], birth: Option<&SparkplugBirth>, most: usize) -> Result<String, String> {
     let (mut payload, _) = decode(payload, PAYLOAD_MAX)?;
-    let unknown = Announced::default();
+    let unknown = SparkplugBirthMetrics::default();
     birth.map_or(&unknown, |birth| &birth.metrics).complete(&mut payload.metrics, &mut { most })?;
     written(&payload, most)
 }
@@ -105,7 +109,7 @@ pub fn shown(topic: &str, payload: &[u8], payload_max: usize) -> Option<String> 
     written(&decode(payload, unpacked_max).ok()?.0, 16 * unpacked_max).ok()
 }
 
-fn written(payload: &Payload, most: usize) -> Result<String, String> {
+fn written(payload: &SparkplugPayload, most: usize) -> Result<String, String> {
     let mut json = BoundedText(Vec::new(), most);
     serde_json::to_writer(&mut json, payload).map_err(|error| error.to_string())?;
     String::from_utf8(json.0).map_err(|error| error.to_string())
@@ -131,7 +135,7 @@ impl Write for BoundedText {
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     certificate_for(&String::from_utf8_lossy(data));
-    let _ = to_json(data, Some(&Birth::read(data)), 1 << 20);
+    let _ = to_json(data, Some(&SparkplugBirth::read(data)), 1 << 20);
 }
 
 #[cfg(test)]
@@ -159,7 +163,7 @@ mod tests {
     #[test]
     fn data_gets_its_names_and_signs_from_the_birth() {
         // A metric `t` of the type Int16 with the alias 7. Then that alias with -2, and the unknown one 8 with 0.1.
-        let birth = Birth::read(b"\x12\x07\x0a\x01t\x10\x07\x20\x02");
+        let birth = SparkplugBirth::read(b"\x12\x07\x0a\x01t\x10\x07\x20\x02");
         let data = b"\x12\x06\x10\x07\x50\xfe\xff\x03\x12\x07\x10\x08\x65\xcd\xcc\xcc\x3d\x18\x01";
         let metrics = r#"{"name":"t","alias":7,"datatype":2,"int_value":65534,"value":-2},{"alias":8,"float_value":0.1,"value":0.1}"#;
         assert_eq!(to_json(data, Some(&birth), 200), Ok(format!(r#"{{"metrics":[{metrics}],"seq":1}}"#)));
@@ -167,18 +171,21 @@ mod tests {
     }
 
     fn with_metric(metric: schema::Metric) -> Vec<u8> {
-        prost::Message::encode_to_vec(&Payload { metrics: vec![metric], ..Payload::default() })
+        prost::Message::encode_to_vec(&SparkplugPayload {
+            metrics: vec![metric],
+            ..SparkplugPayload::default()
+        })
     }
 
     fn packed(algorithm: &str, plain: &[u8]) -> Vec<u8> {
         let mut body = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
         body.write_all(plain).unwrap();
         let (name, string_value) = (Some("algorithm".to_owned()), Some(algorithm.to_owned()));
-        prost::Message::encode_to_vec(&Payload {
+        prost::Message::encode_to_vec(&SparkplugPayload {
             uuid: Some("SPBV1.0_COMPRESSED".to_owned()),
             metrics: vec![schema::Metric { name, string_value, ..Default::default() }],
             body: Some(body.finish().unwrap()),
-            ..Payload::default()
+            ..SparkplugPayload::default()
         })
     }
 

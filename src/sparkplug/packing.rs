@@ -5,13 +5,13 @@ use std::io::Read;
 use flate2::bufread::{MultiGzDecoder, ZlibDecoder};
 use prost::Message;
 
-use super::schema::Payload;
+use super::schema::SparkplugPayload;
 
 /// The `uuid` of a payload whose body is the real one.
 const COMPRESSED: &str = "SPBV1.0_COMPRESSED";
 
 /// Returns a payload and its size, both after unpacking. Fails if it has more than `most` bytes.
-pub(super) fn decode(bytes: &[u8], most: usize) -> Result<(Payload, usize), String> {
+pub(super) fn decode(bytes: &[u8], most: usize) -> Result<(SparkplugPayload, usize), String> {
     let outer = decode_plain(bytes, most)?;
     if !is_compressed(&outer) {
         return Ok((outer, bytes.len()));
@@ -33,13 +33,13 @@ pub(super) fn decode(bytes: &[u8], most: usize) -> Result<(Payload, usize), Stri
     }
 }
 
-fn decode_plain(bytes: &[u8], most: usize) -> Result<Payload, String> {
+fn decode_plain(bytes: &[u8], most: usize) -> Result<SparkplugPayload, String> {
     if bytes.len() > most {
         return Err(format!("it has more than {} KiB", most >> 10));
     }
-    Payload::decode(bytes).map_err(|_| "it is no payload of Sparkplug B".to_owned())
+    SparkplugPayload::decode(bytes).map_err(|_| "it is no payload of Sparkplug B".to_owned())
 }
 
-fn is_compressed(payload: &Payload) -> bool {
+fn is_compressed(payload: &SparkplugPayload) -> bool {
     payload.uuid.as_deref() == Some(COMPRESSED)
 }

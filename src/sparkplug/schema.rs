@@ -18,7 +18,7 @@ macro_rules! messages {
 
 /// The whole message. Its JSON always has `metrics`.
 #[derive(Clone, PartialEq, prost::Message, Serialize)]
-pub(super) struct Payload {
+pub(super) struct SparkplugPayload {
     #[prost(uint64, optional, tag = "1")]
     #[serde(skip_serializing_if = "is_missing")]
     pub timestamp: Option<u64>,

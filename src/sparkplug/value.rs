@@ -39,13 +39,13 @@ pub(super) enum SparkplugValue<'a> {
 }
 
 /// A message of the schema that has a value.
-pub(super) trait Valued: Serialize {
+pub(super) trait HasSparkplugValue: Serialize {
     fn value(&self) -> Option<SparkplugValue<'_>>;
 }
 
 /// A message with its value.
 #[derive(Serialize)]
-struct WithValue<'a, T> {
+struct WithSparkplugValue<'a, T> {
     #[serde(flatten)]
     message: &'a T,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -53,8 +53,11 @@ struct WithValue<'a, T> {
 }
 
 /// Writes messages, each with its value.
-pub(super) fn with_values<T: Valued, S: Serializer>(messages: &[T], to: S) -> Result<S::Ok, S::Error> {
-    to.collect_seq(messages.iter().map(|message| WithValue { message, value: message.value() }))
+pub(super) fn with_values<T: HasSparkplugValue, S: Serializer>(
+    messages: &[T],
+    to: S,
+) -> Result<S::Ok, S::Error> {
+    to.collect_seq(messages.iter().map(|message| WithSparkplugValue { message, value: message.value() }))
 }
 
 /// Writes a data set. Its cells get their values by the types of their columns.
@@ -69,7 +72,7 @@ pub(super) fn with_cells<S: Serializer>(set: &Option<Box<DataSet>>, to: S) -> Re
     #[derive(Serialize)]
     struct Row<'a> {
         #[serde(skip_serializing_if = "Vec::is_empty")]
-        elements: Vec<WithValue<'a, DataSetValue>>,
+        elements: Vec<WithSparkplugValue<'a, DataSetValue>>,
     }
     let Some(head) = set else { return to.serialize_none() };
     let is_whole = |row: &DataSetRow| row.elements.len() <= head.types.len().min(head.columns.len());
@@ -100,7 +103,7 @@ macro_rules! scalar {
     }};
 }
 
-impl Valued for Metric {
+impl HasSparkplugValue for Metric {
     fn value(&self) -> Option<SparkplugValue<'_>> {
         let bytes = self.bytes_value.as_deref().and_then(|bytes| match self.datatype? {
             BYTES | FILE => Some(SparkplugValue::Bytes(bytes)),
@@ -115,21 +118,24 @@ impl Valued for Metric {
     }
 }
 
-impl Valued for PropertyValue {
+impl HasSparkplugValue for PropertyValue {
     fn value(&self) -> Option<SparkplugValue<'_>> {
         scalar!(self, self.r#type).filter(|_| self.is_null != Some(true))
     }
 }
 
-impl Valued for Parameter {
+impl HasSparkplugValue for Parameter {
     fn value(&self) -> Option<SparkplugValue<'_>> {
         scalar!(self, self.r#type)
     }
 }
 
-fn cells<'a>(set: &'a DataSet, row: &'a DataSetRow) -> impl Iterator<Item = WithValue<'a, DataSetValue>> {
+fn cells<'a>(
+    set: &'a DataSet,
+    row: &'a DataSetRow,
+) -> impl Iterator<Item = WithSparkplugValue<'a, DataSetValue>> {
     let typed = row.elements.iter().zip(&set.types);
-    typed.map(|(message, datatype)| WithValue { message, value: scalar!(message, Some(*datatype)) })
+    typed.map(|(message, datatype)| WithSparkplugValue { message, value: scalar!(message, Some(*datatype)) })
 }
 
 /// Signed numbers travel as unsigned ones.

@@ -14,7 +14,7 @@ const SENDERS_MAX: usize = 10_000;
 
 /// The births that one connection has carried.
 #[derive(Default)]
-pub struct BirthWitness {
+pub struct SparkplugBirthTracker {
     /// By a hash of the topic of the certificate, which may be long.
     births: HashMap<u64, SeenBirth>,
 }
@@ -25,7 +25,7 @@ struct SeenBirth {
     published_ms: Option<u64>,
 }
 
-impl BirthWitness {
+impl SparkplugBirthTracker {
     /// Handles a message of the connection. Returns the mark that it lacks. `published_ms` gives its time at its source.
     pub fn handle(
         &mut self,
@@ -53,7 +53,7 @@ mod tests {
 
     #[test]
     fn data_gets_only_a_birth_that_came_before_it() {
-        let (mut witness, id) = (BirthWitness::default(), birth_id(b"x"));
+        let (mut witness, id) = (SparkplugBirthTracker::default(), birth_id(b"x"));
         for (kind, qos, published_ms, mark) in [
             ("NDATA", QoS::AtMostOnce, Some(1), Some("")),
             ("NBIRTH", QoS::AtMostOnce, Some(5), None),

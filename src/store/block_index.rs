@@ -6,10 +6,10 @@ use std::io;
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use super::disk::Disk;
+use super::disk::DataDirIo;
 use super::log::word;
 use super::names::{BLOCKS, numbered};
-use super::{Damage, StoreError};
+use super::{StoreCorruption, StoreError};
 
 /// The table of the log that maps the id of each block to its [`BlockPosition`].
 pub(super) const POSITIONS: &[u8] = b"#blocks";
@@ -39,7 +39,7 @@ impl BlockPosition {
     }
 
     /// Returns the bytes at this position without checking them, or `None` if the file is missing or cut off.
-    pub fn read(self, disk: &Disk) -> Result<Option<Vec<u8>>, StoreError> {
+    pub fn read(self, disk: &DataDirIo) -> Result<Option<Vec<u8>>, StoreError> {
         let (name, mut bytes) = (numbered(self.segment, BLOCKS), vec![0; self.len as usize]);
         match disk.files().open_to_read(&name).and_then(|file| file.read(self.offset.into(), &mut bytes)) {
             Ok(()) => Ok(Some(bytes)),
@@ -51,7 +51,11 @@ impl BlockPosition {
     }
 
     /// Returns the block at this position, or its damage.
-    pub fn read_checked(self, disk: &Disk, id: u64) -> Result<Result<Bytes, Damage>, StoreError> {
+    pub fn read_checked(
+        self,
+        disk: &DataDirIo,
+        id: u64,
+    ) -> Result<Result<Bytes, StoreCorruption>, StoreError> {
         let fault = match self.read(disk)? {
             Some(bytes) if crc32fast::hash(&bytes) == self.checksum => return Ok(Ok(bytes.into())),
             Some(_) => "does not match its checksum",
@@ -85,13 +89,13 @@ impl BlockIndex {
     }
 
     /// Reads and checks a block.
-    pub fn read(&self, disk: &Disk, id: u64) -> Result<Option<Bytes>, StoreError> {
+    pub fn read(&self, disk: &DataDirIo, id: u64) -> Result<Option<Bytes>, StoreError> {
         while let Some(position) = self.get(id) {
             match position.read_checked(disk, id)? {
                 Ok(bytes) => return Ok(Some(bytes)),
                 // The block was moved or removed meanwhile.
                 Err(_) if self.get(id) != Some(position) => {}
-                Err(Damage { path, offset, what }) => {
+                Err(StoreCorruption { path, offset, what }) => {
                     return Err(StoreError::Damaged { path, reason: format!("at byte {offset}: {what}") });
                 }
             }

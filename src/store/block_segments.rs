@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::block_index::{BlockIndex, BlockPosition, POSITIONS};
-use super::disk::Disk;
-use super::engine::FreeSpace;
+use super::disk::DataDirIo;
+use super::engine::FreeDiskSpaceLevel;
 use super::log::SegmentLog;
 use super::names::{BLOCKS, DAMAGED, FREED, number_of, numbered};
-use super::{Damage, StoreError};
+use super::{StoreCorruption, StoreError};
 use crate::machine::files::File;
 
 /// The size of a segment, unless one block is larger. The reserve must hold the live part of a sparse one.
@@ -16,7 +16,7 @@ const SEGMENT_BYTES: u64 = 4 << 20;
 
 /// The segments with blocks.
 pub(super) struct BlockSegments {
-    disk: Disk,
+    disk: DataDirIo,
     pub index: Arc<BlockIndex>,
     segments: BTreeMap<u32, BlockSegment>,
     /// The segment that takes blocks. Each start begins a new one.
@@ -46,9 +46,9 @@ struct OpenSegment {
 impl BlockSegments {
     /// Takes the positions from the log and the sizes of the files, and adds to `damage`. It changes no file.
     pub fn read(
-        disk: Disk,
+        disk: DataDirIo,
         log: &mut SegmentLog,
-        damage: &mut Vec<Damage>,
+        damage: &mut Vec<StoreCorruption>,
     ) -> Result<BlockSegments, StoreError> {
         let (mut segments, mut freed) = (BTreeMap::new(), BTreeSet::new());
         for name in disk.names()? {
@@ -204,12 +204,12 @@ impl BlockSegments {
     }
 
     /// Returns the blocks of the sparsest segment, if moving them is worth the writes.
-    pub fn sparsest(&self, room: FreeSpace) -> Option<&BTreeSet<u64>> {
+    pub fn sparsest(&self, room: FreeDiskSpaceLevel) -> Option<&BTreeSet<u64>> {
         let max_live_percent = match room {
-            FreeSpace::Scarce => 80,
-            FreeSpace::Plenty if self.is_wasteful() => 66,
+            FreeDiskSpaceLevel::Scarce => 80,
+            FreeDiskSpaceLevel::Plenty if self.is_wasteful() => 66,
             // A backlog that is being delivered empties its segments without help.
-            FreeSpace::Plenty => 25,
+            FreeDiskSpaceLevel::Plenty => 25,
         };
         let percent = |segment: &BlockSegment| segment.live * 100 / segment.len;
         let candidates =

@@ -4,16 +4,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::data_dir::IDENTITY;
-use super::disk::{Disk, Sync};
-use super::engine::Engine;
+use super::disk::{DataDirIo, FsyncMode};
+use super::engine::StoreWriteEngine;
 use super::format::DataDirLayout;
-use super::identity::{FORMAT, StoredIdentity, Unreadable};
+use super::identity::{FORMAT, IdentityDecodeError, StoredIdentity};
 use super::names::{STATE, is_segment};
-use super::{Damage, DataDir, StoreError};
+use super::{DataDir, StoreCorruption, StoreError};
 
 /// The result of [`check`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Checked {
+pub struct DataDirCheckReport {
     /// The number of keys with a readable value, in all tables.
     pub entries: u64,
     /// The number of blocks that were read, damaged ones included.
@@ -21,19 +21,19 @@ pub struct Checked {
     /// The size of the files that were checked.
     pub bytes: u64,
     /// The damage that was found.
-    pub damage: Vec<Damage>,
+    pub damage: Vec<StoreCorruption>,
 }
 
 /// Reads the identity, all entries and all blocks of a data directory. It changes nothing and creates nothing.
 ///
 /// # Errors
 /// The directory is missing, in use or of a later version, or the system refuses access.
-pub fn check(path: &Path) -> Result<Checked, StoreError> {
+pub fn check(path: &Path) -> Result<DataDirCheckReport, StoreError> {
     check_dir(Arc::new(DataDir::open_to_read(path)?))
 }
 
-pub(super) fn check_dir(dir: Arc<DataDir>) -> Result<Checked, StoreError> {
-    let (disk, mut checked) = (Disk { dir, sync: Sync::No }, Checked::default());
+pub(super) fn check_dir(dir: Arc<DataDir>) -> Result<DataDirCheckReport, StoreError> {
+    let (disk, mut checked) = (DataDirIo { dir, sync: FsyncMode::No }, DataDirCheckReport::default());
     for name in disk.names()? {
         if name == IDENTITY {
             check_identity(&disk, &mut checked)?;
@@ -44,7 +44,7 @@ pub(super) fn check_dir(dir: Arc<DataDir>) -> Result<Checked, StoreError> {
     }
     match check_state(&disk, &mut checked) {
         Err(StoreError::Damaged { path, reason }) => {
-            checked.damage.push(Damage {
+            checked.damage.push(StoreCorruption {
                 path,
                 offset: 0,
                 what: format!("{reason}; no node starts with this file"),
@@ -55,18 +55,20 @@ pub(super) fn check_dir(dir: Arc<DataDir>) -> Result<Checked, StoreError> {
     Ok(checked)
 }
 
-fn check_identity(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> {
+fn check_identity(disk: &DataDirIo, checked: &mut DataDirCheckReport) -> Result<(), StoreError> {
     match StoredIdentity::decode(&disk.files().read(IDENTITY).map_err(disk.failed("read", IDENTITY))?) {
         Ok(_) => {}
-        Err(Unreadable::Damaged) => checked.damage.push(disk.damage(IDENTITY, 0, "the file is unreadable")),
-        Err(Unreadable::TooNew(found)) => {
+        Err(IdentityDecodeError::Damaged) => {
+            checked.damage.push(disk.damage(IDENTITY, 0, "the file is unreadable"))
+        }
+        Err(IdentityDecodeError::TooNew(found)) => {
             return Err(StoreError::TooNew { path: disk.path(IDENTITY), found, known: FORMAT });
         }
     }
     Ok(())
 }
 
-fn check_state(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> {
+fn check_state(disk: &DataDirIo, checked: &mut DataDirCheckReport) -> Result<(), StoreError> {
     match DataDirLayout::find(disk, &mut checked.damage)? {
         DataDirLayout::Nothing => Ok(()),
         DataDirLayout::Old(file) => file.for_each(|_, _, _| {
@@ -77,8 +79,8 @@ fn check_state(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> {
     }
 }
 
-fn check_segments(disk: &Disk, checked: &mut Checked) -> Result<(), StoreError> {
-    let Engine { mut log, blocks, .. } = Engine::read(disk.clone(), &mut checked.damage)?;
+fn check_segments(disk: &DataDirIo, checked: &mut DataDirCheckReport) -> Result<(), StoreError> {
+    let StoreWriteEngine { mut log, blocks, .. } = StoreWriteEngine::read(disk.clone(), &mut checked.damage)?;
     checked.damage.append(&mut log.damage);
     let ids = blocks.index.list().into_iter().map(|(id, _)| id);
     let mut positions: Vec<_> = ids.filter_map(|id| Some((id, blocks.index.get(id)?))).collect();

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 /// Stored bytes that are missing, or have changed since they were written.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Damage {
+pub struct StoreCorruption {
     /// The file.
     pub path: PathBuf,
     /// The position in the file where the damage begins, in bytes.
@@ -14,7 +14,7 @@ pub struct Damage {
     pub what: String,
 }
 
-impl fmt::Display for Damage {
+impl fmt::Display for StoreCorruption {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} at byte {}: {}", self.path.display(), self.offset, self.what)
     }

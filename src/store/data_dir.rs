@@ -7,9 +7,9 @@ use parking_lot::Mutex;
 
 use super::StoreError;
 use super::disk::is_full;
-use super::identity::{FORMAT, StoredIdentity, Unreadable};
-use super::reserve::Reserve;
-use crate::machine::files::{self, Files, SystemFiles};
+use super::identity::{FORMAT, IdentityDecodeError, StoredIdentity};
+use super::reserve::DiskSpaceReserve;
+use crate::machine::files::{self, DirectoryFiles, OsDirectory};
 
 pub(super) const IDENTITY: &str = "identity";
 const LOCK: &str = "lock";
@@ -18,22 +18,22 @@ const LOCK: &str = "lock";
 #[derive(Debug)]
 pub struct DataDir {
     path: PathBuf,
-    files: Box<dyn Files>,
+    files: Box<dyn DirectoryFiles>,
     /// Holds the lock. The system releases it however the process ends. A simulated machine has only one process.
-    _lock: Option<Lock>,
+    _lock: Option<DataDirLock>,
     /// Held while a file is replaced, because all files are written under one temporary name.
     writing: Mutex<()>,
-    pub(super) reserve: Reserve,
+    pub(super) reserve: DiskSpaceReserve,
 }
 
 /// The locked file of a data directory.
 #[derive(Debug)]
-struct Lock(File);
+struct DataDirLock(File);
 
-impl Lock {
-    fn take(mut file: File, dir: &Path) -> Result<Lock, StoreError> {
+impl DataDirLock {
+    fn take(mut file: File, dir: &Path) -> Result<DataDirLock, StoreError> {
         match file.try_lock() {
-            Ok(()) => Ok(Lock(file)),
+            Ok(()) => Ok(DataDirLock(file)),
             Err(TryLockError::WouldBlock) => {
                 let mut pid = String::new();
                 let _ = file.read_to_string(&mut pid);
@@ -46,7 +46,7 @@ impl Lock {
     }
 }
 
-impl Drop for Lock {
+impl Drop for DataDirLock {
     fn drop(&mut self) {
         // Closing is not enough. A child process that another thread is starting shares the file until it runs its program.
         let _ = self.0.unlock();
@@ -72,7 +72,7 @@ impl DataDir {
     pub fn open(path: &Path) -> Result<DataDir, StoreError> {
         let (files, lock) = match files::simulated() {
             Some(files) => (files, None),
-            None => (Box::new(SystemFiles(path.to_owned())) as _, Some(DataDir::lock(path)?)),
+            None => (Box::new(OsDirectory(path.to_owned())) as _, Some(DataDir::lock(path)?)),
         };
         Ok(DataDir { _lock: lock, ..DataDir::unlocked(path, files) })
     }
@@ -80,19 +80,19 @@ impl DataDir {
     /// Opens and locks a directory that exists. It creates no file and changes none.
     pub(super) fn open_to_read(path: &Path) -> Result<DataDir, StoreError> {
         let lock = match File::open(path.join(LOCK)) {
-            Ok(file) => Some(Lock::take(file, path)?),
+            Ok(file) => Some(DataDirLock::take(file, path)?),
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             Err(error) => return Err(StoreError::Io { action: "read", path: path.join(LOCK), error }),
         };
-        Ok(DataDir { _lock: lock, ..DataDir::unlocked(path, Box::new(SystemFiles(path.to_owned()))) })
+        Ok(DataDir { _lock: lock, ..DataDir::unlocked(path, Box::new(OsDirectory(path.to_owned()))) })
     }
 
-    pub(super) fn unlocked(path: &Path, files: Box<dyn Files>) -> DataDir {
-        let reserve = Reserve::find(&*files);
+    pub(super) fn unlocked(path: &Path, files: Box<dyn DirectoryFiles>) -> DataDir {
+        let reserve = DiskSpaceReserve::find(&*files);
         DataDir { path: path.to_owned(), files, _lock: None, writing: Mutex::new(()), reserve }
     }
 
-    fn lock(path: &Path) -> Result<Lock, StoreError> {
+    fn lock(path: &Path) -> Result<DataDirLock, StoreError> {
         let failed =
             |action| move |path: &Path, error| StoreError::Io { action, path: path.to_owned(), error };
         DirBuilder::new()
@@ -115,14 +115,14 @@ impl DataDir {
             .mode(0o600)
             .open(&lock_path)
             .map_err(|error| failed("write to the data directory, its file")(&lock_path, error))?;
-        let mut lock = Lock::take(lock, path)?;
+        let mut lock = DataDirLock::take(lock, path)?;
         // The process id is only for the message of a process that is refused. The lock holds without it.
         let _ = note_pid(&mut lock.0);
         Ok(lock)
     }
 
     /// Returns the files in the directory.
-    pub fn files(&self) -> &dyn Files {
+    pub fn files(&self) -> &dyn DirectoryFiles {
         &*self.files
     }
 
@@ -141,8 +141,8 @@ impl DataDir {
         };
         match StoredIdentity::decode(&bytes) {
             Ok(identity) => Ok(FoundIdentity::Identity(identity)),
-            Err(Unreadable::TooNew(found)) => Err(StoreError::TooNew { path, found, known: FORMAT }),
-            Err(Unreadable::Damaged) => {
+            Err(IdentityDecodeError::TooNew(found)) => Err(StoreError::TooNew { path, found, known: FORMAT }),
+            Err(IdentityDecodeError::Damaged) => {
                 let kept_as = self.free_name(&format!("{IDENTITY}.damaged"));
                 match self.files.rename(IDENTITY, &kept_as) {
                     Ok(()) => Ok(FoundIdentity::Damaged { kept_as: self.path.join(kept_as) }),

@@ -4,12 +4,12 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::{Damage, DataDir, StoreError};
-use crate::machine::files::{File, Files};
+use super::{DataDir, StoreCorruption, StoreError};
+use crate::machine::files::{DirectoryFiles, File};
 
 /// Whether a write waits until the data is on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sync {
+pub enum FsyncMode {
     /// A write waits. Nothing that was written is lost, whatever fails.
     Yes,
     /// The operating system decides when the data reaches the disk. The end of the process loses nothing. If the
@@ -17,15 +17,15 @@ pub enum Sync {
     No,
 }
 
-/// A data directory whose writes reach the disk according to [`Sync`]. Its errors name the file.
+/// A data directory whose writes reach the disk according to [`FsyncMode`]. Its errors name the file.
 #[derive(Clone, Debug)]
-pub(super) struct Disk {
+pub(super) struct DataDirIo {
     pub dir: Arc<DataDir>,
-    pub sync: Sync,
+    pub sync: FsyncMode,
 }
 
-impl Disk {
-    pub fn files(&self) -> &dyn Files {
+impl DataDirIo {
+    pub fn files(&self) -> &dyn DirectoryFiles {
         self.dir.files()
     }
 
@@ -45,11 +45,11 @@ impl Disk {
     }
 
     pub fn sync(&self, file: &dyn File) -> io::Result<()> {
-        if self.sync == Sync::Yes { file.sync() } else { Ok(()) }
+        if self.sync == FsyncMode::Yes { file.sync() } else { Ok(()) }
     }
 
     pub fn sync_names(&self) -> io::Result<()> {
-        if self.sync == Sync::Yes { self.files().sync_names() } else { Ok(()) }
+        if self.sync == FsyncMode::Yes { self.files().sync_names() } else { Ok(()) }
     }
 
     /// Removes a file, if it is there.
@@ -66,8 +66,8 @@ impl Disk {
         self.files().rename(name, &kept_as).map_err(self.failed("set aside", name))
     }
 
-    pub fn damage(&self, name: &str, offset: u64, what: impl Into<String>) -> Damage {
-        Damage { path: self.path(name), offset, what: what.into() }
+    pub fn damage(&self, name: &str, offset: u64, what: impl Into<String>) -> StoreCorruption {
+        StoreCorruption { path: self.path(name), offset, what: what.into() }
     }
 
     /// Returns a function that adds the action and the file to an error.

@@ -4,10 +4,10 @@
 
 use super::block_index::{BlockPosition, POSITIONS};
 use super::block_segments::BlockSegments;
-use super::disk::{Disk, Sync, is_full};
+use super::disk::{DataDirIo, FsyncMode, is_full};
 use super::log::{LogBatch, LogEntryKind, SegmentLog};
 use super::reserve::RESERVE_BYTES;
-use super::{Damage, StoreChanges, StoreError};
+use super::{StoreChanges, StoreCorruption, StoreError};
 
 /// The most steps of compaction that one write takes to make room on a full volume.
 const RESCUE_STEPS: usize = 16;
@@ -16,15 +16,15 @@ const COMPACTION_BYTES: u64 = 1280 << 10;
 
 /// The room on the volume. It decides how much dead space is worth a compaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum FreeSpace {
+pub(super) enum FreeDiskSpaceLevel {
     Plenty,
     /// A write has just failed for lack of room.
     Scarce,
 }
 
 /// The writing side of a state file.
-pub(super) struct Engine {
-    disk: Disk,
+pub(super) struct StoreWriteEngine {
+    disk: DataDirIo,
     pub log: SegmentLog,
     pub blocks: BlockSegments,
 }
@@ -32,12 +32,12 @@ pub(super) struct Engine {
 /// The new positions of blocks. `None` removes the block.
 type Moves = Vec<(u64, Option<BlockPosition>)>;
 
-impl Engine {
+impl StoreWriteEngine {
     /// Reads the state, and adds what it finds to `damage`. It changes no file.
-    pub fn read(disk: Disk, damage: &mut Vec<Damage>) -> Result<Engine, StoreError> {
+    pub fn read(disk: DataDirIo, damage: &mut Vec<StoreCorruption>) -> Result<StoreWriteEngine, StoreError> {
         let mut log = SegmentLog::read(disk.clone())?;
         let blocks = BlockSegments::read(disk.clone(), &mut log, damage)?;
-        Ok(Engine { disk, log, blocks })
+        Ok(StoreWriteEngine { disk, log, blocks })
     }
 
     /// Cleans up after a crash, and sets damaged segments aside, so that the next start finds no damage.
@@ -58,7 +58,7 @@ impl Engine {
     fn repair(&mut self) -> Result<(), StoreError> {
         self.log.sync_extent()?;
         self.log.remove_obsolete()?;
-        self.commit(&StoreChanges::default(), Sync::Yes)?;
+        self.commit(&StoreChanges::default(), FsyncMode::Yes)?;
         while self.log.has_damaged_segments() {
             self.log.compact()?;
         }
@@ -71,7 +71,7 @@ impl Engine {
     }
 
     /// Makes all of the changes or none, except that a full volume does not keep blocks from being removed.
-    pub fn write(&mut self, changes: &StoreChanges, sync: Sync) -> Result<(), StoreError> {
+    pub fn write(&mut self, changes: &StoreChanges, sync: FsyncMode) -> Result<(), StoreError> {
         self.refill_reserve();
         let written = match self.commit(changes, sync) {
             Err(error) if lacks_room(&error) => self.write_to_full_volume(changes),
@@ -89,19 +89,19 @@ impl Engine {
     pub fn write_into_reserve(&mut self, changes: &StoreChanges) -> Result<(), StoreError> {
         // The next start writes a few small files.
         let spare = self.disk.dir.reserve.size().saturating_sub(256 << 10);
-        self.with_reserve(spare, |it| it.commit(changes, Sync::Yes))
+        self.with_reserve(spare, |it| it.commit(changes, FsyncMode::Yes))
     }
 
-    /// Returns whether [`Engine::tidy`] has work.
+    /// Returns whether [`StoreWriteEngine::tidy`] has work.
     pub fn wants_tidy(&self) -> bool {
-        self.has_dead_space(FreeSpace::Plenty)
+        self.has_dead_space(FreeDiskSpaceLevel::Plenty)
     }
 
     /// Takes one step of compaction.
     pub fn tidy(&mut self) -> Result<(), StoreError> {
-        let tidied = match self.compact(FreeSpace::Plenty) {
+        let tidied = match self.compact(FreeDiskSpaceLevel::Plenty) {
             Err(error) if lacks_room(&error) => {
-                self.with_reserve(RESERVE_BYTES, |it| it.compact(FreeSpace::Plenty))
+                self.with_reserve(RESERVE_BYTES, |it| it.compact(FreeDiskSpaceLevel::Plenty))
             }
             tidied => tidied,
         };
@@ -117,14 +117,14 @@ impl Engine {
             .filter(|(_, bytes)| bytes.is_none())
             .for_each(|(id, _)| self.blocks.give_up(id));
         self.blocks.remove_empty();
-        if self.has_dead_space(FreeSpace::Scarce) {
+        if self.has_dead_space(FreeDiskSpaceLevel::Scarce) {
             // The write below tells whether this has made enough room.
             let _ = self.with_reserve(RESERVE_BYTES, |it| {
-                (0..RESCUE_STEPS).try_for_each(|_| it.compact(FreeSpace::Scarce))
+                (0..RESCUE_STEPS).try_for_each(|_| it.compact(FreeDiskSpaceLevel::Scarce))
             });
         }
         self.refill_reserve();
-        match self.commit(changes, Sync::Yes) {
+        match self.commit(changes, FsyncMode::Yes) {
             Err(error) if lacks_room(&error) && 2 * added <= removed => {
                 let bytes = added + self.batch(changes, &Moves::new()).len() as u64;
                 let bytes = bytes + 64 * changes.block_changes().count() as u64;
@@ -134,7 +134,7 @@ impl Engine {
                 if spare == 0 {
                     return Err(error);
                 }
-                self.with_reserve(bytes.min(spare), |it| it.commit(changes, Sync::Yes))
+                self.with_reserve(bytes.min(spare), |it| it.commit(changes, FsyncMode::Yes))
             }
             written => written,
         }
@@ -159,35 +159,35 @@ impl Engine {
             LogBatch::entry_len(table.0.as_bytes(), key, value.unwrap_or_default()) as u64
         });
         let mut budget = 4 * written.sum::<u64>() + 1;
-        while budget > 0 && self.log.wants_compaction(FreeSpace::Plenty) {
+        while budget > 0 && self.log.wants_compaction(FreeDiskSpaceLevel::Plenty) {
             budget = budget.saturating_sub(self.log.compact()?.max(1));
         }
         let appended: usize = changes.block_changes().filter_map(|(_, bytes)| Some(bytes?.len())).sum();
         for _ in 0..appended.div_ceil(1 << 20) {
             if self.blocks.is_wasteful() {
-                self.compact_blocks(FreeSpace::Plenty)?;
+                self.compact_blocks(FreeDiskSpaceLevel::Plenty)?;
             }
         }
         Ok(())
     }
 
-    fn has_dead_space(&self, room: FreeSpace) -> bool {
+    fn has_dead_space(&self, room: FreeDiskSpaceLevel) -> bool {
         self.blocks.sparsest(room).is_some() || self.log.wants_compaction(room)
     }
 
-    fn compact(&mut self, room: FreeSpace) -> Result<(), StoreError> {
+    fn compact(&mut self, room: FreeDiskSpaceLevel) -> Result<(), StoreError> {
         if self.log.wants_compaction(room) { self.log.compact().map(drop) } else { self.compact_blocks(room) }
     }
 
     /// Moves the blocks of the sparsest segment. A damaged block keeps its checksum, so that its reader is told.
-    fn compact_blocks(&mut self, room: FreeSpace) -> Result<(), StoreError> {
+    fn compact_blocks(&mut self, room: FreeDiskSpaceLevel) -> Result<(), StoreError> {
         let Some(ids) = self.blocks.sparsest(room) else { return Ok(()) };
         let old: Vec<_> = ids.iter().filter_map(|id| Some((*id, self.blocks.index.get(*id)?))).collect();
         if old.first().is_some_and(|(_, position)| position.segment == self.blocks.last_number()) {
             self.blocks.close();
         }
         let disk = self.disk.clone();
-        self.transact(&StoreChanges::default(), Sync::Yes, |blocks| {
+        self.transact(&StoreChanges::default(), FsyncMode::Yes, |blocks| {
             let copy = |(id, position): (u64, BlockPosition)| {
                 let bytes = position.read(&disk)?.unwrap_or_else(|| vec![0; position.len as usize]);
                 Ok((id, Some(blocks.append(&bytes, position.checksum)?)))
@@ -196,7 +196,7 @@ impl Engine {
         })
     }
 
-    fn commit(&mut self, changes: &StoreChanges, sync: Sync) -> Result<(), StoreError> {
+    fn commit(&mut self, changes: &StoreChanges, sync: FsyncMode) -> Result<(), StoreError> {
         self.transact(changes, sync, |blocks| {
             let mut append = |bytes: &bytes::Bytes| blocks.append(bytes, crc32fast::hash(bytes));
             changes.block_changes().map(|(id, bytes)| Ok((id, bytes.map(&mut append).transpose()?))).collect()
@@ -207,7 +207,7 @@ impl Engine {
     fn transact(
         &mut self,
         changes: &StoreChanges,
-        sync: Sync,
+        sync: FsyncMode,
         append: impl FnOnce(&mut BlockSegments) -> Result<Moves, StoreError>,
     ) -> Result<(), StoreError> {
         self.log.settle()?;
@@ -216,7 +216,7 @@ impl Engine {
             self.blocks.sync()?;
             // A segment of blocks is removed below, and then the disk must not have a position in it.
             let only_adds = moves.iter().all(|(id, _)| self.blocks.index.get(*id).is_none());
-            let sync = if only_adds && self.blocks.unlogged.is_empty() { sync } else { Sync::Yes };
+            let sync = if only_adds && self.blocks.unlogged.is_empty() { sync } else { FsyncMode::Yes };
             self.log.append(self.batch(changes, &moves), sync)?;
             Ok(moves)
         });
@@ -254,7 +254,7 @@ impl Engine {
         batch
     }
 
-    fn with_reserve<T>(&mut self, bytes: u64, work: impl FnOnce(&mut Engine) -> T) -> T {
+    fn with_reserve<T>(&mut self, bytes: u64, work: impl FnOnce(&mut StoreWriteEngine) -> T) -> T {
         let dir = self.disk.dir.clone();
         dir.reserve.lend(dir.files(), bytes, || work(self))
     }

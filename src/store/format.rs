@@ -3,11 +3,11 @@
 //! `state.new` is on disk before the first segment, and becomes `state` after the last. So whatever step a crash
 //! interrupts, the next start finds either all of the state or the reason to begin again.
 
-use super::disk::{Disk, Sync};
+use super::disk::{DataDirIo, FsyncMode};
 use super::log::{LogBatch, LogEntryKind, SegmentLog};
 use super::names::{DAMAGED, EXTENT, MENDED, ORPHANED, RESERVE, STATE, UNFINISHED, is_segment};
 use super::redb_file::{FORMAT, RedbFile, write_format};
-use super::{Damage, StoreError};
+use super::{StoreCorruption, StoreError};
 
 /// The bytes of a batch of a migration.
 const BATCH_BYTES: usize = 960 << 10;
@@ -26,7 +26,7 @@ pub(super) enum DataDirLayout {
 
 impl DataDirLayout {
     /// Looks at the directory, and adds what it finds to `damage`. It changes no file.
-    pub fn find(disk: &Disk, damage: &mut Vec<Damage>) -> Result<DataDirLayout, StoreError> {
+    pub fn find(disk: &DataDirIo, damage: &mut Vec<StoreCorruption>) -> Result<DataDirLayout, StoreError> {
         let names = disk.names()?;
         let has_segments = has_finished_segments(&names);
         let layout = match names.iter().any(|name| name == STATE).then(|| RedbFile::open(disk)) {
@@ -52,8 +52,8 @@ impl DataDirLayout {
     }
 
     /// Makes the layout [`DataDirLayout::Current`]. It syncs in any case, because the old state is gone afterwards.
-    pub fn make_current(self, disk: &Disk) -> Result<(), StoreError> {
-        let disk = &Disk { sync: Sync::Yes, ..disk.clone() };
+    pub fn make_current(self, disk: &DataDirIo) -> Result<(), StoreError> {
+        let disk = &DataDirIo { sync: FsyncMode::Yes, ..disk.clone() };
         match self {
             DataDirLayout::Nothing => create(disk, None),
             DataDirLayout::Old(file) => create(disk, Some(file)),
@@ -68,7 +68,7 @@ impl DataDirLayout {
 }
 
 /// Deletes the state.
-pub(super) fn delete(disk: &Disk) -> Result<(), StoreError> {
+pub(super) fn delete(disk: &DataDirIo) -> Result<(), StoreError> {
     disk.files().rename(STATE, UNFINISHED).map_err(disk.failed("remove", STATE))?;
     remove_segments(disk)?;
     [RESERVE, UNFINISHED].into_iter().try_for_each(|name| disk.remove(name))
@@ -78,7 +78,7 @@ fn has_finished_segments(names: &[String]) -> bool {
     names.iter().any(|name| is_segment(name)) && !names.iter().any(|name| name == UNFINISHED)
 }
 
-fn create(disk: &Disk, old: Option<RedbFile>) -> Result<(), StoreError> {
+fn create(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
     let names = disk.names()?;
     if has_finished_segments(&names) {
         let mut orphans = names.iter().filter(|name| is_segment(name) || *name == EXTENT);
@@ -94,26 +94,30 @@ fn create(disk: &Disk, old: Option<RedbFile>) -> Result<(), StoreError> {
     disk.files().rename(UNFINISHED, STATE).map_err(disk.failed("write", STATE))
 }
 
-fn fill(disk: &Disk, old: Option<RedbFile>) -> Result<(), StoreError> {
+fn fill(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
     let (mut log, mut batch) = (SegmentLog::create(disk.clone())?, LogBatch::default());
     let Some(old) = old else { return Ok(()) };
     tracing::info!(path = %disk.path(STATE).display(), "the node's state is converted to format {FORMAT}");
     old.for_each(|table, key, value| {
         batch.push(LogEntryKind::Put, table.as_bytes(), key, value);
-        if batch.len() < BATCH_BYTES { Ok(()) } else { log.append(std::mem::take(&mut batch), Sync::Yes) }
+        if batch.len() < BATCH_BYTES {
+            Ok(())
+        } else {
+            log.append(std::mem::take(&mut batch), FsyncMode::Yes)
+        }
     })?;
-    log.append(batch, Sync::Yes)?;
+    log.append(batch, FsyncMode::Yes)?;
     log.sync_extent()
 }
 
-fn remove_segments(disk: &Disk) -> Result<(), StoreError> {
+fn remove_segments(disk: &DataDirIo) -> Result<(), StoreError> {
     let names = disk.names()?;
     names.iter().filter(|name| is_segment(name) || *name == EXTENT).try_for_each(|name| disk.remove(name))?;
     disk.files().sync_names().map_err(disk.failed("write", ""))
 }
 
 /// Replaces a damaged file `state`. It is copied aside, because without it the segments would not count.
-fn repair(disk: &Disk) -> Result<(), StoreError> {
+fn repair(disk: &DataDirIo) -> Result<(), StoreError> {
     let content = disk.files().read(STATE).map_err(disk.failed("read", STATE))?;
     disk.dir.replace(&disk.dir.free_name(&format!("{STATE}.{DAMAGED}")), &content)?;
     write_format(disk, MENDED, FORMAT)?;

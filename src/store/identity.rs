@@ -38,19 +38,19 @@ pub struct StoredIdentity {
     pub last_starts: Vec<IncarnationId>,
     /// Further facts about the members in `peers`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub hints: BTreeMap<NodeName, MemberHints>,
+    pub hints: BTreeMap<NodeName, MemberDiscoveryHints>,
     /// Whether the node has left a cluster that has other members, while it ran with `new_cluster`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_left: bool,
     /// The state of its last start.
-    #[serde(default, skip_serializing_if = "LastRun::is_unknown")]
-    pub last_run: LastRun,
+    #[serde(default, skip_serializing_if = "LastIncarnationState::is_unknown")]
+    pub last_run: LastIncarnationState,
 }
 
 /// The state of a node's last start, for the next one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct LastRun {
+pub struct LastIncarnationState {
     /// The cluster's time when this was written, in milliseconds since 1970; 0 if it is not known.
     pub time_ms: u64,
     /// The milliseconds by which the machine's clock was ahead of that time.
@@ -67,9 +67,9 @@ pub struct LastRun {
     pub has_replica: bool,
 }
 
-impl LastRun {
+impl LastIncarnationState {
     fn is_unknown(&self) -> bool {
-        *self == LastRun::default()
+        *self == LastIncarnationState::default()
     }
 }
 
@@ -90,7 +90,7 @@ pub struct KnownPeer {
 /// The facts that help to find a member again.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct MemberHints {
+pub struct MemberDiscoveryHints {
     /// The last addresses at which this node has reached it, the latest first.
     pub worked: Vec<SocketAddr>,
     /// The first addresses that it has announced, or that other members have told of.
@@ -103,7 +103,7 @@ pub struct MemberHints {
 
 /// The reason why the file's content cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Unreadable {
+pub(super) enum IdentityDecodeError {
     /// The file has this format, which is higher than [`FORMAT`].
     TooNew(u32),
     /// The content has changed since it was written.
@@ -117,20 +117,21 @@ impl StoredIdentity {
         format!("rumormq identity, format {FORMAT}, sha256 {checksum}\n{body}").into_bytes()
     }
 
-    pub(super) fn decode(bytes: &[u8]) -> Result<StoredIdentity, Unreadable> {
-        let text = std::str::from_utf8(bytes).map_err(|_| Unreadable::Damaged)?;
-        let (head, body) = text.split_once('\n').ok_or(Unreadable::Damaged)?;
-        let head = head.strip_prefix("rumormq identity, format ").ok_or(Unreadable::Damaged)?;
-        let (format, rest) = head.split_once(", ").ok_or(Unreadable::Damaged)?;
+    pub(super) fn decode(bytes: &[u8]) -> Result<StoredIdentity, IdentityDecodeError> {
+        let text = std::str::from_utf8(bytes).map_err(|_| IdentityDecodeError::Damaged)?;
+        let (head, body) = text.split_once('\n').ok_or(IdentityDecodeError::Damaged)?;
+        let head = head.strip_prefix("rumormq identity, format ").ok_or(IdentityDecodeError::Damaged)?;
+        let (format, rest) = head.split_once(", ").ok_or(IdentityDecodeError::Damaged)?;
         match format.parse::<u32>() {
-            Ok(format) if format > FORMAT => return Err(Unreadable::TooNew(format)),
+            Ok(format) if format > FORMAT => return Err(IdentityDecodeError::TooNew(format)),
             Ok(FORMAT) => {}
-            _ => return Err(Unreadable::Damaged),
+            _ => return Err(IdentityDecodeError::Damaged),
         }
         if rest.strip_prefix("sha256 ") != Some(checksum(body.as_bytes()).as_str()) {
-            return Err(Unreadable::Damaged);
+            return Err(IdentityDecodeError::Damaged);
         }
-        let mut identity: StoredIdentity = serde_json::from_str(body).map_err(|_| Unreadable::Damaged)?;
+        let mut identity: StoredIdentity =
+            serde_json::from_str(body).map_err(|_| IdentityDecodeError::Damaged)?;
         identity.peers.truncate(MAX_PEERS);
         identity.founded_ms.take_if(|founded| Some(*founded) == long_ago() && identity.peers.is_empty());
         Ok(identity)

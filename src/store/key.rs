@@ -8,10 +8,10 @@ const SHORT_MAX: usize = 32;
 
 /// A key. It has the order of its bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StoreKey(KeyStorage);
+pub struct StoreKey(StoreKeyRepr);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum KeyStorage {
+enum StoreKeyRepr {
     /// The bytes, followed by zeros, and their number.
     Short([u8; SHORT_MAX], u8),
     Long(Box<[u8]>),
@@ -23,12 +23,12 @@ impl StoreKey {
     pub fn joined(first: &[u8], second: &[u8]) -> StoreKey {
         let len = first.len() + second.len();
         if len > SHORT_MAX {
-            return StoreKey(KeyStorage::Long([first, second].concat().into()));
+            return StoreKey(StoreKeyRepr::Long([first, second].concat().into()));
         }
         let mut bytes = [0; SHORT_MAX];
         bytes[..first.len()].copy_from_slice(first);
         bytes[first.len()..len].copy_from_slice(second);
-        StoreKey(KeyStorage::Short(bytes, len as u8))
+        StoreKey(StoreKeyRepr::Short(bytes, len as u8))
     }
 }
 
@@ -45,8 +45,8 @@ impl Deref for StoreKey {
     #[inline]
     fn deref(&self) -> &[u8] {
         match &self.0 {
-            KeyStorage::Short(bytes, len) => &bytes[..usize::from(*len)],
-            KeyStorage::Long(bytes) => bytes,
+            StoreKeyRepr::Short(bytes, len) => &bytes[..usize::from(*len)],
+            StoreKeyRepr::Long(bytes) => bytes,
         }
     }
 }
@@ -60,7 +60,7 @@ impl Borrow<[u8]> for StoreKey {
 impl Ord for StoreKey {
     #[inline]
     fn cmp(&self, other: &StoreKey) -> Ordering {
-        let (KeyStorage::Short(own, own_len), KeyStorage::Short(theirs, their_len)) = (&self.0, &other.0)
+        let (StoreKeyRepr::Short(own, own_len), StoreKeyRepr::Short(theirs, their_len)) = (&self.0, &other.0)
         else {
             return (**self).cmp(other);
         };

@@ -7,7 +7,7 @@ use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 
 use super::{DataDir, StoreError};
-use crate::machine::files::{Files, SystemFiles};
+use crate::machine::files::{DirectoryFiles, OsDirectory};
 
 /// The file with the cookies of such a node. It has the format of an operator's cookie file.
 pub const COOKIE_FILE: &str = "cluster-cookie";
@@ -36,7 +36,7 @@ impl StoredMembership {
 
     /// Like [`StoredMembership::load`], for a directory that a running node may have locked.
     pub fn peek(dir: &Path) -> Result<Option<StoredMembership>, StoreError> {
-        StoredMembership::read(&SystemFiles(dir.to_owned()), dir)
+        StoredMembership::read(&OsDirectory(dir.to_owned()), dir)
     }
 
     /// Writes the file. When this returns, it is on disk.
@@ -46,7 +46,7 @@ impl StoredMembership {
 
     /// Returns whether a node has begun to join with a directory, and has never run in it.
     pub fn is_unfinished(dir: &Path) -> bool {
-        let has = |name| SystemFiles(dir.to_owned()).has(name).unwrap_or_default();
+        let has = |name| OsDirectory(dir.to_owned()).has(name).unwrap_or_default();
         has(NONCE_FILE) && !has(MEMBERSHIP) && !has(super::names::STATE)
     }
 
@@ -62,7 +62,7 @@ impl StoredMembership {
         })
     }
 
-    fn read(files: &dyn Files, dir: &Path) -> Result<Option<StoredMembership>, StoreError> {
+    fn read(files: &dyn DirectoryFiles, dir: &Path) -> Result<Option<StoredMembership>, StoreError> {
         let path = dir.join(MEMBERSHIP);
         match files.read(MEMBERSHIP) {
             Ok(bytes) => serde_json::from_slice(&bytes)

@@ -35,16 +35,16 @@ use std::io;
 use std::path::PathBuf;
 
 pub use changes::{StoreChanges, StoreTable};
-pub use check::{Checked, check};
-pub use damage::Damage;
+pub use check::{DataDirCheckReport, check};
+pub use damage::StoreCorruption;
 pub use data_dir::{DataDir, FoundIdentity};
-pub use disk::Sync;
+pub use disk::FsyncMode;
 pub use fsync::Fsync;
 pub(crate) use identity::FORMAT as IDENTITY_FORMAT;
-pub use identity::{KnownPeer, LastRun, MemberHints, StoredIdentity};
+pub use identity::{KnownPeer, LastIncarnationState, MemberDiscoveryHints, StoredIdentity};
 pub use key::StoreKey;
 pub use membership::{COOKIE_FILE, NONCE_FILE, StoredMembership};
-pub use packed_map::{PackedEntry, PackedMap};
+pub use packed_map::{PackedMap, PackedMapEntry};
 pub(crate) use redb_file::FORMAT as STATE_FORMAT;
 pub use state_file::StateFile;
 

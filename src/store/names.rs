@@ -22,16 +22,17 @@ pub(super) const ORPHANED: &str = "orphaned";
 
 /// The identity of a segment of the log.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct LogName {
+pub(super) struct LogSegmentName {
     pub number: u32,
     /// A random part of each checksum, so that no payload passes for an entry. Damage cannot hit it in the name.
     pub salt: u32,
 }
 
-impl LogName {
-    pub fn parse(name: &str) -> Option<LogName> {
+impl LogSegmentName {
+    pub fn parse(name: &str) -> Option<LogSegmentName> {
         let (number, salt) = name.strip_prefix("state-")?.strip_suffix(".log")?.split_once('-')?;
-        let parsed = LogName { number: number.parse().ok()?, salt: u32::from_str_radix(salt, 16).ok()? };
+        let parsed =
+            LogSegmentName { number: number.parse().ok()?, salt: u32::from_str_radix(salt, 16).ok()? };
         (parsed.file() == name).then_some(parsed)
     }
 
@@ -53,5 +54,6 @@ pub(super) fn number_of(name: &str, suffix: &str) -> Option<u32> {
 
 /// Returns whether the file is a segment of any kind.
 pub(super) fn is_segment(name: &str) -> bool {
-    LogName::parse(name).is_some() || [BLOCKS, FREED].iter().any(|suffix| number_of(name, suffix).is_some())
+    LogSegmentName::parse(name).is_some()
+        || [BLOCKS, FREED].iter().any(|suffix| number_of(name, suffix).is_some())
 }

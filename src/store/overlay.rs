@@ -13,10 +13,10 @@ const PAGE: u64 = 4096;
 
 /// A file, or nothing, and the pages that were written over it.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Overlay(Arc<Mutex<Layers>>);
+pub(super) struct CopyOnWriteFile(Arc<Mutex<FileWithPageOverlay>>);
 
 #[derive(Debug, Default)]
-struct Layers {
+struct FileWithPageOverlay {
     file: Option<Box<dyn File>>,
     /// The bytes of the file that were not cut off.
     file_len: u64,
@@ -24,11 +24,11 @@ struct Layers {
     pages: BTreeMap<u64, Vec<u8>>,
 }
 
-impl Overlay {
-    pub fn over(file: Box<dyn File>) -> io::Result<Overlay> {
+impl CopyOnWriteFile {
+    pub fn over(file: Box<dyn File>) -> io::Result<CopyOnWriteFile> {
         let len = file.size()?;
-        let layers = Layers { file: Some(file), file_len: len, len, pages: BTreeMap::new() };
-        Ok(Overlay(Arc::new(Mutex::new(layers))))
+        let layers = FileWithPageOverlay { file: Some(file), file_len: len, len, pages: BTreeMap::new() };
+        Ok(CopyOnWriteFile(Arc::new(Mutex::new(layers))))
     }
 
     /// Returns the whole content.
@@ -39,7 +39,7 @@ impl Overlay {
     }
 }
 
-impl Layers {
+impl FileWithPageOverlay {
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
         let end = offset + out.len() as u64;
         let (below, beyond) = out.split_at_mut((end.min(self.file_len).saturating_sub(offset)) as usize);
@@ -54,7 +54,7 @@ impl Layers {
     }
 }
 
-impl StorageBackend for Overlay {
+impl StorageBackend for CopyOnWriteFile {
     fn len(&self) -> Result<u64, BackendError> {
         Ok(self.0.lock().len)
     }

@@ -22,7 +22,7 @@ pub struct PackedMap {
 
 /// An entry. In a page it is the flags, the two lengths, the key and the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PackedEntry<'a> {
+pub struct PackedMapEntry<'a> {
     /// The key.
     pub key: &'a [u8],
     /// The value.
@@ -49,7 +49,7 @@ impl PackedMap {
     }
 
     /// Returns the entries from this key on, in order.
-    pub fn from(&self, key: &[u8]) -> impl Iterator<Item = PackedEntry<'_>> + use<'_> {
+    pub fn from(&self, key: &[u8]) -> impl Iterator<Item = PackedMapEntry<'_>> + use<'_> {
         let first = self.pages.range(..=StoreKey::from(key)).next_back();
         let mut skipped = first.map_or(0, |(_, page)| find(page, key).0.start);
         let pages =
@@ -77,11 +77,11 @@ impl PackedMap {
     }
 
     /// Replaces the flags of a key. Returns its entry with the former ones.
-    pub fn set_flags(&mut self, key: &[u8], flags: u8) -> Option<PackedEntry<'_>> {
+    pub fn set_flags(&mut self, key: &[u8], flags: u8) -> Option<PackedMapEntry<'_>> {
         let (_, page) = self.page_mut(key)?;
         let place = Some(find(page, key).0).filter(|place| !place.is_empty())?;
         let flags = std::mem::replace(&mut page[place.start], flags);
-        entries(&page[place]).next().map(|(_, entry)| PackedEntry { flags, ..entry })
+        entries(&page[place]).next().map(|(_, entry)| PackedMapEntry { flags, ..entry })
     }
 
     /// Removes a key. Returns its flags.
@@ -100,7 +100,7 @@ impl PackedMap {
     }
 
     /// Removes the first few entries, and calls `visit` with each. Returns their number.
-    pub fn remove_first(&mut self, mut visit: impl FnMut(PackedEntry<'_>)) -> usize {
+    pub fn remove_first(&mut self, mut visit: impl FnMut(PackedMapEntry<'_>)) -> usize {
         let Some((_, page)) = self.pages.pop_first() else { return 0 };
         let removed = entries(&page).inspect(|(_, entry)| visit(*entry)).count();
         self.len -= removed;
@@ -113,7 +113,7 @@ impl PackedMap {
 }
 
 /// Returns the entries of a page, each with its place.
-fn entries(page: &[u8]) -> impl Iterator<Item = (Range<usize>, PackedEntry<'_>)> {
+fn entries(page: &[u8]) -> impl Iterator<Item = (Range<usize>, PackedMapEntry<'_>)> {
     let mut end = 0;
     std::iter::from_fn(move || {
         let ((flags, key_len, value_len), rest) = match &page[end..] {
@@ -125,12 +125,12 @@ fn entries(page: &[u8]) -> impl Iterator<Item = (Range<usize>, PackedEntry<'_>)>
         };
         let (start, (key, value)) = (end, rest[..key_len + value_len].split_at(key_len));
         end = page.len() - rest.len() + key_len + value_len;
-        Some((start..end, PackedEntry { key, value, flags }))
+        Some((start..end, PackedMapEntry { key, value, flags }))
     })
 }
 
 /// Returns the entry of a key with its place, or the empty place where it belongs.
-fn find<'a>(page: &'a [u8], key: &[u8]) -> (Range<usize>, Option<PackedEntry<'a>>) {
+fn find<'a>(page: &'a [u8], key: &[u8]) -> (Range<usize>, Option<PackedMapEntry<'a>>) {
     match entries(page).find(|(_, entry)| !is_below(entry.key, key)) {
         Some((place, entry)) if entry.key == key => (place, Some(entry)),
         Some((next, _)) => (next.start..next.start, None),
@@ -215,7 +215,7 @@ mod tests {
                     }
                 }
                 assert_eq!(map.get(&key), model.get(&key).map(|(value, _)| &value[..]));
-                let expected = model.range(key.clone()..).map(|(key, (value, flags))| PackedEntry {
+                let expected = model.range(key.clone()..).map(|(key, (value, flags))| PackedMapEntry {
                     key,
                     value,
                     flags: *flags,

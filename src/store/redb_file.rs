@@ -7,9 +7,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use redb::{CompactionMode, Database, ReadableDatabase, ReadableTable, TableDefinition, TableHandle};
 
 use super::StoreError;
-use super::disk::Disk;
+use super::disk::DataDirIo;
 use super::names::STATE;
-use super::overlay::Overlay;
+use super::overlay::CopyOnWriteFile;
 
 /// The format that is written, and the highest that can be read.
 pub(crate) const FORMAT: u32 = 2;
@@ -19,14 +19,14 @@ const CACHE_BYTES: usize = 8 << 20;
 
 /// The file `state`, checked and open for reading.
 pub(super) struct RedbFile {
-    disk: Disk,
+    disk: DataDirIo,
     database: Database,
     /// 1 or [`FORMAT`].
     pub format: u32,
 }
 
 impl RedbFile {
-    pub fn open(disk: &Disk) -> Result<RedbFile, StoreError> {
+    pub fn open(disk: &DataDirIo) -> Result<RedbFile, StoreError> {
         let path = disk.path(STATE);
         // The engine would take an empty file for a new one.
         if disk.size_of(STATE)? == 0 {
@@ -36,7 +36,7 @@ impl RedbFile {
             let database = Database::builder()
                 .set_cache_size(CACHE_BYTES)
                 .set_check_integrity_on_open(true)
-                .create_with_backend(Overlay::over(disk.files().open_to_read(STATE)?)?)?;
+                .create_with_backend(CopyOnWriteFile::over(disk.files().open_to_read(STATE)?)?)?;
             let format = database.begin_read()?.open_table(ABOUT)?.get("format")?.map_or(0, |it| it.value());
             Ok((database, format))
         })?;
@@ -69,9 +69,9 @@ impl RedbFile {
 }
 
 /// Writes a database that holds only the number of a format. When this returns, it is on disk.
-pub(super) fn write_format(disk: &Disk, name: &str, format: u32) -> Result<(), StoreError> {
+pub(super) fn write_format(disk: &DataDirIo, name: &str, format: u32) -> Result<(), StoreError> {
     let content = guarded(disk, || {
-        let overlay = Overlay::default();
+        let overlay = CopyOnWriteFile::default();
         let mut database = Database::builder().create_with_backend(overlay.clone())?;
         let transaction = database.begin_write()?;
         transaction.open_table(ABOUT)?.insert("format", format)?;
@@ -91,7 +91,7 @@ pub(super) fn write_format(disk: &Disk, name: &str, format: u32) -> Result<(), S
 }
 
 /// Runs redb, which may panic on damaged content. Tells errors of the machine from damage.
-fn guarded<T>(disk: &Disk, work: impl FnOnce() -> Result<T, redb::Error>) -> Result<T, StoreError> {
+fn guarded<T>(disk: &DataDirIo, work: impl FnOnce() -> Result<T, redb::Error>) -> Result<T, StoreError> {
     let is_content =
         |error: &io::Error| matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof);
     let reason = match catch_unwind(AssertUnwindSafe(work)) {

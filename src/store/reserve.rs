@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use parking_lot::Mutex;
 
 use super::names::RESERVE;
-use crate::machine::files::Files;
+use crate::machine::files::DirectoryFiles;
 
 /// The size of the reserve, unless that is more than a quarter of the space that the state can have.
 pub(super) const RESERVE_BYTES: u64 = 4 << 20;
@@ -16,17 +16,17 @@ const ENDLESS: u64 = 1 << 50;
 
 /// The reserve of a data directory. It is a help only, so its errors are not reported.
 #[derive(Debug, Default)]
-pub(super) struct Reserve {
+pub(super) struct DiskSpaceReserve {
     size: AtomicU64,
     /// Held while space is lent, so that the reserve does not take it back too early.
     lending: Mutex<()>,
 }
 
-impl Reserve {
+impl DiskSpaceReserve {
     /// Finds the reserve that an earlier start has left.
-    pub fn find(files: &dyn Files) -> Reserve {
+    pub fn find(files: &dyn DirectoryFiles) -> DiskSpaceReserve {
         let size = files.open_to_read(RESERVE).and_then(|file| file.size()).unwrap_or(0);
-        Reserve { size: size.into(), ..Reserve::default() }
+        DiskSpaceReserve { size: size.into(), ..DiskSpaceReserve::default() }
     }
 
     /// Returns its size in bytes.
@@ -35,7 +35,7 @@ impl Reserve {
     }
 
     /// Frees room for writing `bytes`, as far as there is any, and does the work.
-    pub fn lend<T>(&self, files: &dyn Files, bytes: u64, work: impl FnOnce() -> T) -> T {
+    pub fn lend<T>(&self, files: &dyn DirectoryFiles, bytes: u64, work: impl FnOnce() -> T) -> T {
         let _lending = self.lending.lock();
         let size = self.size().saturating_sub(bytes + STEP);
         // Some file systems reuse space only after a sync.
@@ -47,7 +47,7 @@ impl Reserve {
     }
 
     /// Grows the reserve, as far as the volume has room. `state_bytes` is the size of the segments.
-    pub fn refill(&self, files: &dyn Files, state_bytes: u64) {
+    pub fn refill(&self, files: &dyn DirectoryFiles, state_bytes: u64) {
         let _lending = self.lending.lock();
         let size = self.size();
         if size >= RESERVE_BYTES {

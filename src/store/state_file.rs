@@ -16,20 +16,20 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 
 use super::block_index::BlockIndex;
-use super::disk::{Disk, Sync};
-use super::engine::Engine;
+use super::disk::{DataDirIo, FsyncMode};
+use super::engine::StoreWriteEngine;
 use super::format::{self, DataDirLayout};
 use super::names::STATE;
-use super::{Damage, DataDir, StoreChanges, StoreError, StoreTable};
+use super::{DataDir, StoreChanges, StoreCorruption, StoreError, StoreTable};
 
 /// The state that a node keeps. `write`, `tidy` and `for_each` exclude each other. No other method waits for them.
 pub struct StateFile {
     path: PathBuf,
     /// Keeps the directory locked while the state is open.
-    disk: Disk,
-    engine: Mutex<Engine>,
+    disk: DataDirIo,
+    engine: Mutex<StoreWriteEngine>,
     blocks: Arc<BlockIndex>,
-    damage: Mutex<Vec<Damage>>,
+    damage: Mutex<Vec<StoreCorruption>>,
     /// The size of the file `state`.
     format_bytes: u64,
     segment_bytes: AtomicU64,
@@ -43,10 +43,10 @@ impl StateFile {
     ///
     /// # Errors
     /// A file of format 1 is damaged, the state is of a later version, or the system refuses access.
-    pub fn open(dir: Arc<DataDir>, sync: Sync) -> Result<StateFile, StoreError> {
-        let (disk, mut damage) = (Disk { dir, sync }, Vec::new());
+    pub fn open(dir: Arc<DataDir>, sync: FsyncMode) -> Result<StateFile, StoreError> {
+        let (disk, mut damage) = (DataDirIo { dir, sync }, Vec::new());
         DataDirLayout::find(&disk, &mut damage)?.make_current(&disk)?;
-        let engine = Engine::read(disk.clone(), &mut damage)?;
+        let engine = StoreWriteEngine::read(disk.clone(), &mut damage)?;
         let state = StateFile {
             path: disk.path(STATE),
             format_bytes: disk.size_of(STATE)?,
@@ -58,7 +58,7 @@ impl StateFile {
             block_bytes: AtomicU64::new(0),
             wants_tidy: AtomicBool::new(false),
         };
-        state.with_engine(Engine::recover)?;
+        state.with_engine(StoreWriteEngine::recover)?;
         Ok(state)
     }
 
@@ -74,7 +74,7 @@ impl StateFile {
 
     /// Returns the damage that the start has found, and then any that was found in the log since. The next start does
     /// not report it again. Damage inside a block is found only when the block is read.
-    pub fn damage(&self) -> Vec<Damage> {
+    pub fn damage(&self) -> Vec<StoreCorruption> {
         self.damage.lock().clone()
     }
 
@@ -105,7 +105,7 @@ impl StateFile {
     /// # Errors
     /// The disk is full or fails. Changes that remove at least twice what they add may use the reserve.
     pub fn write(&self, changes: &StoreChanges) -> Result<(), StoreError> {
-        self.with_engine(|engine| engine.write(changes, Sync::Yes))
+        self.with_engine(|engine| engine.write(changes, FsyncMode::Yes))
     }
 
     /// Like [`StateFile::write`], but returns when the kernel has the changes. The end of the process does not lose
@@ -114,7 +114,7 @@ impl StateFile {
     /// # Errors
     /// See [`StateFile::write`].
     pub fn write_unsynced(&self, changes: &StoreChanges) -> Result<(), StoreError> {
-        self.with_engine(|engine| engine.write(changes, Sync::No))
+        self.with_engine(|engine| engine.write(changes, FsyncMode::No))
     }
 
     /// Waits until the disk has all changes so far. Other threads may write meanwhile.
@@ -145,7 +145,7 @@ impl StateFile {
     /// # Errors
     /// The disk is full or fails. Nothing is lost.
     pub fn tidy(&self) -> Result<bool, StoreError> {
-        self.with_engine(Engine::tidy).map(|()| self.wants_tidy())
+        self.with_engine(StoreWriteEngine::tidy).map(|()| self.wants_tidy())
     }
 
     /// Returns the bytes of the state's files, without those that were set aside. It does not block.
@@ -175,7 +175,7 @@ impl StateFile {
     /// Works with the engine, and then publishes what other threads may ask without waiting.
     fn with_engine(
         &self,
-        work: impl FnOnce(&mut Engine) -> Result<(), StoreError>,
+        work: impl FnOnce(&mut StoreWriteEngine) -> Result<(), StoreError>,
     ) -> Result<(), StoreError> {
         let mut engine = self.engine.lock();
         let done = work(&mut engine);

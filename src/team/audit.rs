@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::TeamEntry;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 pub(crate) const AUDIT: &str = "audit/";
 /// The most entries for changes, and for each other kind.

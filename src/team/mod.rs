@@ -24,9 +24,9 @@ use rumormq_gossip::Stamp;
 
 pub use audit::{AuditEntry, AuditFilter, AuditKind, AuditLog, AuditResult};
 pub use login::{LOGIN_LASTS_MS, OperatorLogin};
-pub use operators::{Operator, OperatorRefused, Operators};
+pub use operators::{Operator, OperatorChangeError, Operators};
 pub use role::{GuestAccess, OperatorRights, Right, Role};
-pub use sign_on::{RoleMapping, SignOn};
+pub use sign_on::{RoleMapping, SingleSignOnConfig};
 pub use throttle::AuditThrottle;
 pub(crate) use {
     audit::AUDIT,
@@ -38,14 +38,14 @@ pub type TeamEntry = (String, Vec<u8>);
 
 /// The operators and the audit log, as far as one node has them.
 #[derive(Debug, Default)]
-pub struct Team {
+pub struct OperatorsAndAuditLog {
     /// The named operators.
     pub operators: Operators,
     /// The audit log of all nodes.
     pub audit: AuditLog,
 }
 
-impl Team {
+impl OperatorsAndAuditLog {
     /// Notes the value of a key. An empty value removes it. Returns when to forget the value, in milliseconds since 1970.
     pub fn show(&self, key: &str, value: &[u8], stamp: Stamp) -> Option<u64> {
         self.audit.show(key, value, stamp);

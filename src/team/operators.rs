@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
 use super::{LOGIN_LASTS_MS, OperatorLogin, OperatorRights, TeamEntry, entry};
-use crate::access::password::file::{PasswordFile, User};
+use crate::access::password::file::{PasswordFile, UserVerifiers};
 use crate::access::token_text::{digest, new_secret};
 use crate::sensitive::Sensitive;
 
@@ -29,7 +29,7 @@ const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'.').remove(b'_').remove(b'
 
 /// The operators of a cluster. No other lock is taken under this one.
 #[derive(Default)]
-pub struct Operators(RwLock<Register>);
+pub struct Operators(RwLock<OperatorRegistry>);
 
 /// An operator, without its secrets.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +48,7 @@ pub struct Operator {
 
 /// The reason why the operators are not changed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum OperatorRefused {
+pub enum OperatorChangeError {
     /// The name is not valid.
     #[error(
         "an operator's name has 1 to {NAME_MAX} bytes and no control character, is no credential, and does not begin with a parenthesis"
@@ -73,9 +73,9 @@ pub enum OperatorRefused {
 
 /// All names in it are [`escaped`].
 #[derive(Default)]
-struct Register {
+struct OperatorRegistry {
     records: BTreeMap<String, (OperatorRecord, Stamp)>,
-    passwords: BTreeMap<String, Password>,
+    passwords: BTreeMap<String, OperatorPasswordRecord>,
     /// The name and the identifier of each removal.
     removals: BTreeSet<(String, String)>,
     logouts: BTreeSet<u64>,
@@ -94,7 +94,7 @@ struct OperatorRecord {
 
 /// A password has its own key. Otherwise its change on one side of a partition would undo a new role on the other side.
 #[derive(Clone, Serialize, Deserialize)]
-struct Password {
+struct OperatorPasswordRecord {
     /// The identifier of the record to which it belongs.
     of: String,
     verifier: String,
@@ -103,7 +103,7 @@ struct Password {
 
 /// An operator in a backup. It has no key for logins, so a backup lets nobody in.
 #[derive(Serialize, Deserialize)]
-struct BackedUp {
+struct BackedUpOperator {
     #[serde(flatten)]
     record: OperatorRecord,
     verifier: Option<String>,
@@ -188,12 +188,12 @@ impl Operators {
         (rights, verifier): (OperatorRights, Option<String>),
         replaces: bool,
         now_ms: u64,
-    ) -> Result<(String, Vec<TeamEntry>), OperatorRefused> {
+    ) -> Result<(String, Vec<TeamEntry>), OperatorChangeError> {
         if !Operators::is_name(name) {
-            return Err(OperatorRefused::Name);
+            return Err(OperatorChangeError::Name);
         }
         if !replaces && self.find(name).is_some() {
-            return Err(OperatorRefused::Exists);
+            return Err(OperatorChangeError::Exists);
         }
         let name = escaped(name);
         let token = format!("{TOKEN}{name}.{}", secret()?);
@@ -215,16 +215,16 @@ impl Operators {
     ///
     /// # Errors
     /// There is no such operator, or the hash is not valid.
-    pub fn set_password(&self, name: &str, verifier: String) -> Result<TeamEntry, OperatorRefused> {
-        password_entry(&escaped(name), self.find(name).ok_or(OperatorRefused::Unknown)?.id, verifier)
+    pub fn set_password(&self, name: &str, verifier: String) -> Result<TeamEntry, OperatorChangeError> {
+        password_entry(&escaped(name), self.find(name).ok_or(OperatorChangeError::Unknown)?.id, verifier)
     }
 
     /// Returns the entries that remove an operator.
     ///
     /// # Errors
     /// There is no such operator.
-    pub fn remove(&self, name: &str) -> Result<Vec<TeamEntry>, OperatorRefused> {
-        let name = escaped(&self.find(name).ok_or(OperatorRefused::Unknown)?.name);
+    pub fn remove(&self, name: &str) -> Result<Vec<TeamEntry>, OperatorChangeError> {
+        let name = escaped(&self.find(name).ok_or(OperatorChangeError::Unknown)?.name);
         let withdrawn = [OPERATOR, PASSWORD].map(|prefix| (format!("{prefix}{name}"), Vec::new()));
         Ok([entry(format!("{REMOVAL}{name}/{}", new_id()?), &true)].into_iter().chain(withdrawn).collect())
     }
@@ -238,13 +238,13 @@ impl Operators {
     pub fn back_up(&self, key: &str) -> Option<String> {
         let (name, register) = (key.strip_prefix(OPERATOR)?, self.0.read());
         let verifier = register.password(name).map(|password| password.verifier.clone());
-        serde_json::to_string(&BackedUp { record: register.record(name)?.clone(), verifier }).ok()
+        serde_json::to_string(&BackedUpOperator { record: register.record(name)?.clone(), verifier }).ok()
     }
 
     /// Returns the entries that take an operator back from a backup, or `None` for any other key. There are none if an
     /// operator has that name, or was removed after the backup.
-    pub fn restore(&self, key: &str, value: &str) -> Option<Result<Vec<TeamEntry>, OperatorRefused>> {
-        let (name, BackedUp { record, verifier }) =
+    pub fn restore(&self, key: &str, value: &str) -> Option<Result<Vec<TeamEntry>, OperatorChangeError>> {
+        let (name, BackedUpOperator { record, verifier }) =
             (key.strip_prefix(OPERATOR)?, serde_json::from_str(value).ok()?);
         let register = self.0.read();
         let is_outdated = register.records.contains_key(name)
@@ -281,7 +281,7 @@ impl Operators {
     }
 }
 
-impl Register {
+impl OperatorRegistry {
     fn removals_of<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a String> {
         self.removals
             .range((name.to_owned(), String::new())..)
@@ -294,7 +294,7 @@ impl Register {
         self.removals_of(name).all(|removal| record.after.contains(removal)).then_some(record)
     }
 
-    fn password(&self, name: &str) -> Option<&Password> {
+    fn password(&self, name: &str) -> Option<&OperatorPasswordRecord> {
         let record = self.record(name)?;
         self.passwords.get(name).filter(|password| password.of == record.id)
     }
@@ -315,12 +315,12 @@ impl Register {
         name: &str,
         record: OperatorRecord,
         verifier: Option<String>,
-    ) -> Result<Vec<TeamEntry>, OperatorRefused> {
+    ) -> Result<Vec<TeamEntry>, OperatorChangeError> {
         if name.is_empty() || escaped(&unescaped(name)) != name {
-            return Err(OperatorRefused::Name);
+            return Err(OperatorChangeError::Name);
         }
         if self.records.len() >= OPERATORS_MAX && !self.records.contains_key(name) {
-            return Err(OperatorRefused::Full);
+            return Err(OperatorChangeError::Full);
         }
         let password =
             verifier.map(|verifier| password_entry(name, record.id.clone(), verifier)).transpose()?;
@@ -332,10 +332,10 @@ impl Register {
     }
 }
 
-fn password_entry(name: &str, of: String, verifier: String) -> Result<TeamEntry, OperatorRefused> {
-    let user = User::parse(name, std::slice::from_ref(&verifier));
-    user.ok().and_then(|user| user.password).ok_or(OperatorRefused::Verifier)?;
-    Ok(entry(format!("{PASSWORD}{name}"), &Password { of, verifier, login_key: secret()? }))
+fn password_entry(name: &str, of: String, verifier: String) -> Result<TeamEntry, OperatorChangeError> {
+    let user = UserVerifiers::parse(name, std::slice::from_ref(&verifier));
+    user.ok().and_then(|user| user.password).ok_or(OperatorChangeError::Verifier)?;
+    Ok(entry(format!("{PASSWORD}{name}"), &OperatorPasswordRecord { of, verifier, login_key: secret()? }))
 }
 
 /// Returns a name as keys, API tokens and logins have it: `CORP\Ann` is `corp%5Cann`.
@@ -347,11 +347,11 @@ fn unescaped(name: &str) -> String {
     percent_decode_str(name).decode_utf8_lossy().into_owned()
 }
 
-fn secret() -> Result<String, OperatorRefused> {
-    new_secret().map_err(OperatorRefused::System)
+fn secret() -> Result<String, OperatorChangeError> {
+    new_secret().map_err(OperatorChangeError::System)
 }
 
-fn new_id() -> Result<String, OperatorRefused> {
+fn new_id() -> Result<String, OperatorChangeError> {
     Ok(secret()?[..11].to_owned())
 }
 

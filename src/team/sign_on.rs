@@ -18,7 +18,7 @@ const ATTRIBUTES: [&str; 8] = ["cn", "ou", "dc", "o", "c", "l", "st", "uid"];
 
 /// The settings of single sign-on.
 #[derive(Clone, Default)]
-pub struct SignOn {
+pub struct SingleSignOnConfig {
     /// The networks of the proxies whose headers count.
     pub proxies: Vec<IpNet>,
     /// The header with the name of the operator, or with its JWT.
@@ -43,7 +43,7 @@ pub struct RoleMapping {
     role: Option<Role>,
 }
 
-impl SignOn {
+impl SingleSignOnConfig {
     /// Returns whether the headers of a caller at this address count.
     pub fn trusts(&self, address: IpAddr) -> bool {
         self.proxies.iter().any(|network| network.contains(&address.to_canonical()))
@@ -123,7 +123,7 @@ impl fmt::Display for RoleMapping {
     }
 }
 
-impl fmt::Debug for SignOn {
+impl fmt::Debug for SingleSignOnConfig {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("SignOn").field("proxies", &self.proxies).finish_non_exhaustive()
     }

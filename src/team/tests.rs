@@ -6,17 +6,17 @@ const HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQxMjM$FHbg11hZxV5vd6C5J
 const VIEWER: OperatorRights = OperatorRights { role: Role::Viewer, payloads: false };
 const ADMIN: OperatorRights = OperatorRights { role: Role::Admin, payloads: false };
 
-fn show(team: &Team, entries: &[TeamEntry]) {
+fn show(team: &OperatorsAndAuditLog, entries: &[TeamEntry]) {
     entries.iter().for_each(|(key, value)| _ = team.show(key, value, Stamp::at_ms(1)));
 }
 
-fn add(team: &Team, name: &str, rights: OperatorRights) -> (String, Vec<TeamEntry>) {
+fn add(team: &OperatorsAndAuditLog, name: &str, rights: OperatorRights) -> (String, Vec<TeamEntry>) {
     let (token, entries) = team.operators.add(name, (rights, Some(HASH.to_owned())), true, 1).unwrap();
     show(team, &entries);
     (token, entries)
 }
 
-fn login(team: &Team, name: &str, id: u64) -> String {
+fn login(team: &OperatorsAndAuditLog, name: &str, id: u64) -> String {
     team.operators.prepare_login(name, 1000, id).1.expect("a password")
 }
 
@@ -38,22 +38,29 @@ fn request(kind: AuditKind, at_ms: u64, address: &str) -> AuditEntry {
 
 #[test]
 fn only_the_whole_token_of_the_present_operator_counts() {
-    let team = Team::default();
+    let team = OperatorsAndAuditLog::default();
     let (token, _) = add(&team, "Ada@Example.org", VIEWER);
     assert_eq!(team.operators.with_token(&token).unwrap().name, "ada@example.org");
     assert_eq!(team.operators.with_token(&token[..token.len() - 1]), None);
-    assert_eq!(team.operators.add("ada@example.org", (ADMIN, None), false, 1), Err(OperatorRefused::Exists));
+    assert_eq!(
+        team.operators.add("ada@example.org", (ADMIN, None), false, 1),
+        Err(OperatorChangeError::Exists)
+    );
     let (next, _) = add(&team, "ada@example.org", ADMIN);
     assert_eq!(team.operators.with_token(&token), None);
     assert_eq!(team.operators.with_token(&next).unwrap().rights, ADMIN);
     for name in ["", "a\nb", "(local)", &next, &"a".repeat(201)] {
-        assert_eq!(team.operators.add(name, (ADMIN, None), false, 1), Err(OperatorRefused::Name), "{name}");
+        assert_eq!(
+            team.operators.add(name, (ADMIN, None), false, 1),
+            Err(OperatorChangeError::Name),
+            "{name}"
+        );
     }
 }
 
 #[test]
 fn a_removal_beats_a_later_change_on_the_other_side_of_a_partition() {
-    let (one, other) = (Team::default(), Team::default());
+    let (one, other) = (OperatorsAndAuditLog::default(), OperatorsAndAuditLog::default());
     show(&other, &add(&one, "ada", VIEWER).1);
     let removal = one.operators.remove("ada").unwrap();
     show(&one, &removal);
@@ -75,7 +82,7 @@ fn a_removal_beats_a_later_change_on_the_other_side_of_a_partition() {
 
 #[test]
 fn a_login_holds_on_any_node_until_it_ends() {
-    let (one, other) = (Team::default(), Team::default());
+    let (one, other) = (OperatorsAndAuditLog::default(), OperatorsAndAuditLog::default());
     show(&other, &add(&one, "ada", VIEWER).1);
     show(&other, &add(&one, "bob", ADMIN).1);
     let (first, second) = (login(&one, "ada", 1), login(&one, "ada", 2));
@@ -91,7 +98,7 @@ fn a_login_holds_on_any_node_until_it_ends() {
 
 #[test]
 fn a_backup_has_tokens_and_passwords_but_no_logins_and_undoes_no_removal() {
-    let (team, other) = (Team::default(), Team::default());
+    let (team, other) = (OperatorsAndAuditLog::default(), OperatorsAndAuditLog::default());
     let (token, _) = add(&team, "ada", VIEWER);
     let key = format!("{OPERATOR}ada");
     let value = team.operators.back_up(&key).unwrap();
@@ -104,7 +111,7 @@ fn a_backup_has_tokens_and_passwords_but_no_logins_and_undoes_no_removal() {
 
 #[test]
 fn failed_logins_displace_only_each_other() {
-    let team = Team::default();
+    let team = OperatorsAndAuditLog::default();
     show(
         &team,
         &[request(AuditKind::Change, 1, "a").encoded(), request(AuditKind::Refusal, 2, "a").encoded()],
@@ -141,16 +148,16 @@ fn a_flood_is_counted_in_few_entries_and_changes_are_never_summed_up() {
 
 #[test]
 fn with_a_mapping_a_group_called_admin_is_no_role() {
-    let team = Team::default();
+    let team = OperatorsAndAuditLog::default();
     add(&team, "ada", VIEWER);
-    let rights = |sign_on: &SignOn, groups: &[&str]| {
+    let rights = |sign_on: &SingleSignOnConfig, groups: &[&str]| {
         sign_on.rights("bob", Some(groups.iter().map(|&it| it.to_owned()).collect()), &team.operators)
     };
-    let plain = SignOn::default();
+    let plain = SingleSignOnConfig::default();
     assert_eq!(rights(&plain, &["staff", "Admin", "viewer"]), Some(ADMIN));
     assert_eq!(rights(&plain, &["payloads"]), None);
     let roles = ["cn=staff=viewer", "support=payloads"].map(|it| it.parse().unwrap()).into();
-    let mapped = SignOn { roles, ..SignOn::default() };
+    let mapped = SingleSignOnConfig { roles, ..SingleSignOnConfig::default() };
     assert_eq!(rights(&mapped, &["admin"]), None);
     assert_eq!(rights(&mapped, &["cn=staff", "support"]), Some(OperatorRights { payloads: true, ..VIEWER }));
     assert_eq!(["ADA", "bob"].map(|name| plain.rights(name, None, &team.operators)), [Some(VIEWER), None]);
@@ -158,7 +165,7 @@ fn with_a_mapping_a_group_called_admin_is_no_role() {
 
 #[test]
 fn a_removed_operator_has_no_rights_by_its_groups() {
-    let (team, sign_on) = (Team::default(), SignOn::default());
+    let (team, sign_on) = (OperatorsAndAuditLog::default(), SingleSignOnConfig::default());
     let rights = |name| sign_on.rights(name, Some(vec!["admin".to_owned()]), &team.operators);
     add(&team, "ada", VIEWER);
     show(&team, &team.operators.remove("ada").unwrap());
@@ -170,7 +177,7 @@ fn a_removed_operator_has_no_rights_by_its_groups() {
 #[test]
 fn any_name_of_a_provider_has_a_token_and_a_login() {
     for name in ["auth0|123", "o'neil@example.org", r"corp\ann", "a b/c~d;e:f%41", "jürgen"] {
-        let team = Team::default();
+        let team = OperatorsAndAuditLog::default();
         let (token, _) = add(&team, name, VIEWER);
         assert_eq!(team.operators.with_token(&token).unwrap().name, name);
         assert_eq!(team.operators.with_login(&login(&team, name, 1), 1000).unwrap().0.name, name);

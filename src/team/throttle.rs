@@ -16,11 +16,11 @@ const VARIOUS: &str = "(various)";
 #[derive(Debug, Default)]
 pub struct AuditThrottle {
     began: Option<Instant>,
-    kinds: BTreeMap<AuditKind, ThrottledEntries>,
+    kinds: BTreeMap<AuditKind, ThrottledAuditEntries>,
 }
 
 #[derive(Debug, Default)]
-struct ThrottledEntries {
+struct ThrottledAuditEntries {
     single: Vec<AuditEntry>,
     sums: Vec<AuditEntry>,
 }
@@ -32,7 +32,7 @@ impl AuditThrottle {
             return Some(entry);
         }
         self.began.get_or_insert(now);
-        let ThrottledEntries { single, sums } = self.kinds.entry(entry.kind).or_default();
+        let ThrottledAuditEntries { single, sums } = self.kinds.entry(entry.kind).or_default();
         let is_alike = |other: &AuditEntry| {
             (&other.operator, &other.address, &other.action, other.status)
                 == (&entry.operator, &entry.address, &entry.action, entry.status)

@@ -11,7 +11,7 @@ const BYTE_ORDER_MARK: char = '\u{FEFF}';
 
 /// The reason why a file is not read as text. Lines are counted from 1.
 #[derive(Debug, thiserror::Error)]
-enum NotText {
+enum TextDecodeError {
     #[error("line {line} is not UTF-8, but probably {encoding}: save the file as UTF-8")]
     OtherEncoding { line: usize, encoding: &'static str },
     #[error("line {line} is not valid UTF-16: save the file as UTF-8")]
@@ -21,7 +21,7 @@ enum NotText {
 }
 
 #[derive(Clone, Copy)]
-enum Encoding {
+enum TextFileEncoding {
     Utf8,
     /// With the function that turns pairs of bytes into units.
     Utf16(fn([u8; 2]) -> u16),
@@ -32,7 +32,7 @@ pub(super) struct TextFileDecoder<R> {
     source: R,
     bytes_read: usize,
     /// `None` until two bytes have arrived.
-    encoding: Option<Encoding>,
+    encoding: Option<TextFileEncoding>,
     /// The bytes that are not converted yet: between pieces, the beginning of a character.
     pending: Vec<u8>,
     position: TextPosition,
@@ -62,12 +62,12 @@ impl<R: Read> TextFileDecoder<R> {
     pub fn append_to(&mut self, text: &mut String) -> io::Result<bool> {
         let has_more = self.fill()?;
         if self.encoding.is_none() && (self.pending.len() >= 2 || !has_more) {
-            self.encoding = Some(Encoding::of(&self.pending));
+            self.encoding = Some(TextFileEncoding::of(&self.pending));
         }
         let converted = match self.encoding {
             None => Ok(0),
-            Some(Encoding::Utf8) => append_utf_8(&self.pending, has_more, &mut self.position, text),
-            Some(Encoding::Utf16(order)) => {
+            Some(TextFileEncoding::Utf8) => append_utf_8(&self.pending, has_more, &mut self.position, text),
+            Some(TextFileEncoding::Utf16(order)) => {
                 append_utf_16(&self.pending, order, has_more, &mut self.position, text)
             }
         };
@@ -90,14 +90,14 @@ impl<R: Read> TextFileDecoder<R> {
     }
 }
 
-impl Encoding {
+impl TextFileEncoding {
     /// Returns the encoding of a file that begins with these bytes. Text has no zero bytes, so a zero beside the first
     /// character is half of that character.
-    fn of(bytes: &[u8]) -> Encoding {
+    fn of(bytes: &[u8]) -> TextFileEncoding {
         match bytes {
-            [0xFF, 0xFE, ..] | [1..=0xFF, 0, ..] => Encoding::Utf16(u16::from_le_bytes),
-            [0xFE, 0xFF, ..] | [0, 1..=0xFF, ..] => Encoding::Utf16(u16::from_be_bytes),
-            _ => Encoding::Utf8,
+            [0xFF, 0xFE, ..] | [1..=0xFF, 0, ..] => TextFileEncoding::Utf16(u16::from_le_bytes),
+            [0xFE, 0xFF, ..] | [0, 1..=0xFF, ..] => TextFileEncoding::Utf16(u16::from_be_bytes),
+            _ => TextFileEncoding::Utf8,
         }
     }
 }
@@ -108,7 +108,7 @@ fn append_utf_8(
     has_more: bool,
     position: &mut TextPosition,
     text: &mut String,
-) -> Result<usize, NotText> {
+) -> Result<usize, TextDecodeError> {
     let error = match str::from_utf8(bytes) {
         Ok(valid) => return position.append(valid, text).map(|()| bytes.len()),
         Err(error) => error,
@@ -120,10 +120,10 @@ fn append_utf_8(
     }
     Err(match other.iter().position(|&byte| byte == 0) {
         // An archive, or another file that is in no encoding.
-        Some(zero) => NotText::ZeroByte {
+        Some(zero) => TextDecodeError::ZeroByte {
             line: position.line + other[..zero].iter().filter(|&&byte| byte == b'\n').count(),
         },
-        None => NotText::OtherEncoding { line: position.line, encoding: probable_encoding(other) },
+        None => TextDecodeError::OtherEncoding { line: position.line, encoding: probable_encoding(other) },
     })
 }
 
@@ -134,7 +134,7 @@ fn append_utf_16(
     has_more: bool,
     position: &mut TextPosition,
     text: &mut String,
-) -> Result<usize, NotText> {
+) -> Result<usize, TextDecodeError> {
     let mut units: Vec<u16> = bytes.as_chunks().0.iter().map(|pair| order(*pair)).collect();
     // The second half of a surrogate pair may be in the next piece.
     units.pop_if(|last| (0xD800..0xDC00).contains(last));
@@ -142,13 +142,13 @@ fn append_utf_16(
     let characters = char::decode_utf16(units.iter().copied());
     let valid: String = characters.map_while(|it| it.inspect_err(|_| is_broken = true).ok()).collect();
     position.append(&valid, text)?;
-    if is_broken { Err(NotText::BrokenUtf16 { line: position.line }) } else { Ok(2 * units.len()) }
+    if is_broken { Err(TextDecodeError::BrokenUtf16 { line: position.line }) } else { Ok(2 * units.len()) }
 }
 
 impl TextPosition {
     /// Appends text with `\n` as the end of lines. Drops byte-order marks at the start of any line, because joined files
     /// have several.
-    fn append(&mut self, piece: &str, text: &mut String) -> Result<(), NotText> {
+    fn append(&mut self, piece: &str, text: &mut String) -> Result<(), TextDecodeError> {
         let zero = piece.find('\0');
         let mut piece = &piece[..zero.unwrap_or(piece.len())];
         if !piece.is_empty() && std::mem::replace(&mut self.follows_return, piece.ends_with('\r')) {
@@ -165,7 +165,7 @@ impl TextPosition {
                 text.push_str(line);
             }
         }
-        if zero.is_some() { Err(NotText::ZeroByte { line: self.line }) } else { Ok(()) }
+        if zero.is_some() { Err(TextDecodeError::ZeroByte { line: self.line }) } else { Ok(()) }
     }
 }
 

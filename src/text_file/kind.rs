@@ -14,12 +14,12 @@ pub struct TextFileKind {
     max_len: usize,
     /// Most bytes of a line. Messages quote parts of lines.
     max_line_len: usize,
-    entries: Option<EntryLimit>,
+    entries: Option<TextFileEntryLimit>,
 }
 
 /// A limit for the parts of a text that each take memory.
 #[derive(Clone, Copy, Debug)]
-struct EntryLimit {
+struct TextFileEntryLimit {
     /// The name in messages.
     name: &'static str,
     /// The characters that begin or end an entry.
@@ -78,7 +78,7 @@ impl TextFileKind {
     }
 
     const fn with(self, name: &'static str, signs: &'static str, max: usize) -> TextFileKind {
-        TextFileKind { entries: Some(EntryLimit { name, signs, max }), ..self }
+        TextFileKind { entries: Some(TextFileEntryLimit { name, signs, max }), ..self }
     }
 
     /// Returns the most bytes that are read.
@@ -95,12 +95,12 @@ impl TextFileKind {
         Ok(TextLimitMeter::new(self).add(content)?)
     }
 
-    pub(super) fn check_len(self, len: usize) -> Result<(), Excess> {
+    pub(super) fn check_len(self, len: usize) -> Result<(), TextLimitExceeded> {
         if len > self.max_len { Err(self.excess(None, self.max_len >> 20, "MiB")) } else { Ok(()) }
     }
 
-    fn excess(self, line: Option<usize>, max: usize, unit: &'static str) -> Excess {
-        Excess { line, max, unit, kind: self.name }
+    fn excess(self, line: Option<usize>, max: usize, unit: &'static str) -> TextLimitExceeded {
+        TextLimitExceeded { line, max, unit, kind: self.name }
     }
 }
 
@@ -110,7 +110,7 @@ impl TextFileKind {
     "{} has more than {max} {unit}, the limit for {kind}",
     line.map_or("it".to_owned(), |line| format!("line {line}"))
 )]
-pub(super) struct Excess {
+pub(super) struct TextLimitExceeded {
     /// The line, counted from 1, unless the whole file exceeds the limit.
     pub line: Option<usize>,
     max: usize,
@@ -118,8 +118,8 @@ pub(super) struct Excess {
     kind: &'static str,
 }
 
-impl From<Excess> for io::Error {
-    fn from(excess: Excess) -> io::Error {
+impl From<TextLimitExceeded> for io::Error {
+    fn from(excess: TextLimitExceeded) -> io::Error {
         io::Error::new(io::ErrorKind::FileTooLarge, excess)
     }
 }
@@ -139,8 +139,8 @@ impl TextLimitMeter {
     }
 
     /// Counts the next piece. Returns the limit that the text exceeds with it.
-    pub fn add(&mut self, piece: &str) -> Result<(), Excess> {
-        if let Some(EntryLimit { name, signs, max }) = self.kind.entries {
+    pub fn add(&mut self, piece: &str) -> Result<(), TextLimitExceeded> {
+        if let Some(TextFileEntryLimit { name, signs, max }) = self.kind.entries {
             self.entries += signs.chars().map(|sign| piece.matches(sign).count()).sum::<usize>();
             if self.entries > max {
                 return Err(self.kind.excess(None, max, name));
@@ -157,7 +157,7 @@ impl TextLimitMeter {
         Ok(())
     }
 
-    fn lengthen_line(&mut self, bytes: usize) -> Result<(), Excess> {
+    fn lengthen_line(&mut self, bytes: usize) -> Result<(), TextLimitExceeded> {
         self.line_len += bytes;
         match self.line_len > self.kind.max_line_len {
             true => Err(self.kind.excess(Some(self.line), self.kind.max_line_len >> 20, "MiB")),

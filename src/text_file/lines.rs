@@ -3,7 +3,7 @@
 use std::io::{self, Read};
 
 use super::decoder::TextFileDecoder;
-use super::kind::{Excess, TextFileKind, TextLimitMeter};
+use super::kind::{TextFileKind, TextLimitExceeded, TextLimitMeter};
 
 /// The lines of a text, converted as by [`read`](super::read). Limits apply to each line.
 pub struct TextLines<R> {
@@ -44,7 +44,7 @@ impl<R: Read> TextLines<R> {
             let end = rest.find('\n');
             let part = &rest[..end.unwrap_or(rest.len())];
             let fits = kind.check_len(line.len() + part.len()).and_then(|()| meter.add(part));
-            fits.map_err(|mut excess: Excess| {
+            fits.map_err(|mut excess: TextLimitExceeded| {
                 excess.line = Some(self.number + 1);
                 excess
             })?;

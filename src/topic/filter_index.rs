@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 use smol_str::SmolStr;
 
 use super::level_hash::LevelHasher;
-use super::level_tree::{LevelTree, ROOT};
+use super::level_tree::{ROOT, TopicLevelTree};
 use super::{Level, TopicFilter};
 
 pub(crate) use super::level_tree::NodeId;
@@ -20,7 +20,7 @@ pub(crate) use super::level_tree::NodeId;
 /// search tries each variable level, so its time grows with the number of different ones at the same position.
 pub(crate) struct FilterIndex<V> {
     hasher: LevelHasher,
-    tree: LevelTree<FilterIndexNode<V>>,
+    tree: TopicLevelTree<FilterIndexNode<V>>,
     #[cfg(test)]
     looks: AtomicUsize,
 }
@@ -43,7 +43,7 @@ pub(crate) type Fill<'a> = &'a dyn Fn(&str) -> Option<SmolStr>;
 
 /// A search was given up because it had to look at too many nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct TooWide;
+pub(crate) struct FilterSearchLimitExceeded;
 
 /// A remaining part of a search, with the index of the level that is to match there.
 #[derive(Clone, Copy)]
@@ -58,7 +58,7 @@ impl<V: Default> Default for FilterIndex<V> {
     fn default() -> Self {
         FilterIndex {
             hasher: LevelHasher::default(),
-            tree: LevelTree::default(),
+            tree: TopicLevelTree::default(),
             #[cfg(test)]
             looks: AtomicUsize::new(0),
         }
@@ -180,7 +180,7 @@ impl<V: Default> FilterIndex<V> {
         fill: Fill<'_>,
         looks_max: usize,
         mut accept: impl FnMut(&V) -> Option<R>,
-    ) -> Result<Option<R>, TooWide> {
+    ) -> Result<Option<R>, FilterSearchLimitExceeded> {
         let levels: SmallVec<[Level<'_>; 16]> = levels.collect();
         let mut steps: SmallVec<[FilterSearchStep; 16]> =
             roots.iter().map(|&root| FilterSearchStep::Below(root, 0)).collect();
@@ -189,7 +189,7 @@ impl<V: Default> FilterIndex<V> {
             self.count_look();
             looks += 1;
             if looks > looks_max {
-                return Err(TooWide);
+                return Err(FilterSearchLimitExceeded);
             }
             let (id, depth) = match step {
                 FilterSearchStep::Below(id, depth) => (id, depth),

@@ -15,16 +15,16 @@ pub(crate) type NodeId = u32;
 pub(crate) const ROOT: NodeId = 0;
 
 /// The tree. `N` is the content of a node.
-pub(crate) struct LevelTree<N> {
-    nodes: Vec<LevelNode<N>>,
+pub(crate) struct TopicLevelTree<N> {
+    nodes: Vec<TopicLevelNode<N>>,
     /// Maps a parent and a level to the child. The keys are read from the child itself.
-    edges: HashTable<Edge>,
+    edges: HashTable<TopicTreeEdge>,
     /// Freed nodes, linked by `parent`; [`ROOT`] ends the list.
     free: NodeId,
     free_count: usize,
 }
 
-struct LevelNode<N> {
+struct TopicLevelNode<N> {
     parent: NodeId,
     /// Number of edges to children.
     edges: u32,
@@ -33,19 +33,20 @@ struct LevelNode<N> {
 }
 
 /// The hash is kept so that growing the table touches no node.
-struct Edge {
-    hash: EdgeHash,
+struct TopicTreeEdge {
+    hash: TopicTreeEdgeHash,
     child: NodeId,
 }
 
-impl<N: Default> Default for LevelTree<N> {
+impl<N: Default> Default for TopicLevelTree<N> {
     fn default() -> Self {
-        let root = LevelNode { parent: ROOT, edges: 0, level: SmolStr::default(), content: N::default() };
-        LevelTree { nodes: vec![root], edges: HashTable::new(), free: ROOT, free_count: 0 }
+        let root =
+            TopicLevelNode { parent: ROOT, edges: 0, level: SmolStr::default(), content: N::default() };
+        TopicLevelTree { nodes: vec![root], edges: HashTable::new(), free: ROOT, free_count: 0 }
     }
 }
 
-impl<N: Default> LevelTree<N> {
+impl<N: Default> TopicLevelTree<N> {
     /// Returns the number of nodes without the root.
     #[cfg(test)]
     pub(crate) fn node_count(&self) -> usize {
@@ -80,8 +81,8 @@ impl<N: Default> LevelTree<N> {
         if !self.has_edges(parent) {
             return None;
         }
-        let hash = EdgeHash::of(parent, hash);
-        let is_it = |edge: &Edge| {
+        let hash = TopicTreeEdgeHash::of(parent, hash);
+        let is_it = |edge: &TopicTreeEdge| {
             let node = &self.nodes[edge.child as usize];
             edge.hash == hash && node.parent == parent && node.level == level
         };
@@ -92,14 +93,14 @@ impl<N: Default> LevelTree<N> {
     pub(crate) fn add_child(&mut self, parent: NodeId, level: &str, hash: u64) -> NodeId {
         let child = self.add_unlinked(parent, level);
         self.nodes[parent as usize].edges += 1;
-        let hash = EdgeHash::of(parent, hash);
-        self.edges.insert_unique(hash.spread(), Edge { hash, child }, |edge| edge.hash.spread());
+        let hash = TopicTreeEdgeHash::of(parent, hash);
+        self.edges.insert_unique(hash.spread(), TopicTreeEdge { hash, child }, |edge| edge.hash.spread());
         child
     }
 
     /// Adds a node without an edge. The content of its parent must refer to it. `level` appears in its path.
     pub(crate) fn add_unlinked(&mut self, parent: NodeId, level: &str) -> NodeId {
-        let node = LevelNode { parent, edges: 0, level: level.into(), content: N::default() };
+        let node = TopicLevelNode { parent, edges: 0, level: level.into(), content: N::default() };
         if self.free == ROOT {
             self.nodes.push(node);
             return (self.nodes.len() - 1) as NodeId;
@@ -114,19 +115,19 @@ impl<N: Default> LevelTree<N> {
     /// Removes a node and the edge to it, if there is one. The node must have no children.
     pub(crate) fn remove(&mut self, hasher: &LevelHasher, id: NodeId) {
         let node = &self.nodes[id as usize];
-        let (parent, hash) = (node.parent, EdgeHash::of(node.parent, hasher.level(&node.level)));
+        let (parent, hash) = (node.parent, TopicTreeEdgeHash::of(node.parent, hasher.level(&node.level)));
         if let Ok(edge) = self.edges.find_entry(hash.spread(), |other| other.child == id) {
             edge.remove();
             self.nodes[parent as usize].edges -= 1;
         }
         self.nodes[id as usize] =
-            LevelNode { parent: self.free, edges: 0, level: SmolStr::default(), content: N::default() };
+            TopicLevelNode { parent: self.free, edges: 0, level: SmolStr::default(), content: N::default() };
         self.free = id;
         self.free_count += 1;
     }
 }
 
-impl<N> Index<NodeId> for LevelTree<N> {
+impl<N> Index<NodeId> for TopicLevelTree<N> {
     type Output = N;
 
     fn index(&self, node: NodeId) -> &N {
@@ -134,7 +135,7 @@ impl<N> Index<NodeId> for LevelTree<N> {
     }
 }
 
-impl<N> IndexMut<NodeId> for LevelTree<N> {
+impl<N> IndexMut<NodeId> for TopicLevelTree<N> {
     fn index_mut(&mut self, node: NodeId) -> &mut N {
         &mut self.nodes[node as usize].content
     }
@@ -142,13 +143,13 @@ impl<N> IndexMut<NodeId> for LevelTree<N> {
 
 /// The hash of a parent and a level.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct EdgeHash(u32);
+struct TopicTreeEdgeHash(u32);
 
-impl EdgeHash {
+impl TopicTreeEdgeHash {
     /// The factor of the parent is odd, so that it is never another parent's factor times a power of two.
-    fn of(parent: NodeId, level: u64) -> EdgeHash {
+    fn of(parent: NodeId, level: u64) -> TopicTreeEdgeHash {
         let hash = mix(level, u64::from(parent).wrapping_mul(2).wrapping_add(0xA076_1D64_78BD_642F));
-        EdgeHash((hash >> 32) as u32)
+        TopicTreeEdgeHash((hash >> 32) as u32)
     }
 
     /// Returns the hash with the bits that the table uses: the lowest and the highest ones.

@@ -26,7 +26,7 @@ fn keep_apart(config: &mut Config) {
 
 pub fn apply(script: &mut Script, node: HostId, text: &str) {
     let applying = script.nodes.ask(node, |view| {
-        let draft = rumormq::broker::Revision { text: text.to_owned(), ..Default::default() };
+        let draft = rumormq::broker::ClusterConfigRevision { text: text.to_owned(), ..Default::default() };
         tokio::spawn(view.inspection().expect("a whole node").revise(draft))
     });
     script.awaits("it is in force", 3 * SOON, |_| applying.as_ref().is_some_and(|it| it.is_finished()));

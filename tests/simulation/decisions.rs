@@ -1,7 +1,7 @@
 //! The changes that an operator makes through the API of a running node. None of them excuses anything.
 
 use rumormq::admin::view::{BackupList, BackupPage};
-use rumormq::broker::{Revision, UserEdit};
+use rumormq::broker::{ClusterConfigRevision, UserEdit};
 
 use crate::nodes::Nodes;
 use crate::world::{HostId, Millis};
@@ -128,7 +128,7 @@ pub fn revise(nodes: &mut Nodes, node: HostId, change: impl FnOnce(String) -> St
     let text = change(configuration(nodes, node));
     let applied = nodes.ask(node, |view| {
         let node = view.inspection().filter(|it| it.check_config(&text, &it.site()).is_empty())?;
-        Some(tokio::spawn(node.revise(Revision { text, ..Revision::default() })))
+        Some(tokio::spawn(node.revise(ClusterConfigRevision { text, ..ClusterConfigRevision::default() })))
     });
     applied.flatten().is_some()
 }

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, PropertySet, Publish, QoS};
 use rumormq::config::Config;
-use rumormq::sensitive::Audience;
+use rumormq::sensitive::RedactionAudience;
 use support::random::Random;
 
 use crate::isolation::isolated;
@@ -87,8 +87,10 @@ pub fn lost(script: &mut Script, reason: &str) -> usize {
 pub fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
     let answer = Arc::new(OnceLock::new());
     script.nodes.ask(node, |view| {
-        let (overview, answer) =
-            (view.inspection().expect("a whole node").overview(None, Audience::Admin), answer.clone());
+        let (overview, answer) = (
+            view.inspection().expect("a whole node").overview(None, RedactionAudience::Admin),
+            answer.clone(),
+        );
         drop(tokio::spawn(async move { answer.set(overview.await) }));
     });
     script.awaits("the overview", SOON, |_| answer.get().is_some());

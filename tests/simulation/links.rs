@@ -4,7 +4,7 @@ use rumormq::cluster::link_state::TransportChoice;
 use rumormq::codec::packet::ProtocolVersion;
 use rumormq::config::Config;
 use rumormq::emulation::NetworkProfile;
-use rumormq::sensitive::Audience;
+use rumormq::sensitive::RedactionAudience;
 use support::random::Random;
 
 use crate::isolation::isolated;
@@ -223,7 +223,8 @@ fn a_link_that_loses_long_packets_holds_no_publisher_up_and_is_reported() {
                     script.nodes.world.now() - began
                 );
                 script.nodes.world.run(2_000);
-                summaries.push(script.nodes.inspect(1, |it| it.overview(None, Audience::Admin)).summary);
+                summaries
+                    .push(script.nodes.inspect(1, |it| it.overview(None, RedactionAudience::Admin)).summary);
             }
             println!("{ends}: {summaries:#?}");
             assert!(summaries.iter().any(|it| it.contains("large packets")));

@@ -7,7 +7,7 @@ use rumormq::admin::view::{QueueAction, QueueStateView};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, QoS};
 use rumormq::config::Config;
-use rumormq::sensitive::Audience;
+use rumormq::sensitive::RedactionAudience;
 use support::packets::connect;
 
 use crate::features::Feature;
@@ -127,7 +127,7 @@ impl Stand {
     fn findings(&mut self) -> Vec<String> {
         self.script
             .nodes
-            .inspect(1, |it| it.overview(None, Audience::Admin))
+            .inspect(1, |it| it.overview(None, RedactionAudience::Admin))
             .findings
             .into_iter()
             .map(|it| it.text)

@@ -3,7 +3,7 @@
 use rumormq::admin::view::MemberState;
 use rumormq::codec::packet::QoS;
 use rumormq::config::Config;
-use rumormq::sensitive::Audience;
+use rumormq::sensitive::RedactionAudience;
 
 use crate::isolation::isolated;
 use crate::laws::{gets, publish, stop};
@@ -26,7 +26,7 @@ fn pass(script: &mut Script, time: Millis) {
 }
 
 fn summary(script: &mut Script, node: HostId) -> String {
-    script.nodes.inspect(node, |it| it.overview(None, Audience::Admin)).summary
+    script.nodes.inspect(node, |it| it.overview(None, RedactionAudience::Admin)).summary
 }
 
 /// Starts a cluster whose nodes know each other only from their data directories, as invited nodes do after a restart.
@@ -85,7 +85,8 @@ fn a_missing_member_outlasts_restarts_until_it_is_forgotten() {
         script.nodes.remove(3);
         script.awaits("only the report of its disk is left", 4 * SOON, |script| {
             [1, 2].iter().all(|node| {
-                let findings = script.nodes.inspect(*node, |it| it.overview(None, Audience::Admin)).findings;
+                let findings =
+                    script.nodes.inspect(*node, |it| it.overview(None, RedactionAudience::Admin)).findings;
                 Vec::from_iter(findings.iter().map(|it| it.subject.to_string())) == ["losses"]
             })
         });
@@ -133,7 +134,7 @@ fn status_names_only_the_lost_node_and_is_well_soon_after_its_return() {
         script.separate(&[1, 2], &[3], true);
         for _ in 0..10 {
             script.nodes.world.run(500);
-            let findings = script.nodes.inspect(1, |it| it.overview(None, Audience::Admin)).findings;
+            let findings = script.nodes.inspect(1, |it| it.overview(None, RedactionAudience::Admin)).findings;
             assert!(findings.iter().all(|it| !it.text.contains("link is broken")), "{findings:?}");
         }
         sensor.retain("t", "dropped", QoS::AtMostOnce);

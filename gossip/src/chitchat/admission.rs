@@ -49,7 +49,7 @@ pub(super) struct MemberAdmission {
 }
 
 /// A checked message.
-pub(super) struct Admitted<'a> {
+pub(super) struct AdmittedMessage<'a> {
     /// The bytes that chitchat may see.
     pub message: Cow<'a, [u8]>,
     /// The number of ids that were removed from the message.
@@ -101,7 +101,7 @@ impl MemberAdmission {
         &mut self,
         message: &'a [u8],
         from: Option<SocketAddr>,
-    ) -> Result<Admitted<'a>, Rejection> {
+    ) -> Result<AdmittedMessage<'a>, Rejection> {
         let (head, body) = message.split_at_checked(HEAD_LEN).ok_or(Rejection::Malformed)?;
         match head {
             [.., kind @ (SYN | SYN_ACK)] => {
@@ -111,7 +111,7 @@ impl MemberAdmission {
             }
             [.., ACK] => {
                 self.vet_rest(ACK, body)?;
-                Ok(Admitted { message: Cow::Borrowed(message), refused: 0 })
+                Ok(AdmittedMessage { message: Cow::Borrowed(message), refused: 0 })
             }
             _ => Err(Rejection::Malformed),
         }
@@ -131,7 +131,7 @@ impl MemberAdmission {
         entries: &[DigestEntry<'a>],
         rest: &[u8],
         from: Option<SocketAddr>,
-    ) -> Admitted<'a> {
+    ) -> AdmittedMessage<'a> {
         // A member that is the newest start at the sender's address is the sender.
         let at_sender = entries.iter().filter(|it| Some(it.id.gossip_advertise_addr) == from);
         let sender =
@@ -143,14 +143,14 @@ impl MemberAdmission {
         kept.retain(|entry| self.lets_in(&entry.id));
         let refused = wanted - kept.len();
         if kept.len() == entries.len() {
-            return Admitted { message: Cow::Borrowed(message), refused };
+            return AdmittedMessage { message: Cow::Borrowed(message), refused };
         }
         let mut rewritten = message.get(..HEAD_LEN).unwrap_or_default().to_vec();
         // There are no more ids than arrived, and their number arrived in two bytes.
         rewritten.extend_from_slice(&(kept.len() as u16).to_le_bytes());
         kept.iter().for_each(|entry| rewritten.extend_from_slice(entry.bytes));
         rewritten.extend_from_slice(rest);
-        Admitted { message: Cow::Owned(rewritten), refused }
+        AdmittedMessage { message: Cow::Owned(rewritten), refused }
     }
 
     /// Returns whether chitchat may have this id, and counts it if so.

@@ -11,7 +11,7 @@ use ::chitchat::{ChitchatMessage, Deserializable, Serializable};
 use super::admission::{MAX_MEMBERS, MemberAdmission, is_empty_ack};
 use super::counters::GossipCounters;
 use super::fragment::{Fragmenter, Reassembly};
-use super::message::{EXCHANGE_MARK, MembershipMessage, Notice};
+use super::message::{EXCHANGE_MARK, MembershipMessage, MembershipNotice};
 use crate::IncarnationId;
 use crate::seal::{ClusterKeys, ClusterTag, Opener, Rejection, Sealer};
 
@@ -165,7 +165,7 @@ impl DatagramCodec {
             let Ok((notice, [])) = postcard::take_from_bytes(message) else {
                 return Err(Rejection::Malformed);
             };
-            if matches!(&notice, Notice::Keys(push) if !self.admission.lets_in(&push.id())) {
+            if matches!(&notice, MembershipNotice::Keys(push) if !self.admission.lets_in(&push.id())) {
                 self.complain(from, 1, now);
                 return Ok(None);
             }
@@ -220,12 +220,17 @@ pub(crate) fn fuzz(data: &[u8]) {
 /// Gives notices to a detector with the members 1 to 5. Each has two bytes before it: the time since the last one, and its length.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz_probes(mut data: &[u8]) {
-    use crate::probe::{Detector, MemberConnection, MemberId, StateHashes, WayKind};
+    use crate::probe::{FailureDetector, MemberConnection, MemberConnectionKind, MemberId, StateHashes};
 
     let (mut codec, mut now) = (DatagramCodec::new("fuzz", None, [0; 16], Arc::default()), Instant::now());
-    let mut detector = Detector::new(MemberId::default(), Duration::from_millis(1800), now);
-    for (id, kind) in (1..).zip([None, None, Some(WayKind::Link), Some(WayKind::Detour), Some(WayKind::Path)])
-    {
+    let mut detector = FailureDetector::new(MemberId::default(), Duration::from_millis(1800), now);
+    for (id, kind) in (1..).zip([
+        None,
+        None,
+        Some(MemberConnectionKind::Link),
+        Some(MemberConnectionKind::Detour),
+        Some(MemberConnectionKind::Path),
+    ]) {
         let way = kind.map(|kind| MemberConnection { id, kind, is_relay: false, round_trip: Duration::ZERO });
         detector.handle_member(MemberId::from_number(id), now);
         detector.handle_way(MemberId::from_number(id), way, now);
@@ -240,7 +245,7 @@ pub(crate) fn fuzz_probes(mut data: &[u8]) {
             detector.handle_timeout(now);
         }
         (now, data) = (until, rest);
-        if let Ok(Some(MembershipMessage::Notice(Notice::Probe(packet)))) =
+        if let Ok(Some(MembershipMessage::Notice(MembershipNotice::Probe(packet)))) =
             codec.read(notice, &"fuzz", None, now)
         {
             detector.handle_packet(packet, wait % 2 == 0, &StateHashes::default, now);

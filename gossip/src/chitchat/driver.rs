@@ -12,18 +12,21 @@ use ::chitchat::ChitchatId;
 use tokio::sync::{mpsc, watch};
 
 use super::config::MembershipConfig;
-use super::exchanges::{Exchanges, Partner};
+use super::exchanges::{GossipExchangeQueue, GossipPartner};
 use super::generation::generation;
 use super::heartbeats::Heartbeats;
 use super::links::{ApplicationLinks, LinkNews};
 use super::membership::MembershipShared;
-use super::message::{MembershipMessage, Notice};
-use super::observer::{Observation, Observer};
+use super::message::{MembershipMessage, MembershipNotice};
+use super::observer::{MembershipObserver, Observation};
 use super::pushes::{DueKeyPush, KeyPushes};
 use super::seeds::Seeds;
 use super::session::{self, ChitchatFailed, ChitchatSession};
 use crate::IncarnationId;
-use crate::probe::{DetectorEvent, Health, Hop, MemberConnection, MemberId, StateHashes, Trickle, WayKind};
+use crate::probe::{
+    DetectorEvent, HashMismatchRepairTimer, MemberConnection, MemberConnectionKind, MemberId, MemberLiveness,
+    ProbeFirstHop, StateHashes,
+};
 use crate::seal::MAX_DATAGRAM_LEN;
 
 /// Pause after the socket failed to receive, so that a lasting failure does not cause a busy loop.
@@ -42,10 +45,10 @@ pub(super) struct MembershipDriver {
     links: Arc<dyn ApplicationLinks>,
     members: BTreeMap<MemberId, KnownMember>,
     ways: BTreeMap<MemberId, (IncarnationId, MemberConnection)>,
-    observer: Observer,
+    observer: MembershipObserver,
     observations: mpsc::Sender<Observation>,
     pushes: KeyPushes,
-    exchanges: Exchanges,
+    exchanges: GossipExchangeQueue,
     heartbeats: Heartbeats,
     seeds: Seeds,
     /// The version of this node's keys.
@@ -62,11 +65,11 @@ struct KnownMember {
     incarnation_id: IncarnationId,
     address: SocketAddr,
     /// The comparisons of the two hashes in its summaries.
-    trickles: [Trickle; 2],
+    trickles: [HashMismatchRepairTimer; 2],
 }
 
 /// The channels from the handle.
-pub(super) struct Inputs {
+pub(super) struct MembershipDriverInputs {
     pub messages: mpsc::Receiver<(IncarnationId, Vec<u8>)>,
     pub stopping: watch::Receiver<bool>,
 }
@@ -87,9 +90,9 @@ impl MembershipDriver {
             me: MemberId::of(&config.me),
             members: BTreeMap::new(),
             ways: BTreeMap::new(),
-            observer: Observer::new(config.me.clone(), config.forget_after, now()),
+            observer: MembershipObserver::new(config.me.clone(), config.forget_after, now()),
             pushes: KeyPushes::default(),
-            exchanges: Exchanges::default(),
+            exchanges: GossipExchangeQueue::default(),
             heartbeats: Heartbeats::new(&config, now()),
             version: 0,
             hash: 0,
@@ -104,7 +107,7 @@ impl MembershipDriver {
     }
 
     /// Runs chitchat, and restarts it whenever it fails, until the node stops.
-    pub async fn run(mut self, mut inputs: Inputs) {
+    pub async fn run(mut self, mut inputs: MembershipDriverInputs) {
         let mut former = None;
         for restart in 0.. {
             let MembershipConfig { me, advertise, cluster, .. } = &self.config;
@@ -130,7 +133,7 @@ impl MembershipDriver {
     async fn run_session(
         &mut self,
         session: &mut ChitchatSession,
-        inputs: &mut Inputs,
+        inputs: &mut MembershipDriverInputs,
     ) -> Result<(), ChitchatFailed> {
         let (socket, observations) = (self.config.socket.clone(), self.observations.clone());
         let (mut buffer, mut ends) = (vec![0; MAX_DATAGRAM_LEN + 1], None);
@@ -154,13 +157,13 @@ impl MembershipDriver {
                 },
                 Some((from, bytes)) = inputs.messages.recv() => {
                     let message = self.shared.codec().unpack(&from, &bytes, now());
-                    self.handle_message(session, Partner::Way(MemberId::of(&from)), Some(&from), message).await?;
+                    self.handle_message(session, GossipPartner::Way(MemberId::of(&from)), Some(&from), message).await?;
                 }
                 received = socket.recv_from(&mut buffer) => match received {
                     Ok((len, from)) => {
                         let message = self.shared.codec().decode(from, &buffer[..len], now());
                         message.iter().for_each(|_| self.shared.heard.note(from, now().into()));
-                        self.handle_message(session, Partner::Datagram(from), None, message).await?;
+                        self.handle_message(session, GossipPartner::Datagram(from), None, message).await?;
                     }
                     Err(error) => {
                         tracing::warn!(%error, "the gossip socket failed to receive: check the network interface, and restart the node if this continues");
@@ -211,9 +214,11 @@ impl MembershipDriver {
         let pause = self.shared.detector().conditions().pause();
         for DueKeyPush { to, after, way } in self.pushes.poll_pushes(self.version, COALESCE + pause / 2, now)
         {
-            let keys = session.with(|it| session::own_keys(it, after, way != Some(WayKind::Link))).await?;
+            let keys = session
+                .with(|it| session::own_keys(it, after, way != Some(MemberConnectionKind::Link)))
+                .await?;
             self.partner(to)
-                .inspect(|to| self.send(*to, None, &MembershipMessage::Notice(Notice::Keys(keys))));
+                .inspect(|to| self.send(*to, None, &MembershipMessage::Notice(MembershipNotice::Keys(keys))));
         }
         self.exchanges.poll_partner(pause, now).inspect(|partner| session.gossip((*partner).into()));
         self.seeds.poll_targets(&self.shared.heard, pause, now).into_iter().for_each(|to| session.gossip(to));
@@ -232,7 +237,7 @@ impl MembershipDriver {
     async fn handle_message(
         &mut self,
         session: &ChitchatSession,
-        from: Partner,
+        from: GossipPartner,
         sender: Option<&IncarnationId>,
         message: Option<MembershipMessage>,
     ) -> Result<(), ChitchatFailed> {
@@ -242,44 +247,50 @@ impl MembershipDriver {
                 self.exchanges.handle_begun(from);
                 session.handle_message(from.into(), message);
             }
-            Some(MembershipMessage::Notice(Notice::Probe(packet))) => {
+            Some(MembershipMessage::Notice(MembershipNotice::Probe(packet))) => {
                 packet.living().for_each(|id| self.shared.codec().admission.readmit(id));
                 let summary = || StateHashes { members: self.hash, application: self.links.summary() };
                 self.shared.detector().handle_packet(packet, sender.is_none(), &summary, now());
                 self.follow_detector(Some((from, sender)), now());
             }
-            Some(MembershipMessage::Notice(Notice::Keys(push))) => {
+            Some(MembershipMessage::Notice(MembershipNotice::Keys(push))) => {
                 let (generation, after, wants_receipt) = (push.generation, push.after, push.wants_receipt);
                 let version = session.with(|chitchat| session::merge_keys(chitchat, push)).await?;
                 if wants_receipt || version < after {
                     self.send(
                         from,
                         sender,
-                        &MembershipMessage::Notice(Notice::Receipt { from: self.me, generation, version }),
+                        &MembershipMessage::Notice(MembershipNotice::Receipt {
+                            from: self.me,
+                            generation,
+                            version,
+                        }),
                     );
                 }
                 self.is_stale = true;
             }
-            Some(MembershipMessage::Notice(Notice::Receipt { from, generation, version }))
+            Some(MembershipMessage::Notice(MembershipNotice::Receipt { from, generation, version }))
                 if generation == session.id().generation_id =>
             {
                 self.pushes.handle_receipt(from, version);
             }
-            Some(MembershipMessage::Notice(Notice::Receipt { .. })) => {}
+            Some(MembershipMessage::Notice(MembershipNotice::Receipt { .. })) => {}
         }
         Ok(())
     }
 
     /// Handles the detector's events and sends its packets. `back` is the origin of the packet that it has just handled.
-    fn follow_detector(&mut self, back: Option<(Partner, Option<&IncarnationId>)>, now: Instant) {
+    fn follow_detector(&mut self, back: Option<(GossipPartner, Option<&IncarnationId>)>, now: Instant) {
         let shared = self.shared.clone();
         for event in std::iter::from_fn(|| shared.detector().poll_event()) {
             match event {
                 DetectorEvent::Health(id, former, health) => {
                     self.is_stale = true;
                     match (former, health) {
-                        (Health::Alive | Health::Suspect, Health::Dead) => self.tell(id, LinkNews::Dead),
-                        (Health::Dead, Health::Alive) => self.want_exchange(id),
+                        (MemberLiveness::Alive | MemberLiveness::Suspect, MemberLiveness::Dead) => {
+                            self.tell(id, LinkNews::Dead)
+                        }
+                        (MemberLiveness::Dead, MemberLiveness::Alive) => self.want_exchange(id),
                         _ => {}
                     }
                 }
@@ -291,12 +302,14 @@ impl MembershipDriver {
         }
         for (hop, packet) in std::iter::from_fn(|| shared.detector().poll_transmit()) {
             let to = match hop {
-                Hop::Datagram(id) => self.members.get(&id).map(|it| (Partner::Datagram(it.address), None)),
-                Hop::Way(id) => Some((Partner::Way(id), None)),
-                Hop::Back => back,
+                ProbeFirstHop::Datagram(id) => {
+                    self.members.get(&id).map(|it| (GossipPartner::Datagram(it.address), None))
+                }
+                ProbeFirstHop::Way(id) => Some((GossipPartner::Way(id), None)),
+                ProbeFirstHop::Back => back,
             };
             to.inspect(|(to, receiver)| {
-                self.send(*to, *receiver, &MembershipMessage::Notice(Notice::Probe(packet)))
+                self.send(*to, *receiver, &MembershipMessage::Notice(MembershipNotice::Probe(packet)))
             });
         }
     }
@@ -320,8 +333,11 @@ impl MembershipDriver {
         }
         if application_differs {
             // In a large cluster, most members have no link. Any peer can tell this node what it lacks.
-            let linked =
-                self.ways.iter().filter(|(_, (_, way))| way.kind == WayKind::Link).map(|(it, _)| *it);
+            let linked = self
+                .ways
+                .iter()
+                .filter(|(_, (_, way))| way.kind == MemberConnectionKind::Link)
+                .map(|(it, _)| *it);
             let peer = linked.min_by_key(|it| (*it != id, it.hash_with(application.into())));
             self.tell(peer.unwrap_or(id), LinkNews::Differs);
         }
@@ -336,9 +352,9 @@ impl MembershipDriver {
     }
 
     /// Returns how keys get to a member: on the way if there is one, because that repeats lost packets.
-    fn partner(&self, id: MemberId) -> Option<Partner> {
-        let by_datagram = || Some(Partner::Datagram(self.members.get(&id)?.address));
-        self.ways.contains_key(&id).then_some(Partner::Way(id)).or_else(by_datagram)
+    fn partner(&self, id: MemberId) -> Option<GossipPartner> {
+        let by_datagram = || Some(GossipPartner::Datagram(self.members.get(&id)?.address));
+        self.ways.contains_key(&id).then_some(GossipPartner::Way(id)).or_else(by_datagram)
     }
 
     fn incarnation_id(&self, id: MemberId) -> Option<&IncarnationId> {
@@ -346,17 +362,17 @@ impl MembershipDriver {
     }
 
     /// Never waits and never fails. A datagram that the socket does not accept at once is lost, as on any network.
-    fn send(&self, to: Partner, receiver: Option<&IncarnationId>, message: &MembershipMessage) {
+    fn send(&self, to: GossipPartner, receiver: Option<&IncarnationId>, message: &MembershipMessage) {
         let (mut codec, counters) = (self.shared.codec(), &self.shared.counters);
         match to {
-            Partner::Way(id) => {
+            GossipPartner::Way(id) => {
                 if let Some((incarnation_id, bytes)) =
                     receiver.or(self.incarnation_id(id)).zip(codec.pack(message))
                 {
                     self.links.send(incarnation_id, bytes);
                 }
             }
-            Partner::Datagram(to) => {
+            GossipPartner::Datagram(to) => {
                 codec.encode(message, |datagram| match self.config.socket.try_send_to(datagram, to) {
                     Ok(()) => counters.sent(datagram.len()),
                     Err(error) => {

@@ -15,40 +15,40 @@ const DISCARD: u128 = 0x100 << 112;
 
 /// The other end of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Partner {
+pub(super) enum GossipPartner {
     Datagram(SocketAddr),
     Way(MemberId),
 }
 
 /// chitchat knows only addresses, so a way has one that no machine can have.
-impl From<Partner> for SocketAddr {
-    fn from(partner: Partner) -> SocketAddr {
+impl From<GossipPartner> for SocketAddr {
+    fn from(partner: GossipPartner) -> SocketAddr {
         match partner {
-            Partner::Datagram(address) => address,
-            Partner::Way(id) => (Ipv6Addr::from(DISCARD | u128::from(id.number())), 0).into(),
+            GossipPartner::Datagram(address) => address,
+            GossipPartner::Way(id) => (Ipv6Addr::from(DISCARD | u128::from(id.number())), 0).into(),
         }
     }
 }
 
-impl From<SocketAddr> for Partner {
-    fn from(address: SocketAddr) -> Partner {
+impl From<SocketAddr> for GossipPartner {
+    fn from(address: SocketAddr) -> GossipPartner {
         match address {
             SocketAddr::V6(it) if it.port() == 0 => {
-                Partner::Way(MemberId::from_number(it.ip().to_bits() as u64))
+                GossipPartner::Way(MemberId::from_number(it.ip().to_bits() as u64))
             }
-            _ => Partner::Datagram(address),
+            _ => GossipPartner::Datagram(address),
         }
     }
 }
 
 #[derive(Default)]
-pub(super) struct Exchanges {
-    waiting: VecDeque<Partner>,
+pub(super) struct GossipExchangeQueue {
+    waiting: VecDeque<GossipPartner>,
     last: Option<Instant>,
 }
 
-impl Exchanges {
-    pub fn want(&mut self, with: Partner) {
+impl GossipExchangeQueue {
+    pub fn want(&mut self, with: GossipPartner) {
         if !self.waiting.contains(&with) {
             self.waiting.push_front(with);
             self.waiting.truncate(WAITING_MAX);
@@ -56,7 +56,7 @@ impl Exchanges {
     }
 
     /// Handles an exchange that another node has begun, and that serves both.
-    pub fn handle_begun(&mut self, by: Partner) {
+    pub fn handle_begun(&mut self, by: GossipPartner) {
         self.waiting.retain(|partner| *partner != by);
     }
 
@@ -64,7 +64,7 @@ impl Exchanges {
         (!self.waiting.is_empty()).then(|| self.last.map_or(now, |at| at + REST + 4 * pause))
     }
 
-    pub fn poll_partner(&mut self, pause: Duration, now: Instant) -> Option<Partner> {
+    pub fn poll_partner(&mut self, pause: Duration, now: Instant) -> Option<GossipPartner> {
         self.poll_timeout(pause, now).filter(|at| *at <= now)?;
         self.last = Some(now);
         self.waiting.pop_front()

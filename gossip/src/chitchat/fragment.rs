@@ -49,10 +49,10 @@ pub(super) struct Fragmenter {
 /// Joins the pieces of messages.
 pub(super) struct Reassembly {
     decompressor: Decompressor<'static>,
-    partials: HashMap<(SocketAddr, u32), Partial>,
+    partials: HashMap<(SocketAddr, u32), PartlyReassembledMessage>,
 }
 
-struct Partial {
+struct PartlyReassembledMessage {
     since: Instant,
     pieces: Vec<Option<Vec<u8>>>,
 }
@@ -131,8 +131,10 @@ impl Reassembly {
         if !self.partials.contains_key(&key) {
             self.make_room();
         }
-        let partial =
-            self.partials.entry(key).or_insert_with(|| Partial { since: now, pieces: vec![None; count] });
+        let partial = self
+            .partials
+            .entry(key)
+            .or_insert_with(|| PartlyReassembledMessage { since: now, pieces: vec![None; count] });
         match partial.pieces.get_mut(index) {
             Some(slot @ None) => *slot = Some(bytes.to_vec()),
             _ => return Err(Rejection::Fragment),

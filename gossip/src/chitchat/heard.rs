@@ -24,12 +24,12 @@ pub struct Spell {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Heard {
+pub(super) struct HeardAddresses {
     /// The times of the first and the last datagram of each spell. The lock guards only this map, and is held briefly.
     by_address: Mutex<HashMap<SocketAddr, (Instant, Instant)>>,
 }
 
-impl Heard {
+impl HeardAddresses {
     pub(super) fn note(&self, from: SocketAddr, now: Instant) {
         let mut by_address = self.lock();
         if by_address.len() >= MAX_ADDRESSES && !by_address.contains_key(&from) {
@@ -64,14 +64,14 @@ mod tests {
     }
 
     /// Since when, and until when, after `start`; in milliseconds.
-    fn spell(heard: &Heard, from: SocketAddr, start: Instant) -> Option<(u128, u128)> {
+    fn spell(heard: &HeardAddresses, from: SocketAddr, start: Instant) -> Option<(u128, u128)> {
         let after = |at: std::time::Instant| (at - start.into_std()).as_millis();
         heard.spell(from).map(|spell| (after(spell.since), after(spell.last)))
     }
 
     #[test]
     fn a_gap_in_the_datagrams_begins_a_new_spell() {
-        let (heard, start) = (Heard::default(), Instant::now());
+        let (heard, start) = (HeardAddresses::default(), Instant::now());
         let mut note = |ms| {
             heard.note(address(0), start + Duration::from_millis(ms));
             spell(&heard, address(0), start).unwrap()
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn addresses_that_fall_silent_make_room() {
-        let (heard, start) = (Heard::default(), Instant::now());
+        let (heard, start) = (HeardAddresses::default(), Instant::now());
         (0..=MAX_ADDRESSES).for_each(|number| heard.note(address(number), start));
         assert_eq!(spell(&heard, address(0), start), Some((0, 0)));
         assert_eq!(spell(&heard, address(MAX_ADDRESSES), start), None, "there is no room");

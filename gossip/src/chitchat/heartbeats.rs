@@ -8,7 +8,7 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use super::config::MembershipConfig;
-use crate::probe::{Health, MemberId};
+use crate::probe::{MemberId, MemberLiveness};
 
 /// The members, and the further neighbours, that get an exchange in each round.
 const PARTNERS: (usize, usize) = (3, 2);
@@ -28,7 +28,7 @@ struct HeartbeatRecord {
     /// The generation and the number of the last heartbeat, and its time.
     last: ((u64, u64), Instant),
     mean_interval: Duration,
-    health: Health,
+    health: MemberLiveness,
 }
 
 impl Heartbeats {
@@ -45,21 +45,21 @@ impl Heartbeats {
         let new = HeartbeatRecord {
             last: (beat, now),
             mean_interval: self.initial_interval,
-            health: Health::Unknown,
+            health: MemberLiveness::Unknown,
         };
         let pulse = self.members.entry(id).or_insert(new);
         if beat > pulse.last.0 {
-            if pulse.health == Health::Alive {
+            if pulse.health == MemberLiveness::Alive {
                 pulse.mean_interval =
                     (pulse.mean_interval * 31 + now.saturating_duration_since(pulse.last.1)) / 32;
             }
             // A node that has rebuilt its state tells 0.
-            pulse.health = if pulse.last.0.1 > 0 { Health::Alive } else { Health::Unknown };
+            pulse.health = if pulse.last.0.1 > 0 { MemberLiveness::Alive } else { MemberLiveness::Unknown };
             pulse.last = (beat, now);
         }
     }
 
-    pub fn health(&self, id: MemberId) -> Option<Health> {
+    pub fn health(&self, id: MemberId) -> Option<MemberLiveness> {
         Some(self.members.get(&id)?.health)
     }
 
@@ -69,7 +69,7 @@ impl Heartbeats {
 
     /// Returns the time of the next round, if any member needs one.
     pub fn poll_timeout(&self) -> Option<Instant> {
-        self.members.values().any(|pulse| pulse.health != Health::Dead).then_some(self.next_round)
+        self.members.values().any(|pulse| pulse.health != MemberLiveness::Dead).then_some(self.next_round)
     }
 
     /// Judges the members, and returns the addresses for the exchanges of this round.
@@ -85,7 +85,7 @@ impl Heartbeats {
             if late > PAUSE {
                 pulse.last.1 = (pulse.last.1 + late).min(now);
             } else if now > pulse.last.1 + pulse.mean_interval.max(self.interval).mul_f64(self.phi) {
-                pulse.health = Health::Dead;
+                pulse.health = MemberLiveness::Dead;
             }
         }
         self.rounds += 1;

@@ -10,16 +10,16 @@ use tokio::sync::{Notify, mpsc, watch};
 use super::codec::DatagramCodec;
 use super::config::MembershipConfig;
 use super::counters::GossipCounters;
-use super::driver::{Inputs, MembershipDriver, now};
+use super::driver::{MembershipDriver, MembershipDriverInputs, now};
 use super::fragment::MAX_MESSAGE_LEN;
 use super::generation::MAX_INCARNATION;
-use super::heard::{Heard, Spell};
+use super::heard::{HeardAddresses, Spell};
 use super::links::{ApplicationLinks, NoLinks};
 use super::network::Datagrams;
 use super::observer::Observation;
 use super::seeds::{self, Seeds};
 use crate::IncarnationId;
-use crate::probe::{Conditions, Detector, Health, MemberId};
+use crate::probe::{FailureDetector, MemberId, MemberLiveness, NetworkConditions};
 use crate::seal::{ClusterKeys, Rejection};
 
 /// Most observations that wait for the application. Above it, changes stay in the observer and are merged with later
@@ -38,7 +38,7 @@ const MESSAGES_WAITING: usize = 2048;
 pub struct Membership {
     shared: Arc<MembershipShared>,
     messages: mpsc::Sender<(IncarnationId, Vec<u8>)>,
-    voice: Arc<watch::Sender<Participation>>,
+    voice: Arc<watch::Sender<GossipParticipation>>,
     stop: Arc<watch::Sender<bool>>,
     stopped: watch::Receiver<bool>,
 }
@@ -70,7 +70,7 @@ pub enum PublishError {
 
 /// Whether the node has been told to take part in the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Participation {
+enum GossipParticipation {
     Silent,
     /// It begins to speak when a datagram arrives.
     Listens,
@@ -80,14 +80,14 @@ enum Participation {
 /// The state that the handle and the driver have in common. No lock is held across an await.
 pub(super) struct MembershipShared {
     pub counters: Arc<GossipCounters>,
-    pub heard: Heard,
+    pub heard: HeardAddresses,
     seeds: watch::Sender<Vec<String>>,
     /// See [`Membership::set_neighbours`].
     pub neighbours: watch::Sender<Vec<SocketAddr>>,
     /// All keys. They are kept, because chitchat may have to be restarted.
     keys: Mutex<BTreeMap<String, String>>,
     codec: Mutex<DatagramCodec>,
-    detector: Mutex<Detector>,
+    detector: Mutex<FailureDetector>,
     pub keys_changed: AtomicBool,
     pub ways_changed: AtomicBool,
     /// Wakes the driver.
@@ -121,17 +121,17 @@ impl Membership {
         let (seeds, given) = watch::channel(config.seeds.clone());
         let shared = Arc::new(MembershipShared {
             counters,
-            heard: Heard::default(),
+            heard: HeardAddresses::default(),
             seeds,
             neighbours: Default::default(),
             keys: Mutex::default(),
             codec: Mutex::new(codec),
-            detector: Mutex::new(Detector::new(MemberId::of(&config.me), horizon, now())),
+            detector: Mutex::new(FailureDetector::new(MemberId::of(&config.me), horizon, now())),
             keys_changed: AtomicBool::new(true),
             ways_changed: AtomicBool::new(true),
             wake: Notify::new(),
         });
-        let first = if config.silent { Participation::Silent } else { Participation::Speaks };
+        let first = if config.silent { GossipParticipation::Silent } else { GossipParticipation::Speaks };
         let (voice, present_voice) = watch::channel(first);
         let (stop, stopping) = watch::channel(false);
         let (stopped_sender, stopped) = watch::channel(false);
@@ -144,7 +144,7 @@ impl Membership {
         let driver = MembershipDriver::new(config, shared.clone(), links, seeds, observations);
         tokio::spawn(async move {
             if may_speak(&*socket, present_voice, stopping.clone()).await {
-                driver.run(Inputs { messages: received, stopping }).await;
+                driver.run(MembershipDriverInputs { messages: received, stopping }).await;
             }
             stopped_sender.send_replace(true);
         });
@@ -154,16 +154,16 @@ impl Membership {
 
     /// Begins to send and receive, if the configuration is [silent](MembershipConfig::silent).
     pub fn speak(&self) {
-        self.voice.send_replace(Participation::Speaks);
+        self.voice.send_replace(GossipParticipation::Speaks);
     }
 
     /// Like [`speak`](Membership::speak), but only when a datagram has arrived. So a node that is alone has no periodic
     /// work.
     pub fn listen(&self) {
         self.voice.send_if_modified(|voice| {
-            let is_silent = *voice == Participation::Silent;
+            let is_silent = *voice == GossipParticipation::Silent;
             if is_silent {
-                *voice = Participation::Listens;
+                *voice = GossipParticipation::Listens;
             }
             is_silent
         });
@@ -256,7 +256,7 @@ impl Membership {
     }
 
     /// Returns the verdict of the probes, or `None` if the member gets none. Each change causes an observation.
-    pub fn health(&self, member: &IncarnationId) -> Option<Health> {
+    pub fn health(&self, member: &IncarnationId) -> Option<MemberLiveness> {
         self.shared.detector().health(MemberId::of(member))
     }
 
@@ -266,7 +266,7 @@ impl Membership {
     }
 
     /// Returns the measured state of the network.
-    pub fn conditions(&self) -> Conditions {
+    pub fn conditions(&self) -> NetworkConditions {
         self.shared.detector().conditions()
     }
 }
@@ -281,7 +281,7 @@ impl MembershipShared {
         self.codec.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub fn detector(&self) -> MutexGuard<'_, Detector> {
+    pub fn detector(&self) -> MutexGuard<'_, FailureDetector> {
         self.detector.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -289,14 +289,16 @@ impl MembershipShared {
 /// Waits until the node is to take part. Returns `false` if it stops before.
 async fn may_speak(
     socket: &dyn Datagrams,
-    mut voice: watch::Receiver<Participation>,
+    mut voice: watch::Receiver<GossipParticipation>,
     mut stopping: watch::Receiver<bool>,
 ) -> bool {
     let mut datagram = [0; 1];
     let speaks = async {
-        if *voice.wait_for(|voice| *voice != Participation::Silent).await? == Participation::Listens {
+        if *voice.wait_for(|voice| *voice != GossipParticipation::Silent).await?
+            == GossipParticipation::Listens
+        {
             tokio::select! {
-                asked = voice.wait_for(|voice| *voice == Participation::Speaks) => drop(asked?),
+                asked = voice.wait_for(|voice| *voice == GossipParticipation::Speaks) => drop(asked?),
                 // The sender repeats what it has said.
                 _ = socket.recv_from(&mut datagram) => {}
             }

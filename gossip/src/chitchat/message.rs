@@ -7,22 +7,22 @@ use serde::{Deserialize, Serialize};
 
 use crate::probe::{MemberId, ProbePacket};
 
-/// The first byte of each of chitchat's messages. That of a [`Notice`] is the number of its variant.
+/// The first byte of each of chitchat's messages. That of a [`MembershipNotice`] is the number of its variant.
 pub(super) const EXCHANGE_MARK: u8 = 0x53;
 
 #[derive(Debug)]
 pub(super) enum MembershipMessage {
     /// One of the three steps in which chitchat compares all members' keys.
     Exchange(ChitchatMessage),
-    Notice(Notice),
+    Notice(MembershipNotice),
 }
 
 /// A message of this crate, which postcard encodes.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Notice {
+pub(super) enum MembershipNotice {
     Probe(ProbePacket),
-    Keys(KeyPush),
-    /// Answers [`Notice::Keys`] with the version that the sender has now.
+    Keys(MemberKeysPush),
+    /// Answers [`MembershipNotice::Keys`] with the version that the sender has now.
     Receipt {
         from: MemberId,
         generation: u64,
@@ -32,7 +32,7 @@ pub(super) enum Notice {
 
 /// The keys that the sender has changed.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct KeyPush {
+pub(super) struct MemberKeysPush {
     pub name: String,
     pub generation: u64,
     pub address: SocketAddr,
@@ -43,7 +43,7 @@ pub(super) struct KeyPush {
     pub wants_receipt: bool,
 }
 
-impl KeyPush {
+impl MemberKeysPush {
     pub fn id(&self) -> ChitchatId {
         ChitchatId::new(&*self.name, self.generation, self.address)
     }

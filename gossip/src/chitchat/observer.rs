@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use ::chitchat::NodeState;
 
-use crate::probe::Health;
+use crate::probe::MemberLiveness;
 use crate::{Incarnation, IncarnationId, NodeName};
 
 /// Most keys that are read from one member. Further ones are left out.
@@ -54,7 +54,7 @@ pub enum Liveness {
 pub(super) struct MemberSighting<'a> {
     pub replica: IncarnationId,
     pub generation: u64,
-    pub health: Health,
+    pub health: MemberLiveness,
     pub cluster_addr: SocketAddr,
     pub version: u64,
     pub keys: &'a dyn MemberKeys,
@@ -66,7 +66,7 @@ pub(super) trait MemberKeys {
 }
 
 /// The members that were seen and are not forgotten.
-pub(super) struct Observer {
+pub(super) struct MembershipObserver {
     me: IncarnationId,
     forget_after: Duration,
     members: BTreeMap<IncarnationId, ObservedMember>,
@@ -87,7 +87,7 @@ struct ObservedMember {
     superseded_since: Option<Instant>,
     /// The time at which it was first found dead, after it was last alive.
     dead_since: Option<Instant>,
-    health: Health,
+    health: MemberLiveness,
     conflict: bool,
     /// Whether there are changes that were not reported.
     changed: bool,
@@ -95,9 +95,9 @@ struct ObservedMember {
     emitted: bool,
 }
 
-impl Observer {
-    pub(super) fn new(me: IncarnationId, forget_after: Duration, now: Instant) -> Observer {
-        Observer { me, forget_after, members: BTreeMap::new(), now, due: None }
+impl MembershipObserver {
+    pub(super) fn new(me: IncarnationId, forget_after: Duration, now: Instant) -> MembershipObserver {
+        MembershipObserver { me, forget_after, members: BTreeMap::new(), now, due: None }
     }
 
     /// Reads the present state.
@@ -127,7 +127,7 @@ impl Observer {
         self.due = times.flatten().filter(|at| *at > now).min();
     }
 
-    /// Returns when to call [`Observer::handle_state`] even if the state is the same.
+    /// Returns when to call [`MembershipObserver::handle_state`] even if the state is the same.
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         self.due
     }
@@ -177,14 +177,14 @@ impl Observer {
             stored_since: None,
             superseded_since: None,
             dead_since: Some(now),
-            health: Health::Unknown,
+            health: MemberLiveness::Unknown,
             conflict: false,
             changed: true,
             emitted: false,
         });
         member.stored_since.get_or_insert(now);
         let former = std::mem::replace(&mut member.health, sighting.health);
-        member.changed |= (former == Health::Suspect) != (member.health == Health::Suspect);
+        member.changed |= (former == MemberLiveness::Suspect) != (member.health == MemberLiveness::Suspect);
         // A restarted chitchat may at first hear of an older generation than the known one, which is no news.
         if seen > member.seen {
             let keys = sighting.keys.collect();
@@ -231,7 +231,7 @@ impl Observer {
 
 impl ObservedMember {
     fn may_be_reported(&self, now: Instant) -> bool {
-        let is_judged = self.health != Health::Unknown || self.stored_since.is_none();
+        let is_judged = self.health != MemberLiveness::Unknown || self.stored_since.is_none();
         self.emitted || self.dead_since.is_none() || is_judged && now >= self.first_seen + NEWCOMER_DELAY
     }
 
@@ -288,7 +288,7 @@ mod tests {
 
     /// Drives an observer by a clock of its own.
     struct Script {
-        observer: Observer,
+        observer: MembershipObserver,
         now: Instant,
     }
 
@@ -298,7 +298,7 @@ mod tests {
     impl Script {
         fn new() -> Script {
             let now = Instant::now();
-            Script { observer: Observer::new(incarnation_id("me@h", 5), FORGET_AFTER, now), now }
+            Script { observer: MembershipObserver::new(incarnation_id("me@h", 5), FORGET_AFTER, now), now }
         }
 
         fn after(&mut self, secs: u64, seen: &[Seen]) -> Vec<Observation> {
@@ -309,7 +309,7 @@ mod tests {
                     MemberSighting {
                         replica: incarnation_id(name, *incarnation),
                         generation: incarnation << 20 | restart,
-                        health: if *live { Health::Alive } else { Health::Dead },
+                        health: if *live { MemberLiveness::Alive } else { MemberLiveness::Dead },
                         cluster_addr: ([127, 0, 0, 1], 7883).into(),
                         version: *version,
                         keys,

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use crate::probe::{MemberConnection, MemberId, WayKind};
+use crate::probe::{MemberConnection, MemberConnectionKind, MemberId};
 
 /// The wait for the first receipt, besides the network's pause. It doubles with each repetition.
 const FIRST_WAIT: Duration = Duration::from_millis(100);
@@ -30,12 +30,12 @@ struct KeyPushReceiver {
 pub(super) struct DueKeyPush {
     pub to: MemberId,
     pub after: u64,
-    pub way: Option<WayKind>,
+    pub way: Option<MemberConnectionKind>,
 }
 
 impl KeyPushReceiver {
     fn is_linked(&self) -> bool {
-        self.way.is_some_and(|way| way.kind == WayKind::Link)
+        self.way.is_some_and(|way| way.kind == MemberConnectionKind::Link)
     }
 
     fn due(&self, version: u64, pause: Duration, now: Instant) -> Option<Instant> {
@@ -98,7 +98,12 @@ mod tests {
     use super::*;
 
     fn link(id: u64) -> Option<MemberConnection> {
-        Some(MemberConnection { id, kind: WayKind::Link, is_relay: false, round_trip: Duration::ZERO })
+        Some(MemberConnection {
+            id,
+            kind: MemberConnectionKind::Link,
+            is_relay: false,
+            round_trip: Duration::ZERO,
+        })
     }
 
     fn after(pushes: &mut KeyPushes, version: u64, now: Instant) -> Option<u64> {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::net::lookup_host;
 use tokio::sync::watch;
 
-use super::heard::Heard;
+use super::heard::HeardAddresses;
 
 /// Most addresses that seeds may resolve to.
 const MAX_RESOLVED: usize = 1024;
@@ -80,7 +80,12 @@ impl Seeds {
     }
 
     /// Returns the addresses to contact now, in turn.
-    pub(super) fn poll_targets(&mut self, heard: &Heard, pause: Duration, now: Instant) -> Vec<SocketAddr> {
+    pub(super) fn poll_targets(
+        &mut self,
+        heard: &HeardAddresses,
+        pause: Duration,
+        now: Instant,
+    ) -> Vec<SocketAddr> {
         if self.poll_timeout(pause, now).is_none_or(|at| now < at) {
             return Vec::new();
         }
@@ -154,7 +159,8 @@ mod tests {
         let mut seeds =
             Seeds::new(address(1), interval, watch::channel((1..=seeds).map(address).collect()).1);
         seeds.handle_members(&[address(2)].into(), is_alone, start);
-        let at = |count| seeds.poll_targets(&Heard::default(), Duration::ZERO, start + interval * count);
+        let at =
+            |count| seeds.poll_targets(&HeardAddresses::default(), Duration::ZERO, start + interval * count);
         (0..intervals).flat_map(at).map(|seed| seed.port()).collect()
     }
 

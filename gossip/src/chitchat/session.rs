@@ -16,7 +16,7 @@ use async_trait::async_trait;
 use tokio::sync::{mpsc, watch};
 
 use super::membership::{MAX_ENTRY_LEN, MAX_KEYS};
-use super::message::KeyPush;
+use super::message::MemberKeysPush;
 
 /// The interval of chitchat's own rounds, and the time for which its own detector keeps a member.
 const NEVER: Duration = Duration::from_secs(20 * 365 * 24 * 3600);
@@ -42,7 +42,11 @@ impl ChitchatSession {
         former: Option<ChitchatSession>,
     ) -> Result<ChitchatSession, ChitchatFailed> {
         let ((input, received), (sent, output)) = (mpsc::channel(WAITING_MAX), mpsc::channel(WAITING_MAX));
-        let transport = OneSocket(Mutex::new(Some(Channels { received, sent, has_handled: false })));
+        let transport = SingleSocketTransport(Mutex::new(Some(ChitchatChannelSocket {
+            received,
+            sent,
+            has_handled: false,
+        })));
         let chitchat =
             spawn_chitchat(config(id, cluster), Vec::new(), &transport).await.map_err(|_| ChitchatFailed)?;
         let session = ChitchatSession { chitchat, input, output };
@@ -105,10 +109,10 @@ fn config(id: ChitchatId, cluster: &str) -> ChitchatConfig {
 }
 
 /// Returns this node's keys that have changed after a version.
-pub(super) fn own_keys(chitchat: &mut Chitchat, after: u64, wants_receipt: bool) -> KeyPush {
+pub(super) fn own_keys(chitchat: &mut Chitchat, after: u64, wants_receipt: bool) -> MemberKeysPush {
     let ChitchatId { node_id, generation_id, gossip_advertise_addr } = chitchat.self_chitchat_id().clone();
     let changed = entries(chitchat.self_node_state()).filter(|(_, value)| value.version > after);
-    KeyPush {
+    MemberKeysPush {
         name: node_id.to_string(),
         generation: generation_id,
         address: gossip_advertise_addr,
@@ -119,7 +123,7 @@ pub(super) fn own_keys(chitchat: &mut Chitchat, after: u64, wants_receipt: bool)
 }
 
 /// Merges the keys of another member, if they follow on the known ones. Returns the version that is known afterwards.
-pub(super) fn merge_keys(chitchat: &mut Chitchat, push: KeyPush) -> u64 {
+pub(super) fn merge_keys(chitchat: &mut Chitchat, push: MemberKeysPush) -> u64 {
     let id = push.id();
     let state = chitchat.node_state(&id);
     let (collected, known) = state.map_or((0, 0), NodeState::monotonic_property);
@@ -164,17 +168,17 @@ fn entries(state: &NodeState) -> impl Iterator<Item = (String, VersionedValue)> 
 }
 
 /// chitchat's socket, which leads to the driver.
-struct Channels {
+struct ChitchatChannelSocket {
     received: mpsc::Receiver<Addressed>,
     sent: mpsc::Sender<Option<Addressed>>,
     /// Whether chitchat has got a message, and the driver has not been told.
     has_handled: bool,
 }
 
-struct OneSocket(Mutex<Option<Channels>>);
+struct SingleSocketTransport(Mutex<Option<ChitchatChannelSocket>>);
 
 #[async_trait]
-impl Transport for OneSocket {
+impl Transport for SingleSocketTransport {
     async fn open(&self, _listen_addr: SocketAddr) -> anyhow::Result<Box<dyn Socket>> {
         let socket = self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
         Ok(Box::new(socket.ok_or_else(|| anyhow::anyhow!("the socket is in use"))?))
@@ -182,7 +186,7 @@ impl Transport for OneSocket {
 }
 
 #[async_trait]
-impl Socket for Channels {
+impl Socket for ChitchatChannelSocket {
     async fn send(&mut self, to: SocketAddr, message: ChitchatMessage) -> anyhow::Result<()> {
         // An error means that the session has ended, and this task with it.
         let _ = self.sent.send(Some((to, message))).await;

@@ -12,7 +12,7 @@ use tokio::time::Instant;
 use super::codec::DatagramCodec;
 use super::fragment::MAX_SENT_DATAGRAM_LEN;
 use super::generation::generation;
-use super::message::{KeyPush, MembershipMessage, Notice};
+use super::message::{MemberKeysPush, MembershipMessage, MembershipNotice};
 use super::simulation::Network;
 use super::*;
 use crate::seal::{ClusterKeys, ClusterTag, Cookie, DerivationCost, Opener, Rejection, Sealer};
@@ -477,7 +477,7 @@ async fn a_node_keeps_its_incarnation_when_chitchat_fails() {
 async fn pushed_keys_of_one_version_do_not_make_chitchat_fail() {
     let network = Network::new(0, seed());
     let nodes = cluster(&network, 2).await;
-    let push = KeyPush {
+    let push = MemberKeysPush {
         name: "faulty@host".into(),
         generation: generation(Incarnation(1), 0),
         address: address(77),
@@ -486,7 +486,7 @@ async fn pushed_keys_of_one_version_do_not_make_chitchat_fail() {
         wants_receipt: false,
     };
     DatagramCodec::new("blue", None, [9; 16], Arc::default())
-        .encode(&MembershipMessage::Notice(Notice::Keys(push)), |datagram| {
+        .encode(&MembershipMessage::Notice(MembershipNotice::Keys(push)), |datagram| {
             network.inject(address(77), address(0), datagram.to_vec())
         });
     tokio::time::sleep(Duration::from_secs(20)).await;
@@ -503,7 +503,10 @@ async fn an_idle_cluster_sends_only_probes() {
     let mut codec = DatagramCodec::new("blue", None, [9; 16], Arc::default());
     for datagram in sent {
         let message = codec.decode(address(0), &datagram, Instant::now().into_std());
-        assert!(matches!(message, Some(MembershipMessage::Notice(Notice::Probe(_)))), "{message:?}");
+        assert!(
+            matches!(message, Some(MembershipMessage::Notice(MembershipNotice::Probe(_)))),
+            "{message:?}"
+        );
     }
 }
 

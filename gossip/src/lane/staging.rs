@@ -7,7 +7,7 @@ use crate::delta::{Frontier, Interval};
 
 /// The changes that the pieces so far make to the lane. Readers of the lane see none of them.
 #[derive(Clone, Debug)]
-pub(super) struct Staged {
+pub(super) struct StagedLaneChanges {
     /// The frontier that the pieces reach.
     pub frontier: Frontier,
     /// The elements of all live dots up to this one are in the lane or in `added`.
@@ -20,9 +20,15 @@ pub(super) struct Staged {
     pub added_bytes: usize,
 }
 
-impl Staged {
-    pub fn new(frontier: Frontier, held: u64) -> Staged {
-        Staged { frontier, held, removed: BTreeSet::new(), added: DotMap::default(), added_bytes: 0 }
+impl StagedLaneChanges {
+    pub fn new(frontier: Frontier, held: u64) -> StagedLaneChanges {
+        StagedLaneChanges {
+            frontier,
+            held,
+            removed: BTreeSet::new(),
+            added: DotMap::default(),
+            added_bytes: 0,
+        }
     }
 
     /// Adds a piece, which must fit at the frontier. `lane` has the elements of the lane.

@@ -8,7 +8,7 @@ use crate::element::Element;
 
 /// The difference between the elements of a copy and those that count.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Turns {
+pub(super) struct LaneVisibility {
     /// The staged elements of the first interval, which count already.
     early: DotMap,
     /// The dots up to this one count no longer.
@@ -30,7 +30,7 @@ impl Lane {
 
     /// Ends the lane and returns the elements that count.
     pub(crate) fn into_elements(self) -> impl Iterator<Item = (u64, Element)> {
-        let Turns { early, withdrawn } = self.turns;
+        let LaneVisibility { early, withdrawn } = self.turns;
         early.into_elements().chain(self.elements.into_elements()).filter(move |(dot, _)| *dot > withdrawn)
     }
 

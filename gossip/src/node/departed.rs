@@ -6,7 +6,7 @@ use crate::incarnation_id::{Incarnation, IncarnationId, NodeName};
 
 /// The dropped incarnations: the highest one of each name.
 #[derive(Debug)]
-pub(super) struct Departed {
+pub(super) struct DepartedIncarnations {
     by_name: BTreeMap<NodeName, (Incarnation, DepartureReason)>,
     order: VecDeque<NodeName>,
     max: usize,
@@ -20,9 +20,9 @@ pub(super) enum DepartureReason {
     Forgotten,
 }
 
-impl Departed {
-    pub fn new(max: usize) -> Departed {
-        Departed { by_name: BTreeMap::new(), order: VecDeque::new(), max }
+impl DepartedIncarnations {
+    pub fn new(max: usize) -> DepartedIncarnations {
+        DepartedIncarnations { by_name: BTreeMap::new(), order: VecDeque::new(), max }
     }
 
     pub fn insert(&mut self, incarnation_id: &IncarnationId, reason: DepartureReason) {

@@ -27,7 +27,7 @@ pub enum FarMessage {
 
 /// The open questions of one member in another site.
 #[derive(Debug)]
-pub(super) struct FarMemberQuestions {
+pub(super) struct CrossSiteAckRequests {
     /// By set: the sequence number of its lane that it wants acknowledged, or 0.
     wanted: Vec<u64>,
     /// By set: the sequence number of this node's lane about which it was last asked.
@@ -39,7 +39,7 @@ impl Node {
     pub fn set_far(&mut self, incarnation_id: &IncarnationId) {
         let sets = self.sets.len();
         if let Some(member) = self.members.get_mut(incarnation_id).filter(|member| member.far.is_none()) {
-            member.far = Some(FarMemberQuestions { wanted: vec![0; sets], asked: vec![0; sets] });
+            member.far = Some(CrossSiteAckRequests { wanted: vec![0; sets], asked: vec![0; sets] });
             self.mesh_stale = true;
         }
     }

@@ -1,6 +1,6 @@
 //! The known incarnations: their states, and when each is dropped.
 //!
-//! An incarnation has a [`MemberRecord`] exactly as long as its lanes may be merged. [`Departed`](super::departed::Departed)
+//! An incarnation has a [`MemberRecord`] exactly as long as its lanes may be merged. [`Departed`](super::departed::DepartedIncarnations)
 //! has the incarnations that must not come back through a node that still has them.
 
 use std::time::{Duration, Instant};
@@ -10,14 +10,14 @@ use super::departed::DepartureReason;
 use super::pending_acks::PendingAcks;
 use super::registers::tell;
 use super::slot::MemberSlot;
-use super::turns::WithdrawalReason;
+use super::turns::IncarnationDropReason;
 use crate::delta::SetId;
 use crate::event::{Event, RestartReason};
 use crate::head::Head;
 use crate::incarnation_id::{Incarnation, IncarnationId, NodeName};
 use crate::lane::Change;
 use crate::membership::{MemberState, Observation, Status};
-use crate::registers::Registers;
+use crate::registers::StampedSetIndex;
 use crate::set::ReplicatedSet;
 
 /// The round trips within which the membership has judged a new member.
@@ -40,7 +40,7 @@ pub(super) struct MemberRecord {
     /// The time at which the last link to it ended.
     pub unlinked_at: Option<Instant>,
     /// Its lanes, by set.
-    lanes: Vec<LaneNews>,
+    lanes: Vec<UnappliedLaneNews>,
     /// The sequence number that it has applied of this node's lane, by set.
     acked: Vec<u64>,
     /// Its acknowledgements that do not count yet, because something that it wrote before them has not arrived.
@@ -58,12 +58,12 @@ pub(super) struct MemberRecord {
     /// Whether it is held for a later start, and other nodes take over its entries already.
     is_orphaned: bool,
     /// Set if it is in another site.
-    pub far: Option<super::far::FarMemberQuestions>,
+    pub far: Option<super::far::CrossSiteAckRequests>,
 }
 
 /// News of a lane beyond the applied state.
 #[derive(Clone, Copy, Debug, Default)]
-struct LaneNews {
+struct UnappliedLaneNews {
     /// The newest sequence number that was mentioned.
     seq: u64,
     /// The newest head that the owner itself announced.
@@ -84,7 +84,7 @@ impl MemberRecord {
             down_since: Some(now),
             rtt: None,
             unlinked_at: None,
-            lanes: vec![LaneNews::default(); sets],
+            lanes: vec![UnappliedLaneNews::default(); sets],
             acked: vec![0; sets],
             pending_acks: PendingAcks::default(),
             lagging: vec![None; sets],
@@ -402,23 +402,23 @@ impl Node {
         if self.departed.has_left(incarnation_id) && !self.members.contains_key(incarnation_id) {
             return;
         }
-        self.drop_in_turns(incarnation_id, WithdrawalReason::Left, now);
+        self.drop_in_turns(incarnation_id, IncarnationDropReason::Left, now);
     }
 
     /// Drops an incarnation at once, and remembers why.
     pub(super) fn end_member(
         &mut self,
         incarnation_id: &IncarnationId,
-        ending: WithdrawalReason,
+        ending: IncarnationDropReason,
         now: Instant,
     ) {
         match ending {
-            WithdrawalReason::Superseded => self.counters.superseded += 1,
-            WithdrawalReason::Forgotten => {
+            IncarnationDropReason::Superseded => self.counters.superseded += 1,
+            IncarnationDropReason::Forgotten => {
                 self.counters.forgotten += 1;
                 self.departed.insert(incarnation_id, DepartureReason::Forgotten);
             }
-            WithdrawalReason::Left => return self.drop_left(incarnation_id, now),
+            IncarnationDropReason::Left => return self.drop_left(incarnation_id, now),
         }
         self.drop_member(incarnation_id, None, now);
     }
@@ -562,7 +562,7 @@ impl Node {
             let known = self.members.get(&older);
             let empty = known.is_none_or(|member| self.awaited_sets().all(|set| member.known_seq(set) == 0));
             if complete && !is_held || empty {
-                self.drop_in_turns(&older, WithdrawalReason::Superseded, now);
+                self.drop_in_turns(&older, IncarnationDropReason::Superseded, now);
             } else if complete
                 && self
                     .members
@@ -594,7 +594,7 @@ impl Node {
     /// Returns whether this node has entries that it cannot give an incarnation which has just started: orphans, and
     /// those of its node's earlier incarnations.
     pub fn withholds_from(&self, incarnation_id: &IncarnationId) -> bool {
-        let adopts = |(set, registers): (&ReplicatedSet, &Option<Registers>)| {
+        let adopts = |(set, registers): (&ReplicatedSet, &Option<StampedSetIndex>)| {
             let Some(registers) = registers.as_ref().filter(|it| it.adopts()) else { return false };
             let mut earlier = self
                 .incarnations(&incarnation_id.name)
@@ -630,7 +630,7 @@ impl Node {
     /// Drops an incarnation that has been down or unreachable for too long. If it returns, it must begin a new lane.
     pub fn forget(&mut self, incarnation_id: &IncarnationId, now: Instant) {
         if self.members.contains_key(incarnation_id) {
-            self.drop_in_turns(incarnation_id, WithdrawalReason::Forgotten, now);
+            self.drop_in_turns(incarnation_id, IncarnationDropReason::Forgotten, now);
         }
     }
 

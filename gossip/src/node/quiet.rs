@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::beat::beat_between;
-use super::slot::{MemberSlot, Versions};
+use super::slot::{MemberSlot, PeerAppliedSequences};
 use super::{Node, PendingMessage};
 use crate::delta::SetId;
 use crate::incarnation_id::IncarnationId;
@@ -29,7 +29,7 @@ const ANSWER_ROUNDS: u64 = 6;
 
 /// The state that the peer of a quiet link has been told.
 pub(super) struct LastSentState {
-    pub lanes: Versions,
+    pub lanes: PeerAppliedSequences,
     pub links: Arc<BTreeMap<IncarnationId, bool>>,
     is_spare: bool,
     /// Whether the peer has stopped answering. A new link that has no answer yet is not silent.
@@ -50,7 +50,7 @@ impl Node {
     /// Observations need no heads if all links of the cluster are quiet, or if the application has [paths](Node::handle_paths).
     pub fn handle_quiet_link_up(&mut self, peer: IncarnationId, hello: Hello, now: Instant) -> bool {
         let told = LastSentState {
-            lanes: Versions::new(self.sets.len(), &self.slots),
+            lanes: PeerAppliedSequences::new(self.sets.len(), &self.slots),
             links: Arc::default(),
             is_spare: false,
             is_silent: false,

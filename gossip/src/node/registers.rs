@@ -11,7 +11,7 @@ use crate::element::Element;
 use crate::entry::Entry;
 use crate::event::Event;
 use crate::incarnation_id::{IncarnationId, NodeName};
-use crate::registers::{Registers, TombstoneExpiry, Winner};
+use crate::registers::{StampedSetIndex, TombstoneExpiry, Winner};
 use crate::set::ReplicatedSet;
 use crate::stamp::Stamp;
 
@@ -301,12 +301,12 @@ impl Node {
         self.clock.ahead_ms(wall_ms)
     }
 
-    fn stamped(&self, set: SetId) -> (&ReplicatedSet, &Registers) {
+    fn stamped(&self, set: SetId) -> (&ReplicatedSet, &StampedSetIndex) {
         let index = usize::from(set.0);
         (&self.sets[index], self.registers[index].as_ref().expect("the set is stamped"))
     }
 
-    fn stamped_mut(&mut self, set: SetId) -> (&mut ReplicatedSet, &mut Registers) {
+    fn stamped_mut(&mut self, set: SetId) -> (&mut ReplicatedSet, &mut StampedSetIndex) {
         let index = usize::from(set.0);
         (&mut self.sets[index], self.registers[index].as_mut().expect("the set is stamped"))
     }
@@ -317,7 +317,7 @@ impl Node {
     pub(super) fn upkeep(&mut self, now: Instant) {
         for set in self.set_ids() {
             let index = usize::from(set.0);
-            let due = self.registers[index].as_ref().and_then(Registers::next_upkeep);
+            let due = self.registers[index].as_ref().and_then(StampedSetIndex::next_upkeep);
             let too_many = self.registers[index]
                 .as_ref()
                 .is_some_and(|own| own.tombstones() > self.config.max_tombstones);
@@ -381,7 +381,7 @@ impl Node {
     }
 
     pub(super) fn next_upkeep(&self) -> Option<Instant> {
-        self.registers.iter().flatten().filter_map(Registers::next_upkeep).min()
+        self.registers.iter().flatten().filter_map(StampedSetIndex::next_upkeep).min()
     }
 }
 

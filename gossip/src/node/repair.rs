@@ -12,7 +12,7 @@ use crate::message::{Message, Pull};
 
 /// The repair of a lane that is behind or in doubt.
 #[derive(Clone, Debug)]
-pub(super) struct Repair {
+pub(super) struct LaneRepair {
     /// The time of the next request.
     pub due: Instant,
     asked: Option<IncarnationId>,
@@ -27,7 +27,7 @@ enum PullAnswerKind {
     Snapshot,
 }
 
-impl Repair {
+impl LaneRepair {
     pub fn forget_asked(&mut self, peer: &IncarnationId, now: Instant) {
         if self.asked.as_ref() == Some(peer) {
             self.asked = None;
@@ -102,7 +102,7 @@ impl Node {
     /// Schedules a request for a lane at `due`, in case it is still behind then.
     pub(super) fn want(&mut self, set: SetId, incarnation_id: &IncarnationId, due: Instant) {
         let key = (set, incarnation_id.clone());
-        let new = Repair { due, asked: None, attempts: 0, answered: None };
+        let new = LaneRepair { due, asked: None, attempts: 0, answered: None };
         let repair = self.repairs.entry(key).or_insert(new);
         if repair.asked.is_none() && repair.due > due {
             repair.due = due;

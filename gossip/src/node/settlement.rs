@@ -18,7 +18,7 @@ const SLOW_MAX: Duration = Duration::from_secs(10);
 
 /// Local changes of one set that are being followed.
 #[derive(Debug, Default)]
-pub(super) struct SetSettlement {
+pub(super) struct SetChangeAckTracker {
     awaited: VecDeque<AwaitedChange>,
     checked: Option<Instant>,
     /// A member that had not acknowledged the first awaited change at the last check.
@@ -33,7 +33,7 @@ struct AwaitedChange {
     since: Instant,
 }
 
-impl SetSettlement {
+impl SetChangeAckTracker {
     /// Time between two checks for missed deadlines.
     const CHECK_EVERY: Duration = Duration::from_millis(50);
     /// Most changes that are measured at a time, and the least time between two of them.
@@ -64,7 +64,7 @@ impl SetSettlement {
 
     pub fn next_check(&self) -> Option<Instant> {
         let front = self.awaited.front()?;
-        Some(self.checked.map_or(front.since, |at| at.max(front.since)) + SetSettlement::CHECK_EVERY)
+        Some(self.checked.map_or(front.since, |at| at.max(front.since)) + SetChangeAckTracker::CHECK_EVERY)
     }
 
     fn is_check_due(&self, now: Instant) -> bool {
@@ -72,9 +72,10 @@ impl SetSettlement {
     }
 
     pub fn sample(&mut self, seq: u64, now: Instant) {
-        let due =
-            |(_, last): &(u64, Instant)| now.saturating_duration_since(*last) >= SetSettlement::SAMPLE_EVERY;
-        if self.samples.len() < SetSettlement::MAX_SAMPLES && self.samples.back().is_none_or(due) {
+        let due = |(_, last): &(u64, Instant)| {
+            now.saturating_duration_since(*last) >= SetChangeAckTracker::SAMPLE_EVERY
+        };
+        if self.samples.len() < SetChangeAckTracker::MAX_SAMPLES && self.samples.back().is_none_or(due) {
             self.samples.push_back((seq, now));
         }
     }

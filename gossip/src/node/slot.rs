@@ -35,16 +35,16 @@ impl MemberSlots {
 
 /// The sequence numbers that a peer has applied of each incarnation's lane, for each set.
 #[derive(Debug)]
-pub(super) struct Versions {
+pub(super) struct PeerAppliedSequences {
     sets: usize,
     seqs: Vec<u64>,
 }
 
-impl Versions {
+impl PeerAppliedSequences {
     /// Creates a table with room for all current slots. Every link has one of these, and growing slot by slot would
     /// cost more than using it.
-    pub fn new(sets: usize, slots: &MemberSlots) -> Versions {
-        Versions { sets, seqs: Vec::with_capacity((slots.allocated as usize + 1) * sets) }
+    pub fn new(sets: usize, slots: &MemberSlots) -> PeerAppliedSequences {
+        PeerAppliedSequences { sets, seqs: Vec::with_capacity((slots.allocated as usize + 1) * sets) }
     }
 
     pub fn sets(&self) -> impl Iterator<Item = SetId> + use<> {
@@ -84,7 +84,7 @@ mod tests {
     fn a_reused_slot_begins_at_zero() {
         let mut slots = MemberSlots::default();
         let (a, b) = (slots.take(), slots.take());
-        let mut versions = Versions::new(2, &slots);
+        let mut versions = PeerAppliedSequences::new(2, &slots);
         assert!(a != b && a != MemberSlot::OWN && b != MemberSlot::OWN);
         for (slot, seq) in [(a, 1), (b, 2), (MemberSlot::OWN, 3)] {
             versions.raise(SetId(1), slot, seq);

@@ -15,11 +15,11 @@ const PAUSE: Duration = Duration::from_millis(10);
 const ELEMENT_BYTES: usize = 256;
 
 /// The incarnations whose elements are being withdrawn, each with the time of its next turn.
-pub(super) type Withdrawals = BTreeMap<IncarnationId, (Instant, WithdrawalReason)>;
+pub(super) type Withdrawals = BTreeMap<IncarnationId, (Instant, IncarnationDropReason)>;
 
 /// The reason why an incarnation is dropped. Of two reasons, the greater one counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum WithdrawalReason {
+pub(super) enum IncarnationDropReason {
     Superseded,
     Forgotten,
     Left,
@@ -75,12 +75,13 @@ impl Node {
     pub(super) fn drop_in_turns(
         &mut self,
         incarnation_id: &IncarnationId,
-        ending: WithdrawalReason,
+        ending: IncarnationDropReason,
         now: Instant,
     ) {
         let begun = self.withdrawals.as_ref().and_then(|it| it.get(incarnation_id));
         let (due, ending) = begun.map_or((now, ending), |(due, earlier)| (*due, ending.max(*earlier)));
-        let has_more = (ending == WithdrawalReason::Superseded || self.is_alone_unreachable(incarnation_id))
+        let has_more = (ending == IncarnationDropReason::Superseded
+            || self.is_alone_unreachable(incarnation_id))
             && (now < due || self.withdraw_some(incarnation_id, now));
         match self.withdrawals.as_mut().filter(|_| has_more) {
             Some(all) => {

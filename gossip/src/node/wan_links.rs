@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Node;
-use super::slot::Versions;
+use super::slot::PeerAppliedSequences;
 use crate::delta::{Delta, Frontier, SetId};
 use crate::head::Head;
 use crate::incarnation_id::IncarnationId;
@@ -38,7 +38,7 @@ pub struct LineSets {
 /// The state of one WAN link.
 pub(super) struct WanLinkSync {
     /// The versions of the lanes at the other end, once all that was sent has arrived.
-    pub has: Versions,
+    pub has: PeerAppliedSequences,
     /// Whether this end has sent its first digest, and whether that of the other end has arrived.
     has_greeted: bool,
     is_greeted: bool,
@@ -82,7 +82,7 @@ impl Node {
     pub fn handle_line_up(&mut self, peer: IncarnationId, now: Instant) -> bool {
         self.handle_line_down(&peer, now);
         let wan_link = WanLinkSync {
-            has: Versions::new(self.sets.len(), &self.slots),
+            has: PeerAppliedSequences::new(self.sets.len(), &self.slots),
             has_greeted: false,
             is_greeted: false,
             asked: BTreeMap::new(),

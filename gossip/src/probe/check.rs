@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use super::detector::{Detector, DetectorEvent, Hop};
-use super::member::{Health, MISSES_MAX, ProbedMember, WayKind};
-use super::packet::{Body, MemberId};
+use super::detector::{DetectorEvent, FailureDetector, ProbeFirstHop};
+use super::member::{MISSES_MAX, MemberConnectionKind, MemberLiveness, ProbedMember};
+use super::packet::{MemberId, ProbePacketBody};
 
 /// The probes within the patience. At 30 % loss, all of them fail once in ten million checks.
 const PROBES: u32 = 24;
@@ -27,7 +27,7 @@ pub(super) struct LivenessCheck {
     pub opened: Instant,
     /// The time from which the patience counts. It is earlier if another node has begun, and later after a pause.
     pub since: Instant,
-    pub stage: CheckStage,
+    pub stage: LivenessCheckStage,
     probes: u32,
     probed: Instant,
     /// The way on which a probe has gone.
@@ -40,7 +40,7 @@ pub(super) struct LivenessCheck {
 
 /// The last step that a check has taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum CheckStage {
+pub(super) enum LivenessCheckStage {
     Probing,
     Suspicion,
     RollCall,
@@ -49,15 +49,15 @@ pub(super) enum CheckStage {
     Overdue,
 }
 
-impl CheckStage {
+impl LivenessCheckStage {
     /// Returns the next stage, with the twelfths of the patience and the number of probes that come before it.
-    fn next(self) -> Option<(CheckStage, u32, u32)> {
+    fn next(self) -> Option<(LivenessCheckStage, u32, u32)> {
         match self {
-            CheckStage::Probing => Some((CheckStage::Suspicion, 4, 4)),
-            CheckStage::Suspicion => Some((CheckStage::RollCall, 6, 4)),
-            CheckStage::RollCall => Some((CheckStage::Suspect, 9, 6)),
-            CheckStage::Suspect => Some((CheckStage::Overdue, 12, 10)),
-            CheckStage::Overdue => None,
+            LivenessCheckStage::Probing => Some((LivenessCheckStage::Suspicion, 4, 4)),
+            LivenessCheckStage::Suspicion => Some((LivenessCheckStage::RollCall, 6, 4)),
+            LivenessCheckStage::RollCall => Some((LivenessCheckStage::Suspect, 9, 6)),
+            LivenessCheckStage::Suspect => Some((LivenessCheckStage::Overdue, 12, 10)),
+            LivenessCheckStage::Overdue => None,
         }
     }
 }
@@ -68,7 +68,7 @@ impl ProbedMember {
         self.check.get_or_insert(LivenessCheck {
             opened: now,
             since: now,
-            stage: CheckStage::Probing,
+            stage: LivenessCheckStage::Probing,
             probes: 0,
             probed: now,
             probed_way: None,
@@ -78,7 +78,7 @@ impl ProbedMember {
     }
 }
 
-impl Detector {
+impl FailureDetector {
     /// Returns how long an answer of a member may take.
     fn round_trip(&self, member: &ProbedMember) -> Duration {
         // Only a member that is probed regularly has recent answers of its own.
@@ -113,13 +113,24 @@ impl Detector {
         }
     }
 
-    fn stage_due(&self, member: &ProbedMember, check: &LivenessCheck) -> Option<(CheckStage, Instant)> {
+    fn stage_due(
+        &self,
+        member: &ProbedMember,
+        check: &LivenessCheck,
+    ) -> Option<(LivenessCheckStage, Instant)> {
         let (stage, twelfths, _) = check.stage.next().filter(|(.., probes)| check.probes >= *probes)?;
-        if stage == CheckStage::Overdue && check.probes < PROBES && self.conditions().loss > HEAVY_LOSS {
+        if stage == LivenessCheckStage::Overdue
+            && check.probes < PROBES
+            && self.conditions().loss > HEAVY_LOSS
+        {
             return None;
         }
         // A path ends when the member's neighbours lose it, and they can judge that better.
-        let times = if stage >= CheckStage::RollCall && member.has_way(WayKind::Path) { 4 } else { 1 };
+        let times = if stage >= LivenessCheckStage::RollCall && member.has_way(MemberConnectionKind::Path) {
+            4
+        } else {
+            1
+        };
         Some((stage, check.since + self.patience(member) * times * twelfths / 12))
     }
 
@@ -157,20 +168,22 @@ impl Detector {
         let (stage, _) = self.stage_due(member, &check).filter(|(_, at)| *at <= now)?;
         self.members.get_mut(&id)?.check.as_mut()?.stage = stage;
         match stage {
-            CheckStage::Suspicion if is_live || check.witness.is_some() => self.accuse(id, now),
-            CheckStage::RollCall if is_live => {
+            LivenessCheckStage::Suspicion if is_live || check.witness.is_some() => self.accuse(id, now),
+            LivenessCheckStage::RollCall if is_live => {
                 self.accuse(id, now);
                 let is_due = |it: &&mut ProbedMember| {
-                    it.health.is_live() && !it.has_way(WayKind::Path) && it.heard < Some(check.opened)
+                    it.health.is_live()
+                        && !it.has_way(MemberConnectionKind::Path)
+                        && it.heard < Some(check.opened)
                 };
                 self.members.values_mut().filter(is_due).for_each(|it| _ = it.begin_check(now));
             }
-            CheckStage::Suspect if is_live => {
+            LivenessCheckStage::Suspect if is_live => {
                 // A node that first hears of it with the verdict needs most of the patience again.
                 if !self.conditions().is_strained() {
                     self.accuse(id, now);
                 }
-                self.set_health(id, Health::Suspect, now);
+                self.set_health(id, MemberLiveness::Suspect, now);
             }
             _ => {}
         }
@@ -180,14 +193,15 @@ impl Detector {
     /// Ends the checks whose time is over. A node that is cut off loses all members at once, so that it never believes to be with
     /// the majority while it takes one of them for dead.
     pub(super) fn give_verdicts(&mut self, now: Instant) {
-        let judged = self.members.values().filter(|it| it.health.is_live() && !it.has_way(WayKind::Path));
+        let judged =
+            self.members.values().filter(|it| it.health.is_live() && !it.has_way(MemberConnectionKind::Path));
         let open = judged
             .filter_map(|it| it.check)
-            .filter(|it| it.stage < CheckStage::Overdue)
+            .filter(|it| it.stage < LivenessCheckStage::Overdue)
             .map(|it| it.opened)
             .min();
         let end = |it: &ProbedMember| {
-            Some(it.check.filter(|it| it.stage == CheckStage::Overdue)?.since + self.patience(it))
+            Some(it.check.filter(|it| it.stage == LivenessCheckStage::Overdue)?.since + self.patience(it))
         };
         let Some(last) = self.members.values().filter_map(end).max() else { return };
         // Each verdict waits for the same checks as the last one, but a series of deaths does not delay it for ever.
@@ -201,7 +215,7 @@ impl Detector {
             if was_live {
                 self.accuse(id, now);
             }
-            self.set_health(id, Health::Dead, now);
+            self.set_health(id, MemberLiveness::Dead, now);
         }
     }
 
@@ -211,20 +225,20 @@ impl Detector {
         let member = self.members.get_mut(&id)?;
         let mut check = member.check?;
         (check.probes, check.probed) = (check.probes + 1, now);
-        let is_dead = member.health == Health::Dead;
-        let body = Body::Probe {
+        let is_dead = member.health == MemberLiveness::Dead;
+        let body = ProbePacketBody::Probe {
             next_within: if check.is_regular {
                 next_within.as_millis().try_into().unwrap_or(u32::MAX)
             } else {
                 0
             },
-            suspected: (is_dead || member.health.is_live() && check.stage > CheckStage::Probing)
+            suspected: (is_dead || member.health.is_live() && check.stage > LivenessCheckStage::Probing)
                 .then_some(member.epoch),
         };
         // A link repeats the probe by itself.
         let way = member.way.filter(|way| {
-            let is_due =
-                check.probed_way != Some(way.id) || way.kind != WayKind::Link && check.probes % 4 == 0;
+            let is_due = check.probed_way != Some(way.id)
+                || way.kind != MemberConnectionKind::Link && check.probes % 4 == 0;
             is_due && (member.misses >= MISSES_MAX || !member.health.is_live())
         });
         check.probed_way = way.map(|way| way.id).or(check.probed_way);
@@ -235,10 +249,10 @@ impl Detector {
             is_dead && check.witness.is_none() && member.way.is_none() && check.probes >= PROBES_OF_DEAD;
         member.check = (!is_last).then_some(check);
         // Once the suspicion has spread, the other nodes try by themselves.
-        let asks_others =
-            check.probes > MISSES_MAX && (check.stage == CheckStage::Probing || check.probes % 4 == 0);
+        let asks_others = check.probes > MISSES_MAX
+            && (check.stage == LivenessCheckStage::Probing || check.probes % 4 == 0);
         if way.is_some() {
-            self.send(Hop::Way(id), id, None, body.clone(), now);
+            self.send(ProbeFirstHop::Way(id), id, None, body.clone(), now);
         }
         if asks_others
             && !self.conditions().is_strained()
@@ -253,7 +267,7 @@ impl Detector {
     }
 
     /// Sends a probe in a datagram, and counts it as missed until an answer comes.
-    pub(super) fn probe_directly(&mut self, id: MemberId, body: Body, now: Instant) {
+    pub(super) fn probe_directly(&mut self, id: MemberId, body: ProbePacketBody, now: Instant) {
         let stamp = self.stamp(now);
         let Some(member) = self.members.get_mut(&id) else { return };
         if member.misses == MISSES_MAX {
@@ -261,6 +275,6 @@ impl Detector {
             self.events.push_back(DetectorEvent::Doubt(id));
         }
         (member.misses, member.last_datagram) = (member.misses.saturating_add(1), stamp);
-        self.send(Hop::Datagram(id), id, None, body, now);
+        self.send(ProbeFirstHop::Datagram(id), id, None, body, now);
     }
 }

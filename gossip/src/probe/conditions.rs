@@ -27,7 +27,7 @@ pub(super) const ROUND_TRIP_MAX: Duration = Duration::from_secs(4);
 
 /// The measured state of the network around a node. All values are zero before the first answer.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Conditions {
+pub struct NetworkConditions {
     /// The round trip at present, with the time in queues.
     pub delay: Duration,
     /// The part of `delay` that is spent in queues.
@@ -36,11 +36,11 @@ pub struct Conditions {
     pub measured: Duration,
     /// The share of datagrams that are lost in one direction, from 0 to 1.
     pub loss: f64,
-    /// Whether the network has been [strained](Conditions::is_strained) and has not been without a queue for long since.
+    /// Whether the network has been [strained](NetworkConditions::is_strained) and has not been without a queue for long since.
     pub is_thin: bool,
 }
 
-impl Conditions {
+impl NetworkConditions {
     /// Returns the round trip without queues.
     pub fn shortest(&self) -> Duration {
         self.delay.saturating_sub(self.queueing)
@@ -102,9 +102,9 @@ impl ProbeRoundTrips {
     }
 }
 
-/// Turns answers into [`Conditions`].
+/// Turns answers into [`NetworkConditions`].
 #[derive(Debug, Default)]
-pub struct ConditionsMeter {
+pub struct NetworkConditionsMeter {
     all: ProbeRoundTrips,
     /// The last round trips, each with its time in queues.
     recent: VecDeque<(Duration, Duration)>,
@@ -118,10 +118,10 @@ pub struct ConditionsMeter {
     /// How often the network has become thin.
     relapses: u32,
     /// The result of the answers so far.
-    pub conditions: Conditions,
+    pub conditions: NetworkConditions,
 }
 
-impl ConditionsMeter {
+impl NetworkConditionsMeter {
     /// Handles a round trip. `shortest` is the shortest one to the same member.
     pub fn handle_answer(&mut self, took: Duration, shortest: Option<Duration>, now: Instant) {
         self.all.handle_answer(took);

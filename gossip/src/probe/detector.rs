@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound::{Excluded, Unbounded};
 use std::time::{Duration, Instant};
 
-use super::check::CheckStage;
-use super::conditions::{Conditions, ConditionsMeter, ROUND_TRIP_MAX};
-use super::member::{Health, MemberConnection, ProbedMember, WayKind};
-use super::packet::{Body, MemberId, ProbePacket, Rumour, StateHashes};
+use super::check::LivenessCheckStage;
+use super::conditions::{NetworkConditions, NetworkConditionsMeter, ROUND_TRIP_MAX};
+use super::member::{MemberConnection, MemberConnectionKind, MemberLiveness, ProbedMember};
+use super::packet::{LivenessRumour, MemberId, ProbePacket, ProbePacketBody, StateHashes};
 
 /// The most relays that are probed regularly, besides the successor.
 const RELAYS_MAX: usize = 3;
@@ -25,22 +25,22 @@ const LOSSES_MAX: u32 = 8;
 
 /// Decides which members are alive.
 ///
-/// `handle_*` takes input. After each input, call [`poll_transmit`](Detector::poll_transmit) and
-/// [`poll_event`](Detector::poll_event) until they return `None`, and then [`poll_timeout`](Detector::poll_timeout).
+/// `handle_*` takes input. After each input, call [`poll_transmit`](FailureDetector::poll_transmit) and
+/// [`poll_event`](FailureDetector::poll_event) until they return `None`, and then [`poll_timeout`](FailureDetector::poll_timeout).
 #[derive(Debug)]
-pub struct Detector {
+pub struct FailureDetector {
     pub(super) me: MemberId,
     /// The usual time from a silent death to the verdict, on a fast network.
     pub(super) horizon: Duration,
     pub(super) epoch: u64,
     pub(super) members: BTreeMap<MemberId, ProbedMember>,
-    pub(super) meter: ConditionsMeter,
+    pub(super) meter: NetworkConditionsMeter,
     /// No check sends a probe before this time.
     pub(super) paced_until: Instant,
     /// The rumours to spread.
-    pub(super) rumours: BTreeMap<MemberId, Rumour>,
+    pub(super) rumours: BTreeMap<MemberId, LivenessRumour>,
     pub(super) events: VecDeque<DetectorEvent>,
-    outbox: VecDeque<(Hop, ProbePacket)>,
+    outbox: VecDeque<(ProbeFirstHop, ProbePacket)>,
     started: Instant,
     rounds: u64,
     next_round: Instant,
@@ -60,7 +60,7 @@ pub struct Detector {
 
 /// The first step of a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Hop {
+pub enum ProbeFirstHop {
     /// A datagram to the address of this member.
     Datagram(MemberId),
     /// The application's way to this member.
@@ -73,7 +73,7 @@ pub enum Hop {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DetectorEvent {
     /// The health of a member has changed from the first value to the second.
-    Health(MemberId, Health, Health),
+    Health(MemberId, MemberLiveness, MemberLiveness),
     /// A member does not answer, so the link to it should be tested.
     Doubt(MemberId),
     /// A member has begun to answer datagrams.
@@ -84,15 +84,15 @@ pub enum DetectorEvent {
     Stranger,
 }
 
-impl Detector {
+impl FailureDetector {
     /// Creates a detector without members. On a fast network, it probes twice in `horizon`, and waits for two thirds of it.
-    pub fn new(me: MemberId, horizon: Duration, now: Instant) -> Detector {
-        Detector {
+    pub fn new(me: MemberId, horizon: Duration, now: Instant) -> FailureDetector {
+        FailureDetector {
             me,
             horizon,
             epoch: 0,
             members: BTreeMap::new(),
-            meter: ConditionsMeter::default(),
+            meter: NetworkConditionsMeter::default(),
             paced_until: now,
             rumours: BTreeMap::new(),
             events: VecDeque::new(),
@@ -125,7 +125,7 @@ impl Detector {
     pub fn handle_superseded(&mut self, id: MemberId, now: Instant) {
         if self.members.get_mut(&id).is_some_and(|member| !std::mem::replace(&mut member.is_superseded, true))
         {
-            self.set_health(id, Health::Dead, now);
+            self.set_health(id, MemberLiveness::Dead, now);
             self.handle_doubt(id, now);
         }
     }
@@ -144,17 +144,21 @@ impl Detector {
         }
         self.changed = now;
         match way.map(|way| way.kind) {
-            Some(WayKind::Link) => {
+            Some(MemberConnectionKind::Link) => {
                 let is_new = member.last_datagram == 0;
-                self.set_health(id, Health::Alive, now);
+                self.set_health(id, MemberLiveness::Alive, now);
                 if is_new {
-                    self.probe_directly(id, Body::Probe { next_within: 0, suspected: None }, now);
+                    self.probe_directly(id, ProbePacketBody::Probe { next_within: 0, suspected: None }, now);
                 }
             }
-            Some(_) if member.health.is_live() && former.is_none_or(|way| way.kind != WayKind::Link) => {}
+            Some(_)
+                if member.health.is_live()
+                    && former.is_none_or(|way| way.kind != MemberConnectionKind::Link) => {}
             None if !member.health.is_live() => {}
             // A link that was closed or silent has taken the place of the first probes.
-            None | Some(WayKind::Path) if former.is_some_and(|way| way.kind == WayKind::Link) => {
+            None | Some(MemberConnectionKind::Path)
+                if former.is_some_and(|way| way.kind == MemberConnectionKind::Link) =>
+            {
                 let check = member.begin_check(now);
                 check.since = check.since.min(now.checked_sub(self.horizon / 6).unwrap_or(now));
             }
@@ -167,11 +171,11 @@ impl Detector {
         self.members.get_mut(&id).map(|member| member.begin_check(now));
     }
 
-    /// Handles the time at which other traffic last came from a [checked](Detector::checked) member.
+    /// Handles the time at which other traffic last came from a [checked](FailureDetector::checked) member.
     pub fn handle_traffic(&mut self, id: MemberId, at: Instant, now: Instant) {
         let Some(member) = self.members.get(&id) else { return };
         if member.health.is_live() && member.check.is_some_and(|check| at > check.opened) {
-            self.set_health(id, Health::Alive, now);
+            self.set_health(id, MemberLiveness::Alive, now);
         }
     }
 
@@ -203,22 +207,28 @@ impl Detector {
         }
         let is_fresh = self.handle_sender(from, sent, epoch, now);
         match packet.body {
-            Body::Probe { next_within, suspected } => {
+            ProbePacketBody::Probe { next_within, suspected } => {
                 if let Some(member) = self.members.get_mut(&from).filter(|member| member.health.is_live()) {
                     if is_fresh && next_within > 0 && via.is_none() {
                         member.expected = Some(now + Duration::from_millis(next_within.into()));
                     }
                     suspected.into_iter().for_each(|epoch| self.refute(epoch));
                 }
-                self.send(Hop::Back, from, via, Body::Answer { echo: sent, summary: summary() }, now);
+                self.send(
+                    ProbeFirstHop::Back,
+                    from,
+                    via,
+                    ProbePacketBody::Answer { echo: sent, summary: summary() },
+                    now,
+                );
             }
-            Body::Answer { echo, summary } => {
+            ProbePacketBody::Answer { echo, summary } => {
                 if self.handle_answer(from, echo, via.is_none().then_some(is_datagram), now).is_some() {
                     self.events.push_back(DetectorEvent::Summary(from, summary));
                 }
             }
-            Body::Rumours(rumours) => self.handle_rumours(from, &rumours, now),
-            Body::Living(living) => self.handle_living(from, &living, now),
+            ProbePacketBody::Rumours(rumours) => self.handle_rumours(from, &rumours, now),
+            ProbePacketBody::Living(living) => self.handle_living(from, &living, now),
         }
         self.give_verdicts(now);
     }
@@ -232,12 +242,12 @@ impl Detector {
         if epoch > member.epoch {
             member.epoch = epoch;
             if member.accused.take().is_some() {
-                self.rumours.insert(id, Rumour { about: id, epoch, is_alive: true });
+                self.rumours.insert(id, LivenessRumour { about: id, epoch, is_alive: true });
             }
         }
         // Only an answer shows that a dead member hears this node, and that the packet is not an old one.
         match member.health.is_live() {
-            true => self.set_health(id, Health::Alive, now),
+            true => self.set_health(id, MemberLiveness::Alive, now),
             false => _ = member.begin_check(now),
         }
         true
@@ -270,7 +280,7 @@ impl Detector {
         } else if is_timed
             && is_datagram.is_some()
             && member.misses > LOSSES_MAX
-            && member.has_way(WayKind::Link)
+            && member.has_way(MemberConnectionKind::Link)
         {
             member.round_trips.handle_answer(took);
         }
@@ -286,7 +296,7 @@ impl Detector {
             }
         }
         if ends_check || !member.health.is_live() {
-            self.set_health(id, Health::Alive, now);
+            self.set_health(id, MemberLiveness::Alive, now);
         }
         Some(())
     }
@@ -333,16 +343,18 @@ impl Detector {
     /// Probes the next member that is dead or no neighbour, to notice the end of a partition.
     fn scout(&mut self, now: Instant) {
         let is_wanted = |it: &ProbedMember| {
-            !it.is_neighbour() && it.check.is_none() && (!it.is_superseded || it.has_way(WayKind::Link))
+            !it.is_neighbour()
+                && it.check.is_none()
+                && (!it.is_superseded || it.has_way(MemberConnectionKind::Link))
         };
         let Some((&id, member)) = self.ring_after(self.scouted).find(|(_, it)| is_wanted(it)) else { return };
-        let is_dead = member.health == Health::Dead;
+        let is_dead = member.health == MemberLiveness::Dead;
         if !is_dead && member.way.is_none() && member.heard.is_some_and(|at| now >= at + OUT_OF_REACH.1) {
             return self.handle_doubt(id, now);
         }
-        let body = Body::Probe { next_within: 0, suspected: is_dead.then_some(member.epoch) };
+        let body = ProbePacketBody::Probe { next_within: 0, suspected: is_dead.then_some(member.epoch) };
         if is_dead && member.way.is_some() {
-            self.send(Hop::Way(id), id, None, body.clone(), now);
+            self.send(ProbeFirstHop::Way(id), id, None, body.clone(), now);
         }
         self.scouted = id;
         self.probe_directly(id, body, now);
@@ -358,7 +370,7 @@ impl Detector {
         }
     }
 
-    /// Returns when to call [`handle_timeout`](Detector::handle_timeout). A detector without members has no timeout.
+    /// Returns when to call [`handle_timeout`](FailureDetector::handle_timeout). A detector without members has no timeout.
     pub fn poll_timeout(&mut self) -> Option<Instant> {
         let of_member = |it: &ProbedMember| {
             [self.check_due(it), it.expected].into_iter().flatten().fold(self.next_round, Ord::min)
@@ -369,7 +381,7 @@ impl Detector {
     }
 
     /// Returns the next packet to send.
-    pub fn poll_transmit(&mut self) -> Option<(Hop, ProbePacket)> {
+    pub fn poll_transmit(&mut self) -> Option<(ProbeFirstHop, ProbePacket)> {
         self.outbox.pop_front()
     }
 
@@ -379,7 +391,7 @@ impl Detector {
     }
 
     /// Returns the verdict on a member.
-    pub fn health(&self, id: MemberId) -> Option<Health> {
+    pub fn health(&self, id: MemberId) -> Option<MemberLiveness> {
         Some(self.members.get(&id)?.health)
     }
 
@@ -395,13 +407,13 @@ impl Detector {
 
     /// Returns whether a member is probably about to be taken for dead.
     pub fn expects_death(&self) -> bool {
-        self.members
-            .values()
-            .any(|it| it.health.is_live() && it.check.is_some_and(|it| it.stage >= CheckStage::RollCall))
+        self.members.values().any(|it| {
+            it.health.is_live() && it.check.is_some_and(|it| it.stage >= LivenessCheckStage::RollCall)
+        })
     }
 
     /// Returns the measured state of the network.
-    pub fn conditions(&self) -> Conditions {
+    pub fn conditions(&self) -> NetworkConditions {
         self.meter.conditions
     }
 
@@ -424,42 +436,50 @@ impl Detector {
         self.members.range((Excluded(id), Unbounded)).chain(self.members.range(..=id))
     }
 
-    pub(super) fn set_health(&mut self, id: MemberId, health: Health, now: Instant) {
+    pub(super) fn set_health(&mut self, id: MemberId, health: MemberLiveness, now: Instant) {
         let (stamp, period) = (self.stamp(now), self.period());
         let Some(member) = self.members.get_mut(&id) else { return };
         let former = std::mem::replace(&mut member.health, health);
         match health {
-            Health::Alive => (member.check, member.heard) = (None, Some(now)),
-            Health::Dead => {
+            MemberLiveness::Alive => (member.check, member.heard) = (None, Some(now)),
+            MemberLiveness::Dead => {
                 (member.check, member.expected, member.answers_since, member.accused) =
                     (None, None, None, None);
                 member.died = stamp;
             }
-            Health::Suspect | Health::Unknown => {}
+            MemberLiveness::Suspect | MemberLiveness::Unknown => {}
         }
         if former != health {
             self.changed = now;
             self.events.push_back(DetectorEvent::Health(id, former, health));
         }
         // A partition may have ended.
-        if (former, health) == (Health::Dead, Health::Alive)
+        if (former, health) == (MemberLiveness::Dead, MemberLiveness::Alive)
             && self.searched.is_none_or(|at| now >= at + period)
         {
             self.searched = Some(now);
-            let dead = self.members.values_mut().filter(|it| it.health == Health::Dead && !it.is_superseded);
+            let dead =
+                self.members.values_mut().filter(|it| it.health == MemberLiveness::Dead && !it.is_superseded);
             dead.for_each(|member| _ = member.begin_check(now));
         }
     }
 
-    pub(super) fn hop_to(&self, id: MemberId) -> Hop {
+    pub(super) fn hop_to(&self, id: MemberId) -> ProbeFirstHop {
         if self.members.get(&id).is_some_and(ProbedMember::prefers_way) {
-            Hop::Way(id)
+            ProbeFirstHop::Way(id)
         } else {
-            Hop::Datagram(id)
+            ProbeFirstHop::Datagram(id)
         }
     }
 
-    pub(super) fn send(&mut self, hop: Hop, to: MemberId, via: Option<MemberId>, body: Body, now: Instant) {
+    pub(super) fn send(
+        &mut self,
+        hop: ProbeFirstHop,
+        to: MemberId,
+        via: Option<MemberId>,
+        body: ProbePacketBody,
+        now: Instant,
+    ) {
         let via = via.map(|via| (via, false));
         let packet = ProbePacket { from: self.me, to, via, sent: self.stamp(now), epoch: self.epoch, body };
         self.outbox.push_back((hop, packet));

@@ -10,7 +10,7 @@ pub(super) const MISSES_MAX: u32 = 3;
 
 /// The verdict on a member.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Health {
+pub enum MemberLiveness {
     /// Its first check has not ended.
     #[default]
     Unknown,
@@ -28,7 +28,7 @@ pub struct MemberConnection {
     /// A number that changes whenever messages may have been lost.
     pub id: u64,
     /// The kind of connection.
-    pub kind: WayKind,
+    pub kind: MemberConnectionKind,
     /// Whether other members are reached through this one. It is then probed regularly.
     pub is_relay: bool,
     /// The time that a question and its answer take on a path. Zero for a link.
@@ -37,7 +37,7 @@ pub struct MemberConnection {
 
 /// The kinds of [`MemberConnection`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WayKind {
+pub enum MemberConnectionKind {
     /// A direct link, which loses nothing.
     Link,
     /// A path through other nodes, because the direct link is silent.
@@ -48,7 +48,7 @@ pub enum WayKind {
 
 #[derive(Debug, Default)]
 pub(super) struct ProbedMember {
-    pub health: Health,
+    pub health: MemberLiveness,
     pub check: Option<LivenessCheck>,
     pub way: Option<MemberConnection>,
     /// Its highest known epoch.
@@ -79,21 +79,21 @@ pub(super) struct ProbedMember {
     pub is_superseded: bool,
 }
 
-impl Health {
+impl MemberLiveness {
     /// Returns whether the member counts as running.
     pub fn is_live(self) -> bool {
-        matches!(self, Health::Alive | Health::Suspect)
+        matches!(self, MemberLiveness::Alive | MemberLiveness::Suspect)
     }
 }
 
 impl ProbedMember {
-    pub fn has_way(&self, kind: WayKind) -> bool {
+    pub fn has_way(&self, kind: MemberConnectionKind) -> bool {
         self.way.is_some_and(|way| way.kind == kind)
     }
 
     /// Returns whether it is alive and reached without another node.
     pub fn is_neighbour(&self) -> bool {
-        self.health.is_live() && (self.has_way(WayKind::Link) || self.answers_since.is_some())
+        self.health.is_live() && (self.has_way(MemberConnectionKind::Link) || self.answers_since.is_some())
     }
 
     /// Returns whether a message for it should take its way, and not a datagram.

@@ -8,8 +8,8 @@
 //! | from the start | The node repeats the probe: directly, through a neighbour, and on the application's [`MemberConnection`]. |
 //! | 1/3 | It spreads a suspicion. Each receiver begins its own check, and the member refutes with a higher epoch. |
 //! | 1/2 | It checks all other neighbours once, because it may be the one that is cut off. |
-//! | 3/4 | The member is [`Health::Suspect`]. |
-//! | all | The member is [`Health::Dead`], together with the others that have not answered. |
+//! | 3/4 | The member is [`MemberLiveness::Suspect`]. |
+//! | all | The member is [`MemberLiveness::Dead`], together with the others that have not answered. |
 //!
 //! Invariant: a node takes a member for dead only after its own check. A rumour of a death is never believed, so the two sides
 //! of a partition cannot kill each other's members when they meet again.
@@ -29,8 +29,8 @@ mod rumours;
 mod tests;
 mod trickle;
 
-pub use conditions::{Conditions, ConditionsMeter};
-pub use detector::{Detector, DetectorEvent, Hop};
-pub use member::{Health, MemberConnection, WayKind};
+pub use conditions::{NetworkConditions, NetworkConditionsMeter};
+pub use detector::{DetectorEvent, FailureDetector, ProbeFirstHop};
+pub use member::{MemberConnection, MemberConnectionKind, MemberLiveness};
 pub use packet::{MemberId, ProbePacket, StateHashes};
-pub use trickle::Trickle;
+pub use trickle::HashMismatchRepairTimer;

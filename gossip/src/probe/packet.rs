@@ -34,11 +34,11 @@ pub struct ProbePacket {
     pub(super) sent: u64,
     /// The number of suspicions that the sender has refuted.
     pub(super) epoch: u64,
-    pub(super) body: Body,
+    pub(super) body: ProbePacketBody,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum Body {
+pub(super) enum ProbePacketBody {
     Probe {
         /// The milliseconds after which the next probe is overdue, or 0 if none follows.
         next_within: u32,
@@ -50,14 +50,14 @@ pub(super) enum Body {
         echo: u64,
         summary: StateHashes,
     },
-    Rumours(Vec<Rumour>),
+    Rumours(Vec<LivenessRumour>),
     /// The members that the sender takes for alive.
     Living(Vec<MemberId>),
 }
 
 /// A suspicion, or its refutation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Rumour {
+pub(super) struct LivenessRumour {
     pub about: MemberId,
     pub epoch: u64,
     pub is_alive: bool,
@@ -89,7 +89,7 @@ impl MemberId {
 impl ProbePacket {
     /// Returns the members that the packet shows or claims to be running.
     pub(crate) fn living(&self) -> impl Iterator<Item = MemberId> {
-        let named = if let Body::Living(members) = &self.body { &members[..] } else { &[] };
+        let named = if let ProbePacketBody::Living(members) = &self.body { &members[..] } else { &[] };
         named.iter().copied().chain([self.from])
     }
 }

@@ -3,22 +3,22 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use super::check::CheckStage;
-use super::detector::{Detector, DetectorEvent, Hop};
-use super::member::{Health, ProbedMember, WayKind};
-use super::packet::{Body, MemberId, Rumour};
+use super::check::LivenessCheckStage;
+use super::detector::{DetectorEvent, FailureDetector, ProbeFirstHop};
+use super::member::{MemberConnectionKind, MemberLiveness, ProbedMember};
+use super::packet::{LivenessRumour, MemberId, ProbePacketBody};
 
 /// The neighbours that get a rumour, besides the watched ones: where all nodes reach each other, and elsewhere.
 const FAN_OUT: (usize, usize) = (3, 8);
 /// The most rumours in one packet, which then fits into one datagram.
 const RUMOURS_MAX: usize = 64;
 
-impl Detector {
+impl FailureDetector {
     /// Spreads the suspicion that a member is dead.
     pub(super) fn accuse(&mut self, id: MemberId, now: Instant) {
         let Some(member) = self.members.get_mut(&id) else { return };
         member.accused = Some(now);
-        self.rumours.insert(id, Rumour { about: id, epoch: member.epoch, is_alive: false });
+        self.rumours.insert(id, LivenessRumour { about: id, epoch: member.epoch, is_alive: false });
         self.events.push_back(DetectorEvent::Doubt(id));
     }
 
@@ -26,14 +26,15 @@ impl Detector {
     pub(super) fn refute(&mut self, epoch: u64) {
         if epoch >= self.epoch {
             self.epoch = epoch.saturating_add(1);
-            self.rumours.insert(self.me, Rumour { about: self.me, epoch: self.epoch, is_alive: true });
+            self.rumours
+                .insert(self.me, LivenessRumour { about: self.me, epoch: self.epoch, is_alive: true });
         }
     }
 
     /// Handles the rumours of a neighbour. It is told of refutations that it has missed.
-    pub(super) fn handle_rumours(&mut self, from: MemberId, rumours: &[Rumour], now: Instant) {
+    pub(super) fn handle_rumours(&mut self, from: MemberId, rumours: &[LivenessRumour], now: Instant) {
         let mut missed = Vec::new();
-        for Rumour { about, epoch, is_alive } in rumours.iter().copied().take(RUMOURS_MAX) {
+        for LivenessRumour { about, epoch, is_alive } in rumours.iter().copied().take(RUMOURS_MAX) {
             let known = match is_alive {
                 true => self.handle_refutation(about, epoch, now).and(None),
                 false if about == self.me => {
@@ -42,10 +43,10 @@ impl Detector {
                 }
                 false => self.handle_suspicion(about, epoch, now),
             };
-            missed.extend(known.map(|epoch| Rumour { about, epoch, is_alive: true }));
+            missed.extend(known.map(|epoch| LivenessRumour { about, epoch, is_alive: true }));
         }
         if !missed.is_empty() {
-            self.send(Hop::Back, from, None, Body::Rumours(missed), now);
+            self.send(ProbeFirstHop::Back, from, None, ProbePacketBody::Rumours(missed), now);
         }
     }
 
@@ -54,15 +55,16 @@ impl Detector {
         let patience = self.patience(self.members.get(&id)?);
         let member = self.members.get_mut(&id)?;
         if epoch < member.epoch {
-            return (member.health == Health::Alive && member.check.is_none()).then_some(member.epoch);
+            return (member.health == MemberLiveness::Alive && member.check.is_none())
+                .then_some(member.epoch);
         }
         let is_newer = std::mem::replace(&mut member.epoch, epoch) < epoch;
         if member.health.is_live() && (is_newer || member.accused.is_none_or(|at| now >= at + patience / 2)) {
             // The sender has waited for a third of the time, unless this node knows better.
             let since = now.checked_sub(patience / 3).max(member.heard).unwrap_or(now);
             let check = member.begin_check(now);
-            if check.stage == CheckStage::Probing {
-                (check.stage, check.since) = (CheckStage::Suspicion, check.since.min(since));
+            if check.stage == LivenessCheckStage::Probing {
+                (check.stage, check.since) = (LivenessCheckStage::Suspicion, check.since.min(since));
                 self.accuse(id, now);
             }
         }
@@ -72,12 +74,12 @@ impl Detector {
     fn handle_refutation(&mut self, id: MemberId, epoch: u64, now: Instant) -> Option<()> {
         let member = self.members.get_mut(&id).filter(|member| epoch > member.epoch)?;
         (member.epoch, member.accused) = (epoch, None);
-        self.rumours.insert(id, Rumour { about: id, epoch, is_alive: true });
+        self.rumours.insert(id, LivenessRumour { about: id, epoch, is_alive: true });
         // The rumour may have waited in a link since before the death, unless it answers this node's own suspicion.
         match member.health.is_live()
-            || member.check.is_some_and(|it| it.witness.is_some() && it.stage > CheckStage::Probing)
+            || member.check.is_some_and(|it| it.witness.is_some() && it.stage > LivenessCheckStage::Probing)
         {
-            true => self.set_health(id, Health::Alive, now),
+            true => self.set_health(id, MemberLiveness::Alive, now),
             false => _ = member.begin_check(now),
         }
         Some(())
@@ -96,20 +98,25 @@ impl Detector {
     /// Tells a member which others this node takes for alive, because their [summaries](super::StateHashes) differ.
     pub fn compare_with(&mut self, id: MemberId, now: Instant) {
         let living = self.members.iter().filter(|(_, member)| member.health.is_live()).map(|(id, _)| *id);
-        self.send(self.hop_to(id), id, None, Body::Living(living.collect()), now);
+        self.send(self.hop_to(id), id, None, ProbePacketBody::Living(living.collect()), now);
     }
 
     /// Sends the rumours that have been collected.
     pub(super) fn spread_rumours(&mut self, now: Instant) {
         let rumours = Vec::from_iter(std::mem::take(&mut self.rumours).into_values());
-        let is_sparse = self.members.values().any(|it| it.has_way(WayKind::Path) && !it.is_neighbour());
+        let is_sparse =
+            self.members.values().any(|it| it.has_way(MemberConnectionKind::Path) && !it.is_neighbour());
         let some = self.some_neighbours(if is_sparse { FAN_OUT.1 } else { FAN_OUT.0 }, self.me, now);
         for id in BTreeSet::from_iter(some.into_iter().chain(self.watched())) {
             let Some(member) = self.members.get(&id) else { continue };
             // In a sparse network no other node may make up for a lost datagram.
-            let hop = if is_sparse && member.has_way(WayKind::Link) { Hop::Way(id) } else { self.hop_to(id) };
+            let hop = if is_sparse && member.has_way(MemberConnectionKind::Link) {
+                ProbeFirstHop::Way(id)
+            } else {
+                self.hop_to(id)
+            };
             for rumours in rumours.chunks(RUMOURS_MAX) {
-                self.send(hop, id, None, Body::Rumours(rumours.to_vec()), now);
+                self.send(hop, id, None, ProbePacketBody::Rumours(rumours.to_vec()), now);
             }
         }
     }
@@ -117,8 +124,9 @@ impl Detector {
     /// Returns neighbours other than `except`, and other ones each time. Those under suspicion come last.
     pub(super) fn some_neighbours(&self, count: usize, except: MemberId, now: Instant) -> Vec<MemberId> {
         let salt = self.me.hash_with(self.stamp(now));
-        let is_suspected =
-            |member: &ProbedMember| member.check.is_some_and(|check| check.stage > CheckStage::Probing);
+        let is_suspected = |member: &ProbedMember| {
+            member.check.is_some_and(|check| check.stage > LivenessCheckStage::Probing)
+        };
         let neighbours = self.members.iter().filter(|(id, member)| **id != except && member.is_neighbour());
         let ranked =
             BTreeSet::from_iter(neighbours.map(|(id, it)| (is_suspected(it), id.hash_with(salt), *id)));

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use network::Network;
 
-use super::packet::{Body, ProbePacket};
+use super::packet::{ProbePacket, ProbePacketBody};
 
 const SEEDS: Range<u64> = 0..20;
 
@@ -123,9 +123,14 @@ fn replays_keep_no_dead_node_alive_and_revive_none() {
         network.nodes[1].accuse(network.ids[0], network.now);
         network.run(3000);
         let recorded = std::mem::take(&mut network.sent);
-        let has = |is: fn(&Body) -> bool| recorded.iter().any(|(from, _, it)| *from == 0 && is(&it.body));
-        assert!(has(|it| matches!(it, Body::Probe { .. })) && has(|it| matches!(it, Body::Answer { .. })));
-        assert!(has(|it| matches!(it, Body::Rumours(rumours) if rumours[0].is_alive)));
+        let has = |is: fn(&ProbePacketBody) -> bool| {
+            recorded.iter().any(|(from, _, it)| *from == 0 && is(&it.body))
+        };
+        assert!(
+            has(|it| matches!(it, ProbePacketBody::Probe { .. }))
+                && has(|it| matches!(it, ProbePacketBody::Answer { .. }))
+        );
+        assert!(has(|it| matches!(it, ProbePacketBody::Rumours(rumours) if rumours[0].is_alive)));
         network.cut_where(|one, _| one == 0);
         for tenths in 0..80 {
             for (from, to, packet) in recorded.iter().filter(|(_, to, _)| *to != 0).cloned() {
@@ -138,7 +143,7 @@ fn replays_keep_no_dead_node_alive_and_revive_none() {
 }
 
 fn probe(network: &Network, from: usize, to: usize) -> ProbePacket {
-    let body = Body::Probe { next_within: 0, suspected: None };
+    let body = ProbePacketBody::Probe { next_within: 0, suspected: None };
     ProbePacket { from: network.ids[from], to: network.ids[to], via: None, sent: 1, epoch: 0, body }
 }
 

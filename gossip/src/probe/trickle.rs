@@ -10,10 +10,10 @@ const REST_MAX: Duration = Duration::from_secs(120);
 
 /// The comparison of one hash with one member.
 #[derive(Debug, Default)]
-pub struct Trickle(Option<Mismatch>);
+pub struct HashMismatchRepairTimer(Option<StateHashMismatch>);
 
 #[derive(Debug)]
-struct Mismatch {
+struct StateHashMismatch {
     /// The present difference, and since when it has been the same.
     present: (u32, Instant),
     /// The difference at the last repair, and its time.
@@ -21,15 +21,18 @@ struct Mismatch {
     repairs: u32,
 }
 
-impl Trickle {
+impl HashMismatchRepairTimer {
     /// Handles the XOR of the two hashes, and returns whether to repair now. A change arrives within `grace`.
     pub fn handle_difference(&mut self, difference: u32, grace: Duration, now: Instant) -> bool {
         if difference == 0 {
             self.0 = None;
             return false;
         }
-        let mismatch =
-            self.0.get_or_insert(Mismatch { present: (difference, now), repaired: (0, now), repairs: 0 });
+        let mismatch = self.0.get_or_insert(StateHashMismatch {
+            present: (difference, now),
+            repaired: (0, now),
+            repairs: 0,
+        });
         if mismatch.present.0 != difference {
             mismatch.present = (difference, now);
         }
@@ -49,7 +52,8 @@ mod tests {
 
     /// Returns the seconds at which there is a repair.
     fn repairs(difference: impl Fn(u32) -> u32) -> Vec<u32> {
-        let (mut trickle, start, second) = (Trickle::default(), Instant::now(), Duration::from_secs(1));
+        let (mut trickle, start, second) =
+            (HashMismatchRepairTimer::default(), Instant::now(), Duration::from_secs(1));
         (0..100)
             .filter(|at| trickle.handle_difference(difference(*at), second, start + second * *at))
             .collect()

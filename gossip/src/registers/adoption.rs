@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use siphasher::sip::SipHasher13;
 
-use super::{EntryLocation, MAX_AT_ONCE, ORPHAN, Orphans, PAUSE, RankedEntry, Registers};
+use super::{EntryLocation, MAX_AT_ONCE, ORPHAN, Orphans, PAUSE, RankedEntry, StampedSetIndex};
 use crate::element::Element;
 use crate::entry::Entry;
 use crate::incarnation_id::{IncarnationId, NodeName};
@@ -17,7 +17,7 @@ use crate::set::ReplicatedSet;
 
 /// An entry whose lane was dropped.
 #[derive(Clone, Debug)]
-pub(super) struct Orphan {
+pub(super) struct OrphanedEntry {
     pub element: Element,
     pub writer: IncarnationId,
     /// The owner of that lane.
@@ -25,8 +25,8 @@ pub(super) struct Orphan {
     pub since: Instant,
 }
 
-impl Registers {
-    pub(super) fn orphan(&mut self, hash: u32, orphan: Orphan) {
+impl StampedSetIndex {
+    pub(super) fn orphan(&mut self, hash: u32, orphan: OrphanedEntry) {
         self.next_adoption.get_or_insert(orphan.since);
         self.orphans.insert(self.next_orphan, orphan);
         self.put(EntryLocation { hash, slot: ORPHAN, dot: self.next_orphan });
@@ -53,7 +53,12 @@ impl Registers {
                 let writer = own.header.writer(incarnation_id);
                 self.orphan(
                     hash,
-                    Orphan { element: element.clone(), writer, lane: incarnation_id.clone(), since: now },
+                    OrphanedEntry {
+                        element: element.clone(),
+                        writer,
+                        lane: incarnation_id.clone(),
+                        since: now,
+                    },
                 );
             }
         }
@@ -73,7 +78,7 @@ impl Registers {
             return;
         }
         let me = set.me().name.clone();
-        let falls_to_us = |orphan: &Orphan| {
+        let falls_to_us = |orphan: &OrphanedEntry| {
             let own = score(&me, orphan.element.key());
             // A new start of the same node may not know what the previous start wrote.
             let ahead = others.iter().filter(|name| **name != orphan.lane.name);

@@ -26,7 +26,7 @@ fn write_of(winner: &Winner) -> (Stamp, IncarnationId, Option<Vec<u8>>) {
 /// One node, with the state that its application has put together from events and results alone.
 struct Copy {
     set: ReplicatedSet,
-    registers: Registers,
+    registers: StampedSetIndex,
     clock: HybridClock,
     seen: Content,
     /// The highest write of each key that ever counted here.
@@ -40,7 +40,7 @@ impl Copy {
         let limits = LaneLimits { remove_window: 4, ..LaneLimits::default() };
         let set = ReplicatedSet::unindexed(SetId(0), "retained", incarnation_id(number), limits);
         Copy {
-            registers: Registers::new(&set, policy),
+            registers: StampedSetIndex::new(&set, policy),
             set,
             clock: HybridClock::default(),
             seen: Content::new(),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use super::{MAX_AT_ONCE, PAUSE, Registers, WinnerCallback};
+use super::{MAX_AT_ONCE, PAUSE, StampedSetIndex, WinnerCallback};
 use crate::set::ReplicatedSet;
 
 /// The tombstones of the own lane, and when to remove them. Some of the dots may have been removed meanwhile.
@@ -12,7 +12,7 @@ pub(super) struct Tombstones {
     /// Tombstones of cleared keys.
     cleared: VecDeque<(Instant, u64)>,
     /// Tombstones of retired keys. They wait until every incarnation has acknowledged them, up to a deadline.
-    retired: VecDeque<Retired>,
+    retired: VecDeque<RetiredTombstone>,
     /// Tombstones of retired keys that every incarnation has acknowledged. They stay for a while, because a node may
     /// learn of their removal before it learns of the removal of the entries that they have beaten.
     known: VecDeque<(Instant, u64)>,
@@ -20,7 +20,7 @@ pub(super) struct Tombstones {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Retired {
+struct RetiredTombstone {
     /// The time of the next check.
     due: Instant,
     dot: u64,
@@ -81,7 +81,7 @@ pub(crate) struct TombstoneExpiry {
     pub is_held: bool,
 }
 
-impl Registers {
+impl StampedSetIndex {
     /// Schedules the removal of a new tombstone at `until`.
     pub fn cleared(&mut self, set: &ReplicatedSet, dot: u64, until: Instant) {
         self.tombstones.cleared(dot, until);
@@ -92,7 +92,7 @@ impl Registers {
     /// `at_most`.
     pub fn retired(&mut self, set: &ReplicatedSet, dot: u64, at_most: Instant, now: Instant) {
         let due = (now + 10 * PAUSE).min(at_most);
-        self.tombstones.retired.push_back(Retired { due, dot, at_most });
+        self.tombstones.retired.push_back(RetiredTombstone { due, dot, at_most });
         self.tombstones.compact(set);
     }
 
@@ -142,7 +142,7 @@ impl Registers {
             } else {
                 let next = now + 10 * PAUSE;
                 let due = if first.at_most > now { next.min(first.at_most) } else { next };
-                self.tombstones.retired.push_front(Retired { due, ..first });
+                self.tombstones.retired.push_front(RetiredTombstone { due, ..first });
                 break;
             }
         }

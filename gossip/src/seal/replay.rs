@@ -16,11 +16,11 @@ pub(super) type Boot = [u8; 16];
 /// only grow.
 #[derive(Default)]
 pub(super) struct ReplayGuard {
-    senders: HashMap<Boot, Sender>,
+    senders: HashMap<Boot, SenderReplayState>,
     clock: u64,
 }
 
-struct Sender {
+struct SenderReplayState {
     window: ReplayWindow,
     last_heard: u64,
 }
@@ -45,7 +45,10 @@ impl ReplayGuard {
             let idle = self.senders.iter().min_by_key(|(_, sender)| sender.last_heard).map(|(boot, _)| *boot);
             idle.and_then(|boot| self.senders.remove(&boot));
         }
-        self.senders.insert(boot, Sender { window: ReplayWindow::starting_at(counter), last_heard: clock });
+        self.senders.insert(
+            boot,
+            SenderReplayState { window: ReplayWindow::starting_at(counter), last_heard: clock },
+        );
     }
 
     #[cfg(test)]

@@ -4,17 +4,17 @@ use std::collections::{BTreeSet, HashMap};
 
 use smol_str::SmolStr;
 
-use super::file::{AclRule, Effect, RuleClients};
-use crate::access::actions::Actions;
+use super::file::{AclRule, AclRuleEffect, RuleClients};
+use crate::access::actions::TopicActionSet;
 use crate::access::network::networks_around;
-use crate::access::origin::{ClientOrigin, Connections};
-use crate::access::pattern::Subject;
-use crate::access::rule_set::{AccessRuleSet, Roots};
+use crate::access::origin::{ClientConnectionInfo, ConnectionCondition};
+use crate::access::pattern::AclSubject;
+use crate::access::rule_set::{AccessRuleSet, AclIndexRoots};
 
 /// All rules with conditions, by the clients and the connections that they apply to.
 #[derive(Default)]
 pub(super) struct ConditionalRules {
-    sets: HashMap<(RuleClients<SmolStr>, Connections), Vec<AccessRuleSet>>,
+    sets: HashMap<(RuleClients<SmolStr>, ConnectionCondition), Vec<AccessRuleSet>>,
     /// The lengths of the networks' prefixes. An address has one network of each length to look up.
     prefixes: BTreeSet<u8>,
 }
@@ -44,18 +44,18 @@ impl ConditionalRules {
     /// Calls `add` with the roots of each set that a rule belongs to. For a client that is away, all messages are kept
     /// that it may read over some connection, and they are checked again when it connects. So a rule that allows
     /// something to some connections is in two sets.
-    pub fn add(&mut self, rule: &AclRule<'_>, mut add: impl FnMut(&mut Roots)) {
-        if let Connections::With { from: Some(network), .. } = &rule.connections {
+    pub fn add(&mut self, rule: &AclRule<'_>, mut add: impl FnMut(&mut AclIndexRoots)) {
+        if let ConnectionCondition::With { from: Some(network), .. } = &rule.connections {
             self.prefixes.insert(network.prefix_len());
         }
-        let allows_some = rule.effect == Effect::Allow && rule.connections != Connections::ALL;
-        let connections = [Some(rule.connections.clone()), allows_some.then_some(Connections::Next)];
+        let allows_some = rule.effect == AclRuleEffect::Allow && rule.connections != ConnectionCondition::ALL;
+        let connections = [Some(rule.connections.clone()), allows_some.then_some(ConnectionCondition::Next)];
         // Whether a rule allows reading or publishing stands in the index.
-        let is_split = rule.effect != Effect::Allow || rule.depends_on_packet();
-        let actions = if is_split { rule.actions } else { Actions::ALL };
-        let disconnects = rule.effect == Effect::Disconnect;
+        let is_split = rule.effect != AclRuleEffect::Allow || rule.depends_on_packet();
+        let actions = if is_split { rule.actions } else { TopicActionSet::ALL };
+        let disconnects = rule.effect == AclRuleEffect::Disconnect;
         let of_removed_users = match rule.about {
-            RuleClients::Role(role) if rule.effect != Effect::Allow => {
+            RuleClients::Role(role) if rule.effect != AclRuleEffect::Allow => {
                 Some((RuleClients::Role(super::denials_of_role(role)), rule.connections.clone()))
             }
             _ => None,
@@ -69,7 +69,7 @@ impl ConditionalRules {
             let sets = self.sets.entry(key).or_default();
             let known = sets.iter().position(|set| set.actions == actions && set.disconnects == disconnects);
             let at = known.unwrap_or_else(|| {
-                sets.push(AccessRuleSet { actions, disconnects, roots: Roots::default() });
+                sets.push(AccessRuleSet { actions, disconnects, roots: AclIndexRoots::default() });
                 sets.len() - 1
             });
             add(&mut sets[at].roots);
@@ -79,9 +79,9 @@ impl ConditionalRules {
     /// Returns the rules that apply to a client with this connection. `None` stands for a client that is away.
     pub fn find(
         &self,
-        subject: Subject<'_>,
+        subject: AclSubject<'_>,
         roles: &[SmolStr],
-        origin: Option<&ClientOrigin>,
+        origin: Option<&ClientConnectionInfo>,
     ) -> Box<[AccessRuleSet]> {
         let user = subject.username.map_or(RuleClients::Anonymous, RuleClients::User);
         let connections = self.connections(origin);
@@ -96,15 +96,15 @@ impl ConditionalRules {
     }
 
     /// Returns the conditions that a connection meets.
-    fn connections(&self, origin: Option<&ClientOrigin>) -> Vec<Connections> {
-        let Some(ClientOrigin { address, certificate }) = origin else {
-            return vec![Connections::ALL, Connections::Next];
+    fn connections(&self, origin: Option<&ClientConnectionInfo>) -> Vec<ConnectionCondition> {
+        let Some(ClientConnectionInfo { address, certificate }) = origin else {
+            return vec![ConnectionCondition::ALL, ConnectionCondition::Next];
         };
         let networks = address.iter().flat_map(|address| networks_around(*address, &self.prefixes));
         let networks = std::iter::once(None).chain(networks.map(Some));
         let with = |from| {
             let certificates = [Some(None), certificate.clone().map(Some)].into_iter().flatten();
-            certificates.map(move |certificate| Connections::With { from, certificate })
+            certificates.map(move |certificate| ConnectionCondition::With { from, certificate })
         };
         networks.flat_map(with).collect()
     }

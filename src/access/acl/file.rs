@@ -2,9 +2,9 @@
 
 use smol_str::SmolStr;
 
-use crate::access::actions::Actions;
+use crate::access::actions::TopicActionSet;
 use crate::access::network::parse_network;
-use crate::access::origin::Connections;
+use crate::access::origin::ConnectionCondition;
 use crate::access::pattern::has_names;
 use crate::topic::{FilterError, TopicFilter};
 
@@ -18,12 +18,12 @@ pub struct AclError {
     /// The line, counted from 1.
     pub line: usize,
     /// The error in that line.
-    pub fault: AclFault,
+    pub fault: AclLineError,
 }
 
 /// An error in a line.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AclFault {
+pub enum AclLineError {
     /// The first word of the line is unknown.
     #[error(
         "{0:?} is none of user, superuser, client, role, everyone, topic, pattern and order, which a line begins with"
@@ -87,7 +87,7 @@ pub enum AclFault {
 
 /// The rule that decides if several match.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum RuleOrder {
+pub(super) enum AclRulePrecedence {
     /// A rule that denies, wherever it stands.
     #[default]
     DenialWins,
@@ -100,9 +100,9 @@ pub(super) struct AclRule<'a> {
     /// The line, counted from 1.
     pub line: usize,
     pub about: RuleClients<&'a str>,
-    pub connections: Connections,
-    pub effect: Effect,
-    pub actions: Actions,
+    pub connections: ConnectionCondition,
+    pub effect: AclRuleEffect,
+    pub actions: TopicActionSet,
     pub filter: TopicFilter,
     /// Whether `%c` and `%u` in the filter stand for names.
     pub is_pattern: bool,
@@ -122,7 +122,7 @@ pub(super) enum RuleClients<Name> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::access) enum Effect {
+pub(in crate::access) enum AclRuleEffect {
     Allow,
     Deny,
     /// Like `Deny`, and the client is disconnected.
@@ -133,10 +133,10 @@ pub(in crate::access) enum Effect {
 
 /// The part of a rule behind `topic` or `pattern`.
 #[derive(Debug)]
-pub(in crate::access) struct Permission<'a> {
-    pub connections: Connections,
-    pub effect: Effect,
-    pub actions: Actions,
+pub(in crate::access) struct AclTopicPermission<'a> {
+    pub connections: ConnectionCondition,
+    pub effect: AclRuleEffect,
+    pub actions: TopicActionSet,
     pub filter: &'a str,
     /// Whether the rule is only about subscriptions with this very filter.
     pub is_exact: bool,
@@ -146,12 +146,14 @@ impl AclRule<'_> {
     /// Returns whether the rule depends on more than the client, the topic, and whether the client reads or writes.
     pub fn has_conditions(&self) -> bool {
         let is_plain = match self.effect {
-            Effect::Allow => !self.depends_on_packet(),
-            Effect::Deny => self.actions == Actions::ALL,
-            Effect::Disconnect => false,
-            Effect::AllowAll => true,
+            AclRuleEffect::Allow => !self.depends_on_packet(),
+            AclRuleEffect::Deny => self.actions == TopicActionSet::ALL,
+            AclRuleEffect::Disconnect => false,
+            AclRuleEffect::AllowAll => true,
         };
-        !is_plain || self.connections != Connections::ALL || matches!(self.about, RuleClients::Role(_))
+        !is_plain
+            || self.connections != ConnectionCondition::ALL
+            || matches!(self.about, RuleClients::Role(_))
     }
 
     /// Returns the memory that the rule may take, in topic levels. A rule with conditions may be in two sets of its own.
@@ -167,9 +169,10 @@ impl AclRule<'_> {
 
     /// Returns the rule for all connections, and for any QoS and retain flag.
     pub fn without_conditions(self) -> Self {
-        let kinds = [Actions::READ, Actions::PUBLISH].into_iter();
-        let actions = kinds.filter(|kind| kind.overlaps(self.actions)).fold(Actions::NONE, Actions::or);
-        AclRule { connections: Connections::ALL, actions, ..self }
+        let kinds = [TopicActionSet::READ, TopicActionSet::PUBLISH].into_iter();
+        let actions =
+            kinds.filter(|kind| kind.overlaps(self.actions)).fold(TopicActionSet::NONE, TopicActionSet::or);
+        AclRule { connections: ConnectionCondition::ALL, actions, ..self }
     }
 }
 
@@ -186,8 +189,11 @@ impl<Name> RuleClients<Name> {
 }
 
 /// Calls `add` for each rule of a file. Returns the order of the rules.
-pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(AclRule<'a>)) -> Result<RuleOrder, AclError> {
-    let (mut about, mut order, mut has_rules) = (RuleClients::Anonymous, RuleOrder::default(), false);
+pub(super) fn read<'a>(
+    content: &'a str,
+    mut add: impl FnMut(AclRule<'a>),
+) -> Result<AclRulePrecedence, AclError> {
+    let (mut about, mut order, mut has_rules) = (RuleClients::Anonymous, AclRulePrecedence::default(), false);
     let mut size = 0;
     for (line, text) in (1..).zip(content.lines()) {
         let text = text.trim();
@@ -203,7 +209,7 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(AclRule<'a>)) -> Re
             }
             "superuser" => {
                 about = RuleClients::User(name("superuser", rest).map_err(fault)?);
-                (about, Permission::ALL)
+                (about, AclTopicPermission::ALL)
             }
             "client" => {
                 about = RuleClients::Client(name("client", rest).map_err(fault)?);
@@ -214,7 +220,7 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(AclRule<'a>)) -> Re
                 about = RuleClients::Role(
                     Some(name)
                         .filter(|it| is_role_name(it))
-                        .ok_or_else(|| fault(AclFault::Role(name.to_owned())))?,
+                        .ok_or_else(|| fault(AclLineError::Role(name.to_owned())))?,
                 );
                 continue;
             }
@@ -222,29 +228,31 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(AclRule<'a>)) -> Re
                 about = RuleClients::All;
                 continue;
             }
-            "pattern" if matches!(about, RuleClients::Role(_)) => return Err(fault(AclFault::PatternInRole)),
+            "pattern" if matches!(about, RuleClients::Role(_)) => {
+                return Err(fault(AclLineError::PatternInRole));
+            }
             "order" if !has_rules && rest.eq_ignore_ascii_case("first-match") => {
-                order = RuleOrder::FirstMatch;
+                order = AclRulePrecedence::FirstMatch;
                 continue;
             }
-            "order" => return Err(fault(AclFault::Order)),
+            "order" => return Err(fault(AclLineError::Order)),
             "topic" => (about, permission("topic", rest).map_err(fault)?),
             "pattern" => (RuleClients::All, permission("pattern", rest).map_err(fault)?),
-            _ => return Err(fault(AclFault::Word(word.to_owned()))),
+            _ => return Err(fault(AclLineError::Word(word.to_owned()))),
         };
-        let Permission { connections, effect, actions, filter, is_exact } = permission;
-        if effect != Effect::Allow && has_emqx_names(filter) {
+        let AclTopicPermission { connections, effect, actions, filter, is_exact } = permission;
+        if effect != AclRuleEffect::Allow && has_emqx_names(filter) {
             let remedy = "write a `pattern` line with %c and %u";
-            return Err(fault(AclFault::Misworded { filter: filter.to_owned(), remedy }));
+            return Err(fault(AclLineError::Misworded { filter: filter.to_owned(), remedy }));
         }
         let filter = TopicFilter::parse(filter)
-            .map_err(|error| fault(AclFault::Filter { filter: filter.to_owned(), error }))?;
-        has_rules |= effect != Effect::AllowAll;
+            .map_err(|error| fault(AclLineError::Filter { filter: filter.to_owned(), error }))?;
+        has_rules |= effect != AclRuleEffect::AllowAll;
         let is_pattern = matches!(about, RuleClients::All | RuleClients::Role(_));
         let rule = AclRule { line, about, connections, effect, actions, filter, is_pattern, is_exact };
         size += rule.size();
         if size > SIZE_MAX {
-            return Err(fault(AclFault::TooLarge));
+            return Err(fault(AclLineError::TooLarge));
         }
         add(rule);
     }
@@ -254,22 +262,22 @@ pub(super) fn read<'a>(content: &'a str, mut add: impl FnMut(AclRule<'a>)) -> Re
 /// Returns the name after `user`, `superuser` or `client`. It may contain blanks, and a `#` as in `Team #1`. A separate
 /// `#` begins a comment, which is an error: if it were part of the name, the intended client would be left without its
 /// rules.
-fn name<'a>(word: &'static str, rest: &'a str) -> Result<&'a str, AclFault> {
+fn name<'a>(word: &'static str, rest: &'a str) -> Result<&'a str, AclLineError> {
     if rest.is_empty() {
-        return Err(AclFault::NoName(word));
+        return Err(AclLineError::NoName(word));
     }
     match rest.split_whitespace().any(|part| part == "#") {
-        true => Err(AclFault::Comment(rest.to_owned())),
+        true => Err(AclLineError::Comment(rest.to_owned())),
         false => Ok(rest),
     }
 }
 
-impl Permission<'_> {
+impl AclTopicPermission<'_> {
     /// The permission of a superuser.
-    const ALL: Permission<'static> = Permission {
-        connections: Connections::ALL,
-        effect: Effect::AllowAll,
-        actions: Actions::ALL,
+    const ALL: AclTopicPermission<'static> = AclTopicPermission {
+        connections: ConnectionCondition::ALL,
+        effect: AclRuleEffect::AllowAll,
+        actions: TopicActionSet::ALL,
         filter: "#",
         is_exact: false,
     };
@@ -280,10 +288,10 @@ impl Permission<'_> {
 pub(in crate::access) fn permission<'a>(
     line: &'static str,
     mut rest: &'a str,
-) -> Result<Permission<'a>, AclFault> {
+) -> Result<AclTopicPermission<'a>, AclLineError> {
     let (mut from, mut certificate, mut is_exact) = (None, None, false);
     // The actions that meet the conditions.
-    let mut meeting = Actions::ALL;
+    let mut meeting = TopicActionSet::ALL;
     loop {
         let (word, behind) = split_word(rest);
         if behind.is_empty() {
@@ -295,7 +303,7 @@ pub(in crate::access) fn permission<'a>(
                 let (text, behind) = split_word(behind);
                 let network = parse_network(text).ok_or_else(|| {
                     let expected = "from wants an address or a network, such as 10.0.0.0/8";
-                    AclFault::Condition(format!("{expected}, and not {text:?}"))
+                    AclLineError::Condition(format!("{expected}, and not {text:?}"))
                 })?;
                 (from.replace(network).is_some(), behind)
             }
@@ -309,83 +317,97 @@ pub(in crate::access) fn permission<'a>(
                 (false, behind)
             }
             "retained" => {
-                meeting = meeting.and(Actions::with_retain(true));
+                meeting = meeting.and(TopicActionSet::with_retain(true));
                 (false, behind)
             }
             "unretained" => {
-                meeting = meeting.and(Actions::with_retain(false));
+                meeting = meeting.and(TopicActionSet::with_retain(false));
                 (false, behind)
             }
             "eq" => (std::mem::replace(&mut is_exact, true), behind),
             _ => break,
         };
         if is_repeated {
-            return Err(AclFault::Condition(format!("a rule can have {word} once: write a rule for each")));
+            return Err(AclLineError::Condition(format!(
+                "a rule can have {word} once: write a rule for each"
+            )));
         }
-        if meeting == Actions::NONE {
-            return Err(AclFault::Condition("no publish meets all conditions of this rule".to_owned()));
+        if meeting == TopicActionSet::NONE {
+            return Err(AclLineError::Condition("no publish meets all conditions of this rule".to_owned()));
         }
     }
     let (effect, mut actions, filter) = access(line, rest)?;
-    if is_exact && (actions != Actions::READ || !filter.contains(['+', '#']) || has_names(filter)) {
+    if is_exact && (actions != TopicActionSet::READ || !filter.contains(['+', '#']) || has_names(filter)) {
         let why = "eq is about subscriptions: write `read` or `denyread` behind it, and a filter with a wildcard and \
                    without %c and %u";
-        return Err(AclFault::Condition(why.to_owned()));
+        return Err(AclLineError::Condition(why.to_owned()));
     }
-    if meeting != Actions::ALL {
+    if meeting != TopicActionSet::ALL {
         // With a word that denies both reading and writing, the conditions are about publishes.
-        let kind = if actions == Actions::READ { Actions::READ } else { Actions::PUBLISH };
-        if effect == Effect::Allow && actions == Actions::ALL || !meeting.overlaps(kind) {
+        let kind =
+            if actions == TopicActionSet::READ { TopicActionSet::READ } else { TopicActionSet::PUBLISH };
+        if effect == AclRuleEffect::Allow && actions == TopicActionSet::ALL || !meeting.overlaps(kind) {
             let why = "qos is about either publishes or subscriptions, retained and unretained are about publishes: \
                        write `write`, `read` or a word for denying behind them";
-            return Err(AclFault::Condition(why.to_owned()));
+            return Err(AclLineError::Condition(why.to_owned()));
         }
         actions = meeting.and(kind);
     }
-    Ok(Permission { connections: Connections::With { from, certificate }, effect, actions, filter, is_exact })
+    Ok(AclTopicPermission {
+        connections: ConnectionCondition::With { from, certificate },
+        effect,
+        actions,
+        filter,
+        is_exact,
+    })
 }
 
 /// Returns the actions with one of these QoS, such as `0` or `0,1`.
-fn actions_with(text: &str) -> Result<Actions, AclFault> {
-    text.split(',').try_fold(Actions::NONE, |actions, qos| match qos {
-        "0" | "1" | "2" => Ok(actions.or(Actions::with_qos(qos.as_bytes()[0] - b'0'))),
-        _ => Err(AclFault::Condition(format!("qos wants 0, 1 or 2, or several as in 0,1, and not {text:?}"))),
+fn actions_with(text: &str) -> Result<TopicActionSet, AclLineError> {
+    text.split(',').try_fold(TopicActionSet::NONE, |actions, qos| match qos {
+        "0" | "1" | "2" => Ok(actions.or(TopicActionSet::with_qos(qos.as_bytes()[0] - b'0'))),
+        _ => Err(AclLineError::Condition(format!(
+            "qos wants 0, 1 or 2, or several as in 0,1, and not {text:?}"
+        ))),
     })
 }
 
 /// Splits a name from the rest. A name with blanks has quotation marks around it.
-fn quoted(rest: &str) -> Result<(&str, &str), AclFault> {
+fn quoted(rest: &str) -> Result<(&str, &str), AclLineError> {
     let Some(name) = rest.strip_prefix('"') else { return Ok(split_word(rest)) };
-    let end = || AclFault::Condition(format!("{rest:?}: the name has no quotation mark at its end"));
+    let end = || AclLineError::Condition(format!("{rest:?}: the name has no quotation mark at its end"));
     name.split_once('"').map(|(name, behind)| (name, behind.trim_start())).ok_or_else(end)
 }
 
 /// Splits the rest of a rule into access and filter. The access is optional, and filters may contain blanks. So a first
 /// word that contains a `/` belongs to the filter. Any other first word must be an access word: otherwise a misspelt
 /// `deny` would leave open what it is meant to close.
-fn access<'a>(line: &'static str, rest: &'a str) -> Result<(Effect, Actions, &'a str), AclFault> {
+fn access<'a>(
+    line: &'static str,
+    rest: &'a str,
+) -> Result<(AclRuleEffect, TopicActionSet, &'a str), AclLineError> {
     let (word, behind) = split_word(rest);
     let (effect, actions, filter) = match word.to_ascii_lowercase().as_str() {
-        "read" => (Effect::Allow, Actions::READ, behind),
-        "write" => (Effect::Allow, Actions::PUBLISH, behind),
-        "readwrite" => (Effect::Allow, Actions::ALL, behind),
-        "deny" => (Effect::Deny, Actions::ALL, behind),
+        "read" => (AclRuleEffect::Allow, TopicActionSet::READ, behind),
+        "write" => (AclRuleEffect::Allow, TopicActionSet::PUBLISH, behind),
+        "readwrite" => (AclRuleEffect::Allow, TopicActionSet::ALL, behind),
+        "deny" => (AclRuleEffect::Deny, TopicActionSet::ALL, behind),
         // Mosquitto does not know the words below. To it, one that stands alone is a filter.
-        _ if behind.is_empty() || word.contains('/') => (Effect::Allow, Actions::ALL, rest),
-        "denyread" => (Effect::Deny, Actions::READ, behind),
-        "denywrite" => (Effect::Deny, Actions::PUBLISH, behind),
-        "disconnect" => (Effect::Disconnect, Actions::ALL, behind),
-        _ => return Err(AclFault::Access(word.to_owned())),
+        _ if behind.is_empty() || word.contains('/') => (AclRuleEffect::Allow, TopicActionSet::ALL, rest),
+        "denyread" => (AclRuleEffect::Deny, TopicActionSet::READ, behind),
+        "denywrite" => (AclRuleEffect::Deny, TopicActionSet::PUBLISH, behind),
+        "disconnect" => (AclRuleEffect::Disconnect, TopicActionSet::ALL, behind),
+        _ => return Err(AclLineError::Access(word.to_owned())),
     };
     if filter.is_empty() {
-        return Err(AclFault::NoFilter(line));
+        return Err(AclLineError::NoFilter(line));
     }
-    if let Some(remedy) = miswording(effect != Effect::Allow, filter) {
-        return Err(AclFault::Misworded { filter: filter.to_owned(), remedy });
+    if let Some(remedy) = miswording(effect != AclRuleEffect::Allow, filter) {
+        return Err(AclLineError::Misworded { filter: filter.to_owned(), remedy });
     }
     // No filter has a # after a blank.
     match filter.split_whitespace().skip(1).any(|part| part.starts_with('#')) {
-        true => Err(AclFault::Comment(filter.to_owned())),
+        true => Err(AclLineError::Comment(filter.to_owned())),
         false => Ok((effect, actions, filter)),
     }
 }

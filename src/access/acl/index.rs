@@ -2,18 +2,18 @@
 
 use std::collections::HashMap;
 
-use super::file::{AclRule, Effect, RuleOrder};
-use crate::access::actions::Actions;
-use crate::access::pattern::{Subject, has_names};
-use crate::access::rule_filter::RuleFilter;
-use crate::access::rule_set::Roots;
+use super::file::{AclRule, AclRuleEffect, AclRulePrecedence};
+use crate::access::actions::TopicActionSet;
+use crate::access::pattern::{AclSubject, has_names};
+use crate::access::rule_filter::AccessRuleFilter;
+use crate::access::rule_set::AclIndexRoots;
 use crate::topic::{FilterIndex, Level, NodeId, TopicFilter};
 
 /// The rules by topic filter. Each search is given the roots of the rules that apply to the client and its action.
 #[derive(Default)]
 pub(super) struct AclIndex {
-    pub order: RuleOrder,
-    allows: FilterIndex<Allowed>,
+    pub order: AclRulePrecedence,
+    allows: FilterIndex<FirstAllowingAclLines>,
     denies: FilterIndex<AclLineNumber>,
     /// The rules with `eq`, by root and filter.
     exact_allows: HashMap<(NodeId, TopicFilter), AclLineNumber>,
@@ -29,7 +29,7 @@ pub(super) struct AclLineNumber(pub u32);
 
 /// The first lines that allow a filter.
 #[derive(Clone, Copy, Default)]
-struct Allowed {
+struct FirstAllowingAclLines {
     read: AclLineNumber,
     write: AclLineNumber,
 }
@@ -52,19 +52,19 @@ impl Default for AclLineNumber {
 
 impl AclIndex {
     /// Adds a rule below these roots.
-    pub fn add(&mut self, roots: &mut Roots, rule: &AclRule<'_>) {
+    pub fn add(&mut self, roots: &mut AclIndexRoots, rule: &AclRule<'_>) {
         let line = AclLineNumber(u32::try_from(rule.line).unwrap_or(u32::MAX).min(u32::MAX - 1));
         let is_variable = |text: &str| rule.is_pattern && has_names(text);
-        if rule.effect == Effect::Allow {
+        if rule.effect == AclRuleEffect::Allow {
             let root = *roots.allows.get_or_insert_with(|| self.allows.add_root());
             if rule.is_exact {
                 return self.exact_allows.entry((root, rule.filter.clone())).or_default().lower(line);
             }
             let allowed = self.allows.value_mut(root, &rule.filter, is_variable);
-            if rule.actions.overlaps(Actions::READ) {
+            if rule.actions.overlaps(TopicActionSet::READ) {
                 allowed.read.lower(line);
             }
-            if rule.actions.overlaps(Actions::PUBLISH) {
+            if rule.actions.overlaps(TopicActionSet::PUBLISH) {
                 allowed.write.lower(line);
             }
         } else {
@@ -98,20 +98,20 @@ impl AclIndex {
     pub fn covering_allow(
         &self,
         roots: &[NodeId],
-        subject: Subject<'_>,
-        action: Actions,
+        subject: AclSubject<'_>,
+        action: TopicActionSet,
         wanted: &str,
     ) -> AclLineNumber {
         let mut first = AclLineNumber::NONE;
         self.allows.find_covering(roots, levels(wanted), &|level| subject.fill(level), |allowed| {
-            first.lower(if action.overlaps(Actions::READ) { allowed.read } else { allowed.write });
+            first.lower(if action.overlaps(TopicActionSet::READ) { allowed.read } else { allowed.write });
             None::<()>
         });
         first
     }
 
     /// Returns the first rule that denies all of `wanted`, which is a topic or a filter.
-    pub fn covering_denial(&self, roots: &[NodeId], subject: Subject<'_>, wanted: &str) -> AclLineNumber {
+    pub fn covering_denial(&self, roots: &[NodeId], subject: AclSubject<'_>, wanted: &str) -> AclLineNumber {
         let mut first = AclLineNumber::NONE;
         if roots.is_empty() {
             return first;
@@ -136,7 +136,7 @@ impl AclIndex {
     pub fn overlapping_denial(
         &self,
         roots: &[NodeId],
-        subject: Subject<'_>,
+        subject: AclSubject<'_>,
         wanted: &TopicFilter,
         end: AclLineNumber,
         looks_max: usize,
@@ -164,7 +164,7 @@ impl AclIndex {
     /// Returns the levels to search the denials for. If the first match decides, a denial that begins with a wildcard
     /// also matches topics that begin with `$`. A second search finds it, with a first level that only wildcards match.
     fn searches<'a>(&self, wanted: &'a str) -> impl Iterator<Item = impl Iterator<Item = Level<'a>>> {
-        let is_hidden = self.order == RuleOrder::FirstMatch && wanted.starts_with('$');
+        let is_hidden = self.order == AclRulePrecedence::FirstMatch && wanted.starts_with('$');
         let firsts = [Some(None), is_hidden.then_some(Some(Level::Literal("\0")))].into_iter().flatten();
         firsts.map(move |mut first| levels(wanted).map(move |level| first.take().unwrap_or(level)))
     }
@@ -173,13 +173,14 @@ impl AclIndex {
     fn named_denials(
         &self,
         roots: &[NodeId],
-        subject: Subject<'_>,
-    ) -> impl Iterator<Item = (RuleFilter, AclLineNumber)> {
+        subject: AclSubject<'_>,
+    ) -> impl Iterator<Item = (AccessRuleFilter, AclLineNumber)> {
         let roots = if !self.named_denies.is_empty() && subject.has_unusual_name() { roots } else { &[] };
         let patterns = roots.iter().filter_map(|root| self.named_denies.get(root)).flatten();
         patterns.filter_map(move |(pattern, line)| {
-            let includes_system = self.order == RuleOrder::FirstMatch || !pattern.as_str().starts_with('+');
-            Some((RuleFilter { filter: subject.fill_denial(pattern)?, includes_system }, *line))
+            let includes_system =
+                self.order == AclRulePrecedence::FirstMatch || !pattern.as_str().starts_with('+');
+            Some((AccessRuleFilter { filter: subject.fill_denial(pattern)?, includes_system }, *line))
         })
     }
 }

@@ -3,8 +3,8 @@ use std::net::IpAddr;
 use proptest::prelude::*;
 
 use super::*;
-use crate::access::origin::Connections;
-use crate::access::rule_filter::RuleFilter;
+use crate::access::origin::ConnectionCondition;
+use crate::access::rule_filter::AccessRuleFilter;
 
 const FILE: &str = "
 # who has no name
@@ -37,9 +37,9 @@ fn filter(text: &str) -> TopicFilter {
     TopicFilter::parse(text).expect("a filter")
 }
 
-fn ask(acl: &Acl, subject: Subject<'_>, what: &str, text: &str) -> Result<(), Refusal> {
+fn ask(acl: &Acl, subject: AclSubject<'_>, what: &str, text: &str) -> Result<(), AclRefusal> {
     match what {
-        "publish" => acl.check_publish(subject, topic(text), Actions::publish(1, false)),
+        "publish" => acl.check_publish(subject, topic(text), TopicActionSet::publish(1, false)),
         "read" => acl.check_read(subject, topic(text)),
         _ => acl.check_subscribe(subject, &filter(text), 0, usize::MAX),
     }
@@ -50,14 +50,17 @@ fn ask(acl: &Acl, subject: Subject<'_>, what: &str, text: &str) -> Result<(), Re
 fn rules_with_conditions_count_more_towards_the_limit() {
     let rules = |access| format!("topic {access} a{}\n", "/".repeat(49_995)).repeat(101);
     assert!(file::read(&rules("deny"), drop).is_ok());
-    assert_eq!(file::read(&rules("denyread"), drop), Err(AclError { line: 101, fault: AclFault::TooLarge }));
+    assert_eq!(
+        file::read(&rules("denyread"), drop),
+        Err(AclError { line: 101, fault: AclLineError::TooLarge })
+    );
 }
 
 #[test]
 fn rules_decide_by_user_client_and_topic() {
     let acl = Acl::parse(FILE).expect("rules");
     let (alice, bob) = (Some("alice"), Some("bob"));
-    let (denied, not_allowed) = (Refusal::Denied, Err(Refusal::NotAllowed));
+    let (denied, not_allowed) = (AclRefusal::Denied, Err(AclRefusal::NotAllowed));
     for (username, client_id, what, text, expected) in [
         (None, "c", "subscribe", "news/today", Ok(())),
         (None, "c", "subscribe", "news/internal/x", Err(denied(4))),
@@ -92,7 +95,7 @@ fn rules_decide_by_user_client_and_topic() {
         (alice, "c", "publish", "users/bob/x", not_allowed),
         (None, "c", "publish", "users//x", not_allowed),
     ] {
-        let subject = Subject { username, client_id, conditional: &[] };
+        let subject = AclSubject { username, client_id, conditional: &[] };
         assert_eq!(ask(&acl, subject, what, text), expected, "{username:?} {client_id} {what} {text}");
     }
 }
@@ -101,8 +104,8 @@ fn rules_decide_by_user_client_and_topic() {
 fn no_rule_allows_nothing() {
     let acl = Acl::parse("# nothing\n").expect("rules");
     for what in ["publish", "read", "subscribe"] {
-        let subject = Subject { username: Some("alice"), client_id: "c", conditional: &[] };
-        assert_eq!(ask(&acl, subject, what, "a"), Err(Refusal::NotAllowed), "{what}");
+        let subject = AclSubject { username: Some("alice"), client_id: "c", conditional: &[] };
+        assert_eq!(ask(&acl, subject, what, "a"), Err(AclRefusal::NotAllowed), "{what}");
     }
 }
 
@@ -117,13 +120,13 @@ fn words_count_in_any_case_and_between_any_blanks() {
          topic readwrite \tour home/x\r\nclient   Gauge 1\r\ntopic write\tUp\r\npattern\tread \t Down/%c",
     ] {
         let acl = Acl::parse(content).expect(content);
-        let subject = Subject { username: Some("Team #1"), client_id: "Gauge 1", conditional: &[] };
+        let subject = AclSubject { username: Some("Team #1"), client_id: "Gauge 1", conditional: &[] };
         for (what, text, expected) in [
             ("publish", "home/x", Ok(())),
-            ("publish", "home/safe/x", Err(Refusal::Denied(3))),
+            ("publish", "home/safe/x", Err(AclRefusal::Denied(3))),
             ("publish", "our home/x", Ok(())),
             ("publish", "Up", Ok(())),
-            ("read", "Up", Err(Refusal::NotAllowed)),
+            ("read", "Up", Err(AclRefusal::NotAllowed)),
             ("read", "Down/Gauge 1", Ok(())),
         ] {
             assert_eq!(ask(&acl, subject, what, text), expected, "{text} by {content}");
@@ -147,33 +150,34 @@ pattern from 2001:db8::/32 deny home/#
 #[test]
 fn rules_decide_by_connection_and_publish() {
     let acl = Acl::parse(CONDITIONS).expect("rules");
-    let (denied, not_allowed) = (|line| Err(Refusal::Denied(line)), Err(Refusal::NotAllowed));
-    let (live, retained) = (Actions::publish(1, false), Actions::publish(1, true));
+    let (denied, not_allowed) = (|line| Err(AclRefusal::Denied(line)), Err(AclRefusal::NotAllowed));
+    let (live, retained) = (TopicActionSet::publish(1, false), TopicActionSet::publish(1, true));
     for (address, certificate, action, text, expected) in [
-        ("192.0.2.1", None, Actions::READ, "home/config/x", Ok(())),
+        ("192.0.2.1", None, TopicActionSet::READ, "home/config/x", Ok(())),
         ("192.0.2.1", None, live, "home/config/x", denied(4)),
         ("192.0.2.1", None, live, "plant/x", not_allowed),
         ("10.1.2.3", None, live, "plant/x", Ok(())),
-        ("::ffff:10.1.2.3", None, Actions::READ, "plant/x", Ok(())),
+        ("::ffff:10.1.2.3", None, TopicActionSet::READ, "plant/x", Ok(())),
         ("192.0.2.7", Some("Gateway 7"), live, "gateway", Ok(())),
         ("192.0.2.7", Some("Gateway 8"), live, "gateway", not_allowed),
         ("192.0.2.8", Some("Gateway 7"), live, "gateway", not_allowed),
         ("192.0.2.7", None, live, "gateway", not_allowed),
         ("192.0.2.1", None, live, "home/chat/x", Ok(())),
         ("192.0.2.1", None, retained, "home/chat/x", denied(7)),
-        ("192.0.2.1", None, Actions::READ, "home/chat/x", Ok(())),
+        ("192.0.2.1", None, TopicActionSet::READ, "home/chat/x", Ok(())),
         ("192.0.2.1", None, live, "telemetry/x", Ok(())),
         ("192.0.2.1", None, retained, "telemetry/x", not_allowed),
-        ("192.0.2.1", None, Actions::publish(2, false), "telemetry/x", not_allowed),
-        ("192.0.2.1", None, live, "trap/x", Err(Refusal::Disconnected(9))),
-        ("2001:db8::1", None, Actions::READ, "home/x", denied(11)),
+        ("192.0.2.1", None, TopicActionSet::publish(2, false), "telemetry/x", not_allowed),
+        ("192.0.2.1", None, live, "trap/x", Err(AclRefusal::Disconnected(9))),
+        ("2001:db8::1", None, TopicActionSet::READ, "home/x", denied(11)),
     ] {
-        let subject = Subject { username: Some("alice"), client_id: "c", conditional: &[] };
-        let origin = ClientOrigin { address: address.parse().ok(), certificate: certificate.map(Into::into) };
+        let subject = AclSubject { username: Some("alice"), client_id: "c", conditional: &[] };
+        let origin =
+            ClientConnectionInfo { address: address.parse().ok(), certificate: certificate.map(Into::into) };
         let conditional = acl.conditional(subject, &[], Some(&origin));
-        let subject = Subject { conditional: &conditional, ..subject };
+        let subject = AclSubject { conditional: &conditional, ..subject };
         let checked = match action {
-            Actions::READ => acl.check_read(subject, topic(text)),
+            TopicActionSet::READ => acl.check_read(subject, topic(text)),
             publish => acl.check_publish(subject, topic(text), publish),
         };
         assert_eq!(checked, expected, "{address} {certificate:?} {action:?} {text}");
@@ -199,15 +203,15 @@ fn no_name_gets_round_a_denial() {
             {
                 let file = format!("{order}\npattern deny {pattern}\npattern #\npattern $SYS/#");
                 let acl = Acl::parse(&file).expect("rules");
-                let subject = Subject { username, client_id, conditional: &[] };
+                let subject = AclSubject { username, client_id, conditional: &[] };
                 for what in ["publish", "read", "subscribe"] {
                     let answers = (ask(&acl, subject, what, denied), ask(&acl, subject, what, allowed));
-                    assert_eq!(answers, (Err(Refusal::Denied(2)), Ok(())), "{name:?} {what} by {file}");
+                    assert_eq!(answers, (Err(AclRefusal::Denied(2)), Ok(())), "{name:?} {what} by {file}");
                 }
                 let wide = if denied.starts_with('$') { "$SYS/#" } else { "#" };
                 assert_eq!(
                     ask(&acl, subject, "subscribe", wide),
-                    Err(Refusal::Denied(2)),
+                    Err(AclRefusal::Denied(2)),
                     "{name:?} by {file}"
                 );
             }
@@ -218,9 +222,9 @@ fn no_name_gets_round_a_denial() {
 #[test]
 fn percent_signs_in_a_topic_line_are_text() {
     let acl = Acl::parse("pattern read p/%u\nuser a\ntopic read x/%u/#\ntopic deny x/%u/%c").expect("rules");
-    let subject = Subject { username: Some("a"), client_id: "c/d", conditional: &[] };
+    let subject = AclSubject { username: Some("a"), client_id: "c/d", conditional: &[] };
     let answers = ["x/%u/c/d", "x/a/1", "x/%u/%c"].map(|text| ask(&acl, subject, "read", text));
-    assert_eq!(answers, [Ok(()), Err(Refusal::NotAllowed), Err(Refusal::Denied(4))]);
+    assert_eq!(answers, [Ok(()), Err(AclRefusal::NotAllowed), Err(AclRefusal::Denied(4))]);
     assert_eq!(acl.names_as_text(), Some(3));
 }
 
@@ -242,7 +246,7 @@ pattern read $SYS/#
 #[test]
 fn the_first_match_decides_if_the_file_says_so() {
     let acl = Acl::parse(ORDERED).expect("rules");
-    let denied = |line| Err(Refusal::Denied(line));
+    let denied = |line| Err(AclRefusal::Denied(line));
     for (user, what, text, expected) in [
         ("admin", "publish", "a/secret", Ok(())),
         ("admin", "publish", "trap/x", Ok(())),
@@ -251,8 +255,8 @@ fn the_first_match_decides_if_the_file_says_so() {
         ("bob", "publish", "a/x", Ok(())),
         ("bob", "read", "trap/map", Ok(())),
         ("bob", "publish", "trap/near", denied(5)),
-        ("bob", "publish", "trap/map", Err(Refusal::Disconnected(6))),
-        ("bob", "subscribe", "#", Err(Refusal::FilterDenied(7))),
+        ("bob", "publish", "trap/map", Err(AclRefusal::Disconnected(6))),
+        ("bob", "subscribe", "#", Err(AclRefusal::FilterDenied(7))),
         ("bob", "subscribe", "a/+", denied(11)),
         ("bob", "subscribe", "slow/x", Ok(())),
         ("bob", "subscribe", "wide/#", Ok(())),
@@ -261,9 +265,9 @@ fn the_first_match_decides_if_the_file_says_so() {
         ("bob", "read", "$SYS/secret", denied(11)),
         ("bob", "subscribe", "$SYS/#", denied(11)),
     ] {
-        let subject = Subject { username: Some(user), client_id: "c", conditional: &[] };
-        let conditional = acl.conditional(subject, &[], Some(&ClientOrigin::default()));
-        let subject = Subject { conditional: &conditional, ..subject };
+        let subject = AclSubject { username: Some(user), client_id: "c", conditional: &[] };
+        let conditional = acl.conditional(subject, &[], Some(&ClientConnectionInfo::default()));
+        let subject = AclSubject { conditional: &conditional, ..subject };
         assert_eq!(ask(&acl, subject, what, text), expected, "{user} {what} {text}");
         let slow = acl.check_subscribe(subject, &filter("slow/x"), 2, usize::MAX);
         assert_eq!(slow, if user == "admin" { Ok(()) } else { denied(8) });
@@ -287,7 +291,7 @@ fn filters_of_mosquitto_are_no_conditions() {
         "eq",
     ] {
         let acl = Acl::parse(&format!("pattern {filter}\npattern read from {filter}\n")).expect(filter);
-        let subject = Subject::default();
+        let subject = AclSubject::default();
         for text in [filter.to_owned(), format!("from {filter}")] {
             assert_eq!(acl.check_read(subject, topic(&text)), Ok(()), "{text}");
         }
@@ -389,15 +393,19 @@ struct Model(Vec<ModelRule>);
 #[derive(Clone, Debug)]
 struct ModelRule {
     about: RuleClients<&'static str>,
-    connections: Connections,
-    effect: Effect,
-    actions: Actions,
+    connections: ConnectionCondition,
+    effect: AclRuleEffect,
+    actions: TopicActionSet,
     filter: String,
 }
 
 impl ModelRule {
     /// Returns the filter with the client's names filled in. `None` if the rule does not apply to the client.
-    fn filter(&self, subject: Subject<'_>, origin: Option<&ClientOrigin>) -> Option<RuleFilter> {
+    fn filter(
+        &self,
+        subject: AclSubject<'_>,
+        origin: Option<&ClientConnectionInfo>,
+    ) -> Option<AccessRuleFilter> {
         let is_meant = match self.about {
             RuleClients::All => true,
             RuleClients::Anonymous => subject.username.is_none(),
@@ -405,15 +413,15 @@ impl ModelRule {
             RuleClients::Client(id) => subject.client_id == id,
             RuleClients::Role(_) => unreachable!("the model makes no roles"),
         };
-        let Connections::With { from, certificate } = &self.connections else { return None };
+        let ConnectionCondition::With { from, certificate } = &self.connections else { return None };
         let is_met = match origin {
             Some(origin) => {
                 from.is_none_or(|from| origin.address.is_some_and(|address| from.contains(&address)))
                     && (certificate.is_none() || *certificate == origin.certificate)
             }
-            None => self.effect == Effect::Allow || self.connections == Connections::ALL,
+            None => self.effect == AclRuleEffect::Allow || self.connections == ConnectionCondition::ALL,
         };
-        let denies = self.effect != Effect::Allow;
+        let denies = self.effect != AclRuleEffect::Allow;
         let mut filled = self.filter.clone();
         for (place, name) in [("%u", subject.username), ("%c", Some(subject.client_id))] {
             if !self.filter.contains(place) {
@@ -428,7 +436,7 @@ impl ModelRule {
         let is_hidden = !denies && filled.starts_with('$') && !self.filter.starts_with('$');
         let includes_system = denies && self.filter.split('/').next().is_some_and(has_names);
         let filter = TopicFilter::parse(&filled).ok()?;
-        (is_meant && is_met && !is_hidden).then_some(RuleFilter { filter, includes_system })
+        (is_meant && is_met && !is_hidden).then_some(AccessRuleFilter { filter, includes_system })
     }
 }
 
@@ -443,30 +451,31 @@ enum Decision {
 impl Model {
     fn decides(
         &self,
-        subject: Subject<'_>,
-        origin: Option<&ClientOrigin>,
-        action: Actions,
-        overlaps: impl Fn(&RuleFilter) -> bool,
-        covers: impl Fn(&RuleFilter) -> bool,
+        subject: AclSubject<'_>,
+        origin: Option<&ClientConnectionInfo>,
+        action: TopicActionSet,
+        overlaps: impl Fn(&AccessRuleFilter) -> bool,
+        covers: impl Fn(&AccessRuleFilter) -> bool,
     ) -> Decision {
         let concerned = self.0.iter().filter(|rule| rule.actions.overlaps(action));
-        let concerned: Vec<(Effect, RuleFilter)> =
+        let concerned: Vec<(AclRuleEffect, AccessRuleFilter)> =
             concerned.filter_map(|rule| Some((rule.effect, rule.filter(subject, origin)?))).collect();
         let covered = |wanted| concerned.iter().any(|(effect, filter)| *effect == wanted && covers(filter));
-        if covered(Effect::Disconnect) {
+        if covered(AclRuleEffect::Disconnect) {
             Decision::Disconnected
-        } else if concerned.iter().any(|(effect, filter)| *effect != Effect::Allow && overlaps(filter)) {
+        } else if concerned.iter().any(|(effect, filter)| *effect != AclRuleEffect::Allow && overlaps(filter))
+        {
             Decision::Denied
         } else {
-            if covered(Effect::Allow) { Decision::Allowed } else { Decision::Denied }
+            if covered(AclRuleEffect::Allow) { Decision::Allowed } else { Decision::Denied }
         }
     }
 }
 
-fn decision(checked: Result<(), Refusal>) -> Decision {
+fn decision(checked: Result<(), AclRefusal>) -> Decision {
     match checked {
         Ok(()) => Decision::Allowed,
-        Err(Refusal::Disconnected(_)) => Decision::Disconnected,
+        Err(AclRefusal::Disconnected(_)) => Decision::Disconnected,
         Err(_) => Decision::Denied,
     }
 }
@@ -517,16 +526,17 @@ fn model() -> impl Strategy<Value = Model> {
         let is_about_publishes = matches!(access, "write" | "deny" | "denywrite" | "disconnect");
         let publishes = if is_about_publishes { publishes } else { "" };
         let text = format!("{conditions}{publishes}{access} x");
-        let Permission { connections, effect, actions, .. } = permission("topic", &text).expect("a rule");
+        let AclTopicPermission { connections, effect, actions, .. } =
+            permission("topic", &text).expect("a rule");
         ModelRule { about, connections, effect, actions, filter }
     });
     prop::collection::vec(rule, 0..12).prop_map(Model)
 }
 
-fn origin() -> impl Strategy<Value = Option<ClientOrigin>> {
+fn origin() -> impl Strategy<Value = Option<ClientConnectionInfo>> {
     let address = prop::sample::select(vec!["10.1.0.1", "::ffff:10.2.0.1", "192.0.2.1"]);
     let certificate = prop::option::of(prop::sample::select(vec!["x", "y"]));
-    let origin = (address, certificate).prop_map(|(address, certificate)| ClientOrigin {
+    let origin = (address, certificate).prop_map(|(address, certificate)| ClientConnectionInfo {
         address: address.parse::<IpAddr>().ok().map(|address| address.to_canonical()),
         certificate: certificate.map(Into::into),
     });
@@ -552,24 +562,24 @@ proptest! {
             let (about, effect, actions, is_pattern) = (*about, *effect, *actions, *about == RuleClients::All);
             acl.add(&AclRule { line, about, connections, effect, actions, filter, is_pattern, is_exact: false });
         }
-        let subject = Subject { username, client_id, conditional: &[] };
+        let subject = AclSubject { username, client_id, conditional: &[] };
         let conditional = acl.conditional(subject, &[], origin.as_ref());
-        let subject = Subject { conditional: &conditional, ..subject };
-        let decides = |action, overlaps: &dyn Fn(&RuleFilter) -> bool, covers: &dyn Fn(&RuleFilter) -> bool| {
+        let subject = AclSubject { conditional: &conditional, ..subject };
+        let decides = |action, overlaps: &dyn Fn(&AccessRuleFilter) -> bool, covers: &dyn Fn(&AccessRuleFilter) -> bool| {
             model.decides(subject, origin.as_ref(), action, overlaps, covers)
         };
         if let Ok(topic) = Topic::new(&name) {
-            let matches = |filter: &RuleFilter| filter.matches(topic);
+            let matches = |filter: &AccessRuleFilter| filter.matches(topic);
             let read = decision(acl.check_read(subject, topic));
-            prop_assert_eq!(read, decides(Actions::READ, &matches, &matches));
-            for publish in Actions::each_publish() {
+            prop_assert_eq!(read, decides(TopicActionSet::READ, &matches, &matches));
+            for publish in TopicActionSet::each_publish() {
                 let written = decision(acl.check_publish(subject, topic, publish));
                 prop_assert_eq!(written, decides(publish, &matches, &matches));
             }
         }
         let wanted = filter(&wanted);
-        let (overlaps, covers) = (|it: &RuleFilter| it.overlaps(&wanted), |it: &RuleFilter| it.covers(&wanted));
-        let expected = decides(Actions::READ, &overlaps, &covers);
+        let (overlaps, covers) = (|it: &AccessRuleFilter| it.overlaps(&wanted), |it: &AccessRuleFilter| it.covers(&wanted));
+        let expected = decides(TopicActionSet::READ, &overlaps, &covers);
         prop_assert_eq!(decision(acl.check_subscribe(subject, &wanted, 0, usize::MAX)), expected);
         // If the whole subscription is allowed, deliveries need no check.
         if let (Decision::Allowed, Ok(topic)) = (expected, Topic::new(&name)) {
@@ -588,7 +598,7 @@ fn a_decision_looks_at_as_much_among_100000_rules_as_among_ten() {
             content += &format!("topic readwrite site/{i}/#\ntopic deny site/{i}/secret\n");
         }
         let acl = Acl::parse(&content).expect("rules");
-        let subject = Subject { username: Some("alice"), client_id: "c", conditional: &[] };
+        let subject = AclSubject { username: Some("alice"), client_id: "c", conditional: &[] };
         let questions = [
             ("publish", "site/3/x", true),
             ("publish", "site/3/secret", false),
@@ -607,7 +617,7 @@ fn a_decision_looks_at_as_much_among_100000_rules_as_among_ten() {
         });
         // A wildcard that leads to all rules is followed only up to a limit.
         let wide = acl.check_subscribe(subject, &filter("site/+/x"), 0, 1000);
-        assert_eq!(wide, Err(Refusal::NotAllowed));
+        assert_eq!(wide, Err(AclRefusal::NotAllowed));
         looks
     };
     let (few, many) = (looks(10), looks(100_000));
@@ -621,16 +631,16 @@ fn a_role_has_its_rules_for_its_users_only() {
         Acl::parse("role device\ntopic write up/%u\nROLE Audit\ntopic deny up/#\neveryone\ntopic write news")
             .expect("rules");
     let may_publish = |roles: &[SmolStr], topic| {
-        let subject = Subject { username: Some("u"), client_id: "c", conditional: &[] };
+        let subject = AclSubject { username: Some("u"), client_id: "c", conditional: &[] };
         let conditional = acl.conditional(subject, roles, None);
-        let subject = Subject { conditional: &conditional, ..subject };
-        acl.check_publish(subject, Topic::new(topic).expect("a topic"), Actions::PUBLISH).is_ok()
+        let subject = AclSubject { conditional: &conditional, ..subject };
+        acl.check_publish(subject, Topic::new(topic).expect("a topic"), TopicActionSet::PUBLISH).is_ok()
     };
     let roles = ["device".into(), "Audit".into()];
     assert_eq!([0, 1, 2].map(|count| may_publish(&roles[..count], "up/u")), [false, true, false]);
     assert!(!may_publish(&roles[..1], "up/other") && may_publish(&[], "news"));
     assert_eq!(
         Acl::parse("role device\npattern write %u").expect_err("it would be for all").fault,
-        AclFault::PatternInRole
+        AclLineError::PatternInRole
     );
 }

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::reply::{ServiceDecision, ServiceReply};
+use super::reply::{CalloutDecision, CalloutReply};
 use super::service::CalloutService;
-use crate::access::actions::Actions;
-use crate::access::origin::ClientOrigin;
+use crate::access::actions::TopicActionSet;
+use crate::access::origin::ClientConnectionInfo;
 use crate::http_client::ServiceEndpoint;
 use crate::machine::clock;
 
@@ -17,7 +17,7 @@ use crate::machine::clock;
 const AGE: Duration = Duration::from_secs(60);
 
 /// Asks the service. It can only forbid more than the rules do.
-pub struct ActionService {
+pub struct AuthzCalloutService {
     service: CalloutService,
     /// Whether `ignore` denies the action of a client that has no rules.
     denies_ignored: bool,
@@ -27,13 +27,13 @@ pub struct ActionService {
 
 /// The client that a question is about.
 #[derive(Clone, Debug)]
-pub struct Actor {
+pub struct AuthzCalloutSubject {
     /// Its identifier.
     pub client_id: Box<str>,
     /// Its proved user name.
     pub username: Option<Box<str>>,
     /// Its address and the name in its certificate.
-    pub origin: ClientOrigin,
+    pub origin: ClientConnectionInfo,
     /// Whether an ACL file or rules of its own apply to it. They decide what the service leaves open.
     pub has_rules: bool,
 }
@@ -63,19 +63,19 @@ pub struct AuthzVerdict {
 
 impl CalloutAction {
     /// Returns the action as a set.
-    pub fn actions(self) -> Actions {
+    pub fn actions(self) -> TopicActionSet {
         match self {
-            CalloutAction::Publish { qos, retain } => Actions::publish(qos, retain),
-            CalloutAction::Subscribe => Actions::READ,
+            CalloutAction::Publish { qos, retain } => TopicActionSet::publish(qos, retain),
+            CalloutAction::Subscribe => TopicActionSet::READ,
         }
     }
 }
 
-impl ActionService {
+impl AuthzCalloutService {
     /// Creates the way to the service. An answer must arrive within `timeout`. With `denies_ignored`, the answer
     /// `ignore` denies the action of a client that has no rules.
-    pub fn new(endpoint: ServiceEndpoint, timeout: Duration, denies_ignored: bool) -> ActionService {
-        ActionService {
+    pub fn new(endpoint: ServiceEndpoint, timeout: Duration, denies_ignored: bool) -> AuthzCalloutService {
+        AuthzCalloutService {
             service: CalloutService::new(endpoint, "acl_url", timeout),
             denies_ignored,
             first_ignored: Once::new(),
@@ -84,8 +84,13 @@ impl ActionService {
 
     /// Asks whether the client may publish to this topic, or subscribe to this filter. Returns `None` if the service
     /// gives no usable answer.
-    pub async fn ask(&self, actor: &Actor, action: CalloutAction, topic: &str) -> Option<AuthzVerdict> {
-        let Actor { client_id, username, origin, has_rules } = actor;
+    pub async fn ask(
+        &self,
+        actor: &AuthzCalloutSubject,
+        action: CalloutAction,
+        topic: &str,
+    ) -> Option<AuthzVerdict> {
+        let AuthzCalloutSubject { client_id, username, origin, has_rules } = actor;
         // Each connection waits at most once.
         let place = self.service.enter(origin.address, usize::MAX)?;
         let _turn = place.wait().await?;
@@ -107,7 +112,7 @@ impl ActionService {
         }
         let answer = self.service.ask(question.to_string().into_bytes()).await.ok()?;
         let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age).unwrap_or(AGE);
-        match ServiceReply::parse(answer) {
+        match CalloutReply::parse(answer) {
             Ok(reply) => Some(AuthzVerdict { allows: self.allows(reply.outcome, *has_rules), max_age }),
             Err(error) => {
                 self.service.complain(client_id, &error);
@@ -117,11 +122,11 @@ impl ActionService {
     }
 
     /// Returns whether the action goes on to the client's rules. Without rules, that allows it.
-    fn allows(&self, outcome: ServiceDecision, has_rules: bool) -> bool {
+    fn allows(&self, outcome: CalloutDecision, has_rules: bool) -> bool {
         match outcome {
-            ServiceDecision::Allow => true,
-            ServiceDecision::Deny => false,
-            ServiceDecision::Ignore if !has_rules && !self.denies_ignored => {
+            CalloutDecision::Allow => true,
+            CalloutDecision::Deny => false,
+            CalloutDecision::Ignore if !has_rules && !self.denies_ignored => {
                 self.first_ignored.call_once(|| {
                     tracing::warn!(
                         "the service at acl_url answers ignore, which allows the action, because the client has no access rules: \
@@ -131,19 +136,19 @@ impl ActionService {
                 true
             }
             // A wrong address must not allow everything.
-            ServiceDecision::Ignore | ServiceDecision::Missing => has_rules,
+            CalloutDecision::Ignore | CalloutDecision::Missing => has_rules,
         }
     }
 }
 
 /// A service is equal only to itself.
-impl PartialEq for ActionService {
-    fn eq(&self, other: &ActionService) -> bool {
+impl PartialEq for AuthzCalloutService {
+    fn eq(&self, other: &AuthzCalloutService) -> bool {
         std::ptr::eq(self, other)
     }
 }
 
-impl fmt::Debug for ActionService {
+impl fmt::Debug for AuthzCalloutService {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("ActionService").field("url", &self.service.endpoint.url).finish_non_exhaustive()
     }

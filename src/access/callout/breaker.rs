@@ -12,12 +12,12 @@ const AWAY: Duration = Duration::from_secs(5);
 
 /// Notes whether the service answers.
 #[derive(Debug, Default)]
-pub(super) struct Breaker {
+pub(super) struct CalloutCircuitBreaker {
     failures: u32,
     unavailable_until: Option<Instant>,
 }
 
-impl Breaker {
+impl CalloutCircuitBreaker {
     /// Returns whether a client may ask the service now.
     pub fn may_ask(&mut self, now: Instant) -> bool {
         match self.unavailable_until {
@@ -41,7 +41,7 @@ impl Breaker {
             if self.unavailable_until.is_some() {
                 tracing::info!(%url, "the service at {setting} is back");
             }
-            *self = Breaker::default();
+            *self = CalloutCircuitBreaker::default();
             return;
         };
         self.failures = self.failures.saturating_add(1);
@@ -68,7 +68,7 @@ mod tests {
     #[test]
     fn a_service_that_fails_is_left_alone_and_tried_by_one() {
         let (url, now) = ("http://127.0.0.1/".parse().expect("an address"), Instant::now());
-        let mut breaker = Breaker::default();
+        let mut breaker = CalloutCircuitBreaker::default();
         for _ in 0..FAILURES_MAX {
             assert!(breaker.may_ask(now));
             breaker.handle_answer(Err("timeout"), &url, "auth_url", now);

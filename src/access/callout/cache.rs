@@ -14,15 +14,15 @@ const ANSWERS_MAX: usize = 100_000;
 const AGE_MAX: Duration = Duration::from_secs(3600);
 
 /// Answers by the hash of the question, which has a password.
-pub(super) struct Cache(ExpiringMap<[u8; 32], AuthnVerdict>);
+pub(super) struct AuthnVerdictCache(ExpiringMap<[u8; 32], AuthnVerdict>);
 
-impl Default for Cache {
-    fn default() -> Cache {
-        Cache(ExpiringMap::new(ANSWERS_MAX, WhenFull::ReplaceExpired))
+impl Default for AuthnVerdictCache {
+    fn default() -> AuthnVerdictCache {
+        AuthnVerdictCache(ExpiringMap::new(ANSWERS_MAX, WhenFull::ReplaceExpired))
     }
 }
 
-impl Cache {
+impl AuthnVerdictCache {
     /// Returns the answer to a question, if it still counts.
     pub fn find(&self, question: &[u8], now: Instant) -> Option<AuthnVerdict> {
         if self.0.count() == 0 { None } else { self.0.get(&hash(question), now).cloned() }
@@ -49,7 +49,7 @@ mod tests {
     #[test]
     #[ignore = "slow"]
     fn answers_count_for_their_time_and_are_bounded() {
-        let (mut cache, now) = (Cache::default(), Instant::now());
+        let (mut cache, now) = (AuthnVerdictCache::default(), Instant::now());
         let second = Duration::from_secs(1);
         cache.insert(b"never", AuthnVerdict::Deny, Duration::ZERO, now);
         cache.insert(b"long", AuthnVerdict::Deny, 100 * AGE_MAX, now);

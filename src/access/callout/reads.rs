@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::actions::{ActionService, Actor, CalloutAction};
+use super::actions::{AuthzCalloutService, AuthzCalloutSubject, CalloutAction};
 use crate::machine::clock;
 use crate::machine::spawn;
 
@@ -17,26 +17,30 @@ const KNOWN_MAX: usize = 4096;
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
 /// Asks one question at a time. A permission lasts as long as the connection, like that for a subscription.
-pub struct ServiceReads {
-    service: Arc<ActionService>,
-    actor: Arc<Actor>,
+pub struct CalloutReadAuthorizer {
+    service: Arc<AuthzCalloutService>,
+    actor: Arc<AuthzCalloutSubject>,
     /// Notified when a question has ended.
     answered: Arc<Notify>,
-    state: Mutex<KnownVerdicts>,
+    state: Mutex<CachedReadVerdicts>,
 }
 
 #[derive(Default)]
-struct KnownVerdicts {
+struct CachedReadVerdicts {
     /// By topic or filter: `None` if it is allowed, or else the end of its denial.
     known: HashMap<Box<str>, Option<Instant>>,
     is_asking: bool,
     has_failed: bool,
 }
 
-impl ServiceReads {
+impl CalloutReadAuthorizer {
     /// Creates the state for a client about which nothing is known.
-    pub fn new(service: Arc<ActionService>, actor: Arc<Actor>, answered: Arc<Notify>) -> Arc<ServiceReads> {
-        Arc::new(ServiceReads { service, actor, answered, state: Mutex::default() })
+    pub fn new(
+        service: Arc<AuthzCalloutService>,
+        actor: Arc<AuthzCalloutSubject>,
+        answered: Arc<Notify>,
+    ) -> Arc<CalloutReadAuthorizer> {
+        Arc::new(CalloutReadAuthorizer { service, actor, answered, state: Mutex::default() })
     }
 
     /// Returns whether the client may subscribe to a topic or filter, or `None` until the service has answered.

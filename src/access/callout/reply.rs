@@ -8,20 +8,20 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
-use crate::http_client::{HttpAnswer, HttpError};
+use crate::http_client::{HttpError, HttpSuccessResponse};
 use crate::text_file::without_rust_type;
 
 const FORM: &str = "application/x-www-form-urlencoded";
 
 /// The answer of a service.
-pub(super) struct ServiceReply {
-    pub outcome: ServiceDecision,
-    pub fields: ReplyFields,
+pub(super) struct CalloutReply {
+    pub outcome: CalloutDecision,
+    pub fields: CalloutReplyFields,
 }
 
 /// The service's decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ServiceDecision {
+pub(super) enum CalloutDecision {
     Allow,
     Deny,
     /// The service says that others decide.
@@ -33,7 +33,7 @@ pub(super) enum ServiceDecision {
 /// The fields of an answer in JSON or in a form, where all values are texts. A field that is missing is null.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(super) struct ReplyFields {
+pub(super) struct CalloutReplyFields {
     result: Value,
     username: Value,
     expire_at: Value,
@@ -43,23 +43,23 @@ pub(super) struct ReplyFields {
     others: BTreeMap<String, IgnoredAny>,
 }
 
-impl ServiceReply {
+impl CalloutReply {
     /// Reads an answer. The error says why it cannot be used.
-    pub fn parse(answer: Result<HttpAnswer, HttpError>) -> Result<ServiceReply, String> {
-        let of = |outcome| Ok(ServiceReply { outcome, fields: ReplyFields::default() });
+    pub fn parse(answer: Result<HttpSuccessResponse, HttpError>) -> Result<CalloutReply, String> {
+        let of = |outcome| Ok(CalloutReply { outcome, fields: CalloutReplyFields::default() });
         let answer = match answer {
-            Err(HttpError::Status(401 | 403)) => return of(ServiceDecision::Deny),
+            Err(HttpError::Status(401 | 403)) => return of(CalloutDecision::Deny),
             // 408 and 429 say that the service is overloaded.
             Err(HttpError::Status(status @ 400..500)) if !matches!(status, 408 | 429) => {
-                return of(ServiceDecision::Missing);
+                return of(CalloutDecision::Missing);
             }
             Err(error) => return Err(error.to_string()),
-            Ok(answer) if answer.status == 204 => return of(ServiceDecision::Allow),
+            Ok(answer) if answer.status == 204 => return of(CalloutDecision::Allow),
             Ok(answer) => answer,
         };
         let body = answer.body.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(&answer.body).trim_ascii();
-        let fields: ReplyFields = match body {
-            [] => Ok(ReplyFields::default()),
+        let fields: CalloutReplyFields = match body {
+            [] => Ok(CalloutReplyFields::default()),
             [b'{', ..] => serde_json::from_slice(body).map_err(without_rust_type),
             _ if answer.media_type == FORM => serde_urlencoded::from_bytes(body).map_err(without_rust_type),
             _ => Err(format!("it is neither a JSON object nor of the type {FORM}")),
@@ -75,17 +75,17 @@ impl ServiceReply {
             Value::Null if !fields.others.is_empty() => {
                 return Err("it has fields, but none is called result".to_owned());
             }
-            Value::Null => ServiceDecision::Missing,
-            result if result == "allow" => ServiceDecision::Allow,
-            result if result == "deny" => ServiceDecision::Deny,
-            result if result == "ignore" => ServiceDecision::Ignore,
+            Value::Null => CalloutDecision::Missing,
+            result if result == "allow" => CalloutDecision::Allow,
+            result if result == "deny" => CalloutDecision::Deny,
+            result if result == "ignore" => CalloutDecision::Ignore,
             _ => return Err("its result is none of allow, deny and ignore".to_owned()),
         };
-        Ok(ServiceReply { outcome, fields })
+        Ok(CalloutReply { outcome, fields })
     }
 }
 
-impl ReplyFields {
+impl CalloutReplyFields {
     /// Returns the name that replaces the client's own. A whole number counts as its digits.
     pub fn username(&self) -> Result<Option<String>, &'static str> {
         match &self.username {

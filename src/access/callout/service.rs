@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use super::breaker::Breaker;
-use crate::access::password::fair_queue::{FairQueue, QueuePlace};
-use crate::http_client::{HttpAnswer, HttpClient, HttpError, RequestLimits, ServiceEndpoint};
+use super::breaker::CalloutCircuitBreaker;
+use crate::access::password::fair_queue::{FairQueue, FairQueueSlot};
+use crate::http_client::{HttpClient, HttpError, HttpRequestLimits, HttpSuccessResponse, ServiceEndpoint};
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 
@@ -29,7 +29,7 @@ pub(super) struct CalloutService {
     client: HttpClient,
     /// The clients that wait for their turn or for an answer.
     queue: FairQueue,
-    breaker: Mutex<Breaker>,
+    breaker: Mutex<CalloutCircuitBreaker>,
     /// The log lines about answers that cannot be used.
     complaints: Mutex<LogThrottle<1>>,
     /// The log line about the first status that says nothing about the client.
@@ -56,7 +56,7 @@ impl CalloutService {
     }
 
     /// Takes one of `waiting_max` places in the queue for a client from this address. Returns `None` if there is none.
-    pub fn enter(&self, peer: Option<IpAddr>, waiting_max: usize) -> Option<QueuePlace> {
+    pub fn enter(&self, peer: Option<IpAddr>, waiting_max: usize) -> Option<FairQueueSlot> {
         self.queue.enter(peer, waiting_max)
     }
 
@@ -71,8 +71,11 @@ impl CalloutService {
     }
 
     /// Sends a question. Call this when it is the client's turn.
-    pub async fn ask(&self, question: Vec<u8>) -> Result<Result<HttpAnswer, HttpError>, ServiceUnavailable> {
-        let limits = RequestLimits { time: self.timeout, length: LENGTH_MAX };
+    pub async fn ask(
+        &self,
+        question: Vec<u8>,
+    ) -> Result<Result<HttpSuccessResponse, HttpError>, ServiceUnavailable> {
+        let limits = HttpRequestLimits { time: self.timeout, length: LENGTH_MAX };
         let answer = self.client.post(&self.endpoint, question, limits).await;
         if let Err(HttpError::Status(status @ (400 | 404 | 405 | 415 | 422))) = &answer {
             let (url, setting) = (&self.endpoint.url, self.setting);

@@ -65,14 +65,14 @@ fn status(status: u16) -> String {
     format!("HTTP/1.1 {status} Status\r\nContent-Length: 0\r\n\r\n")
 }
 
-fn access(url: ServiceUrl, timeout: Duration, config: AccessConfig) -> Arc<Access> {
-    let callout = Callout::new(ServiceEndpoint { url, headers: ServiceHeaders::default() }, timeout);
-    Arc::new(Access::new(AccessConfig { callout: Some(Arc::new(callout)), ..config }))
+fn access(url: ServiceUrl, timeout: Duration, config: AccessConfig) -> Arc<AccessControl> {
+    let callout = AuthnCallout::new(ServiceEndpoint { url, headers: ServiceHeaders::default() }, timeout);
+    Arc::new(AccessControl::new(AccessConfig { callout: Some(Arc::new(callout)), ..config }))
 }
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
-async fn log_in(access: &Arc<Access>, username: &str) -> Result<Identity, Denial> {
+async fn log_in(access: &Arc<AccessControl>, username: &str) -> Result<Identity, ConnectDenial> {
     let credentials = ClientCredentials {
         client_id: "c",
         username: Some(username),
@@ -108,10 +108,10 @@ async fn the_service_decides() {
         ("allowed", user("allowed")),
         ("renamed", user("alice")),
         ("accepted", user("accepted")),
-        ("deny", Err(Denial::Service)),
-        ("forbidden", Err(Denial::Service)),
-        ("expired", Err(Denial::Service)),
-        ("ignore", Err(Denial::WrongPassword)),
+        ("deny", Err(ConnectDenial::Service)),
+        ("forbidden", Err(ConnectDenial::Service)),
+        ("expired", Err(ConnectDenial::Service)),
+        ("ignore", Err(ConnectDenial::WrongPassword)),
     ] {
         assert_eq!(log_in(&access, name).await, expected, "{name}");
     }
@@ -143,16 +143,16 @@ async fn answers_mean_what_they_mean_to_emqx() {
             ok(r#"{"result": "allow", "is_superuser": "0", "username": "", "client_attrs": {}}"#),
             Ok(("alice", false)),
         ),
-        (form("result=deny"), Err(Denial::Service)),
-        (ok(r#"{"result": "deny", "expire_at": "never", "username": false}"#), Err(Denial::Service)),
+        (form("result=deny"), Err(ConnectDenial::Service)),
+        (ok(r#"{"result": "deny", "expire_at": "never", "username": false}"#), Err(ConnectDenial::Service)),
         (form("result=ignore"), Ok(("next", false))),
         (ok(""), Ok(("next", false))),
         (ok("{}"), Ok(("next", false))),
         (ok(r#"{"is_superuser": true}"#), Ok(("next", false))),
-        (ok(r#"{"Result": "deny"}"#), Err(Denial::NoService)),
-        (ok(r#"{"data": {"result": "deny"}}"#), Err(Denial::NoService)),
-        (form("deny"), Err(Denial::NoService)),
-        (form("result=allow&acl[]=write+a"), Err(Denial::NoService)),
+        (ok(r#"{"Result": "deny"}"#), Err(ConnectDenial::NoService)),
+        (ok(r#"{"data": {"result": "deny"}}"#), Err(ConnectDenial::NoService)),
+        (form("deny"), Err(ConnectDenial::NoService)),
+        (form("result=allow&acl[]=write+a"), Err(ConnectDenial::NoService)),
         (status(404), Ok(("next", false))),
         (status(400), Ok(("next", false))),
     ] {
@@ -176,9 +176,9 @@ async fn clients_in_the_queue_of_a_service_that_fails_are_told_that_it_is_away()
     let (url, _) = service(|_| "nonsense\r\n\r\n".to_owned());
     let access =
         access(url, PATIENCE, AccessConfig { max_pending_authentications: 1, ..AccessConfig::default() });
-    assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
+    assert_eq!(log_in(&access, "alice").await, Err(ConnectDenial::NoService));
     let _first = access.check(ClientCredentials { client_id: "c", ..ClientCredentials::default() });
-    assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
+    assert_eq!(log_in(&access, "alice").await, Err(ConnectDenial::NoService));
 }
 
 #[tokio::test]
@@ -218,7 +218,7 @@ async fn nonsense_from_the_service_accepts_nobody() {
         let access = access(url, PATIENCE, AccessConfig { allow_anonymous: true, ..AccessConfig::default() });
         // A client that the service cannot cope with must not keep others out.
         for _ in 0..10 {
-            assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
+            assert_eq!(log_in(&access, "alice").await, Err(ConnectDenial::NoService));
         }
         let callout = access.callout.as_ref().expect("a service");
         assert!(callout.service.may_ask(clock::now()));
@@ -234,7 +234,7 @@ async fn a_service_that_hangs_is_not_asked_any_more() {
     });
     let access = access(url, Duration::from_millis(50), AccessConfig::default());
     for _ in 0..10 {
-        assert_eq!(log_in(&access, "alice").await, Err(Denial::NoService));
+        assert_eq!(log_in(&access, "alice").await, Err(ConnectDenial::NoService));
     }
     assert!(asked.load(Ordering::Relaxed) <= 5);
 }
@@ -246,7 +246,7 @@ async fn clients_that_wait_are_bounded() {
         access(url, PATIENCE, AccessConfig { max_pending_authentications: 1, ..AccessConfig::default() });
     let credentials = ClientCredentials { client_id: "c", ..ClientCredentials::default() };
     let AccessVerdict::Hashing(first) = access.check(credentials) else { panic!("it does not wait") };
-    assert!(matches!(access.check(credentials), AccessVerdict::Denied(Denial::Busy)));
+    assert!(matches!(access.check(credentials), AccessVerdict::Denied(ConnectDenial::Busy)));
     drop(first);
     assert!(matches!(access.check(credentials), AccessVerdict::Hashing(_)));
 }

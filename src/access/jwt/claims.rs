@@ -5,10 +5,10 @@ use std::time::SystemTime;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
-use super::TokenFault;
-use crate::access::identity::{Grant, Identity};
-use crate::access::pattern::Subject;
-use crate::access::token_rules::TokenRules;
+use super::JwtRejection;
+use crate::access::identity::{GrantedPermissions, Identity};
+use crate::access::pattern::AclSubject;
+use crate::access::token_rules::AclClaimRules;
 
 /// The claims of a token that a node uses, in addition to those that are validated.
 #[derive(Deserialize)]
@@ -29,33 +29,33 @@ impl JwtClaims {
         client_id: &str,
         username_claim: Option<&str>,
         ends_at: Option<SystemTime>,
-    ) -> Result<Identity, TokenFault> {
+    ) -> Result<Identity, JwtRejection> {
         if self.name("clientid")?.is_some_and(|expected| expected != client_id) {
-            return Err(TokenFault::ClientId);
+            return Err(JwtRejection::ClientId);
         }
         let username = self.username(username_claim)?;
-        let subject = Subject { username: username.as_deref(), client_id, conditional: &[] };
+        let subject = AclSubject { username: username.as_deref(), client_id, conditional: &[] };
         let rules =
-            self.acl.map(|acl| TokenRules::parse(acl, subject).ok_or(TokenFault::Rules)).transpose()?;
-        let grant = Grant { ends_at, is_superuser: self.is_superuser == true, rules };
+            self.acl.map(|acl| AclClaimRules::parse(acl, subject).ok_or(JwtRejection::Rules)).transpose()?;
+        let grant = GrantedPermissions { ends_at, is_superuser: self.is_superuser == true, rules };
         Ok(Identity::with_grant(username.map(Into::into), grant))
     }
 
     /// Returns the name of the user, as [`JwtClaims::identity`] finds it.
-    pub fn username(&self, username_claim: Option<&str>) -> Result<Option<String>, TokenFault> {
+    pub fn username(&self, username_claim: Option<&str>) -> Result<Option<String>, JwtRejection> {
         // Anybody can enter the address of another person. Some issuers write the boolean as a string.
         if username_claim == Some("email")
             && self.others.get("email_verified").is_some_and(|it| it == false || it == "false")
         {
-            return Err(TokenFault::UnverifiedEmail);
+            return Err(JwtRejection::UnverifiedEmail);
         }
         let username = match username_claim {
             // A client without a name would escape the rules for its user.
-            Some(claim) => Some(self.name(claim)?.ok_or(TokenFault::NoName)?),
+            Some(claim) => Some(self.name(claim)?.ok_or(JwtRejection::NoName)?),
             None => self.name("username")?.or(self.name("sub")?),
         };
         if username.as_ref().is_some_and(|name| name.is_empty() || name.contains(char::is_control)) {
-            return Err(TokenFault::Claims);
+            return Err(JwtRejection::Claims);
         }
         Ok(username)
     }
@@ -80,13 +80,13 @@ impl JwtClaims {
     }
 
     /// Returns the name in a claim. A whole number counts as its digits.
-    fn name(&self, claim: &str) -> Result<Option<String>, TokenFault> {
+    fn name(&self, claim: &str) -> Result<Option<String>, JwtRejection> {
         match self.others.get(claim) {
             None | Some(Value::Null) => Ok(None),
             Some(Value::String(name)) => Ok(Some(name.clone())),
             // Other numbers are rounded, so that two users could get one name.
             Some(Value::Number(number)) if !number.is_f64() => Ok(Some(number.to_string())),
-            Some(_) => Err(TokenFault::Claims),
+            Some(_) => Err(JwtRejection::Claims),
         }
     }
 }

@@ -12,7 +12,7 @@ use super::{JwtKeyError, looks_like_token};
 use crate::pki::public_key::{self, PublicKey, PublicKeyError};
 
 /// The content of a key file.
-pub(super) enum KeyFile<'a> {
+pub(super) enum JwtKeyFileContent<'a> {
     /// A secret, without line breaks at its end.
     Secret(&'a [u8]),
     /// Public keys, of which some may be unusable.
@@ -65,15 +65,15 @@ const RSA_END: &[u8] = b"\x02\x03\x01\x00\x01";
 /// Most bytes of a secret. Longer content is a document.
 const SECRET_MAX: usize = 16 << 10;
 
-impl KeyFile<'_> {
+impl JwtKeyFileContent<'_> {
     /// Returns what the content is.
-    pub fn parse(content: &[u8]) -> Result<KeyFile<'_>, JwtKeyError> {
+    pub fn parse(content: &[u8]) -> Result<JwtKeyFileContent<'_>, JwtKeyError> {
         let unmarked = content.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(content);
         if unmarked.trim_ascii().is_empty() {
             return Err(JwtKeyError::Empty);
         }
         if unmarked.trim_ascii_start().starts_with(b"{") {
-            return Ok(KeyFile::Json(unmarked.to_vec()));
+            return Ok(JwtKeyFileContent::Json(unmarked.to_vec()));
         }
         if let Some(keys) = keys(unmarked) {
             return keys;
@@ -88,7 +88,7 @@ impl KeyFile<'_> {
                 return keys;
             }
             if serde_json::from_slice::<serde_json::Map<_, _>>(&decoded).is_ok() {
-                return Ok(KeyFile::Json(decoded));
+                return Ok(JwtKeyFileContent::Json(decoded));
             }
             if public_key::is_bare_point(&decoded) {
                 return Err(JwtKeyError::NoSecret("a point on a curve, without the name of the curve"));
@@ -99,20 +99,20 @@ impl KeyFile<'_> {
             return Err(JwtKeyError::NoSecret(name));
         }
         let end = content.iter().rposition(|byte| !b"\r\n".contains(byte)).map_or(0, |last| last + 1);
-        Ok(KeyFile::Secret(&content[..end]))
+        Ok(JwtKeyFileContent::Secret(&content[..end]))
     }
 }
 
 /// Reads keys in the form of PEM, OpenSSH or DER. Returns `None` if the content has none of these forms.
-fn keys(content: &[u8]) -> Option<Result<KeyFile<'static>, JwtKeyError>> {
+fn keys(content: &[u8]) -> Option<Result<JwtKeyFileContent<'static>, JwtKeyError>> {
     if content.windows(11).any(|part| part == b"-----BEGIN ") {
-        return Some(public_key::from_pem(content).map(KeyFile::PublicKeys).map_err(Into::into));
+        return Some(public_key::from_pem(content).map(JwtKeyFileContent::PublicKeys).map_err(Into::into));
     }
     let text = std::str::from_utf8(content).unwrap_or_default();
     let mut keys: Vec<_> =
         ssh_words(text).iter().filter_map(|word| public_key::from_ssh(&from_base64(word)?)).collect();
     keys.extend(public_key::from_ssh(content).or_else(|| public_key::from_der(content)));
-    (!keys.is_empty()).then_some(Ok(KeyFile::PublicKeys(keys)))
+    (!keys.is_empty()).then_some(Ok(JwtKeyFileContent::PublicKeys(keys)))
 }
 
 /// Returns the parts of a text that may be SSH keys in base64: those on lines of OpenSSH, or the bodies of RFC 4716.

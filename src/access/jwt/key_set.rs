@@ -5,11 +5,11 @@ use jsonwebtoken::{Algorithm, DecodingKey, DecodingKeyKind};
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::keys::{JwtKey, JwtKeyError, KeyListEntry};
+use super::keys::{JwtKey, JwtKeyError, JwtKeyListEntry};
 use crate::pki::public_key::PublicKey;
 
 /// Reads a set, or a single key of one. Keys for encryption are left out.
-pub(super) fn parse(content: &[u8]) -> Result<Vec<KeyListEntry>, JwtKeyError> {
+pub(super) fn parse(content: &[u8]) -> Result<Vec<JwtKeyListEntry>, JwtKeyError> {
     let content = content.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(content);
     let document: Value = serde_json::from_slice(content)?;
     let members = match &document["keys"] {
@@ -19,7 +19,7 @@ pub(super) fn parse(content: &[u8]) -> Result<Vec<KeyListEntry>, JwtKeyError> {
         _ => return Err(JwtKeyError::NoSet),
     };
     let members = (1..).zip(members).filter(|(_, member)| member["use"] != "enc");
-    let listed = members.map(|(number, member)| KeyListEntry {
+    let listed = members.map(|(number, member)| JwtKeyListEntry {
         number,
         id: member["kid"].as_str().map(str::to_owned),
         key: key(member),

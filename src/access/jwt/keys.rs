@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use jsonwebtoken::{Algorithm, AlgorithmFamily, DecodingKey};
 use ring::digest;
 
-use super::key_file::KeyFile;
+use super::key_file::JwtKeyFileContent;
 use super::{key_set, signature};
 use crate::pki::public_key::{PublicKey, PublicKeyError};
 
@@ -62,7 +62,7 @@ pub(super) struct JwtKey {
 }
 
 /// An entry in a file or a set.
-pub(super) struct KeyListEntry {
+pub(super) struct JwtKeyListEntry {
     /// Its position, from 1.
     pub number: usize,
     /// Its Key ID.
@@ -114,14 +114,14 @@ pub enum JwtKeyError {
 impl JwtKeys {
     /// Parses the content of a key file. It must have a key that can be used.
     pub fn parse(content: &[u8]) -> Result<JwtKeys, JwtKeyError> {
-        let unnamed = |(number, key)| KeyListEntry { number, id: None, key };
-        let mut keys = match KeyFile::parse(content)? {
-            KeyFile::Json(set) => JwtKeys::new(key_set::parse(&set)?, content),
-            KeyFile::PublicKeys(keys) => {
+        let unnamed = |(number, key)| JwtKeyListEntry { number, id: None, key };
+        let mut keys = match JwtKeyFileContent::parse(content)? {
+            JwtKeyFileContent::Json(set) => JwtKeys::new(key_set::parse(&set)?, content),
+            JwtKeyFileContent::PublicKeys(keys) => {
                 let keys = keys.into_iter().map(|key| JwtKey::public(key?));
                 JwtKeys::new((1..).zip(keys).map(unnamed).collect(), content)
             }
-            KeyFile::Secret(secret) => {
+            JwtKeyFileContent::Secret(secret) => {
                 let is_padded = |text: &str| text.trim().trim_matches(['"', '\'']) != text;
                 let has_padded_secret = std::str::from_utf8(secret).is_ok_and(is_padded);
                 JwtKeys {
@@ -142,10 +142,10 @@ impl JwtKeys {
         Ok(JwtKeys::new(key_set::parse(content)?, content))
     }
 
-    fn new(listed: Vec<KeyListEntry>, content: &[u8]) -> JwtKeys {
+    fn new(listed: Vec<JwtKeyListEntry>, content: &[u8]) -> JwtKeys {
         signature::install();
         let (mut keys, mut skipped, mut unnamed) = (Vec::new(), Vec::new(), 0);
-        for KeyListEntry { number, id, key } in listed {
+        for JwtKeyListEntry { number, id, key } in listed {
             let has_room = keys.len() < KEYS_MAX && (id.is_some() || unnamed < TRIED_MAX);
             match key.and_then(|key| if has_room { Ok(key) } else { Err(JwtKeyError::TooMany) }) {
                 Ok(key) => {

@@ -13,23 +13,23 @@ use super::JwtKeys;
 const ASK_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The keys as they were when they were last fetched.
-pub struct RemoteKeys {
-    state: watch::Sender<RemoteKeysState>,
+pub struct RemoteJwtKeys {
+    state: watch::Sender<RemoteJwtKeysState>,
     /// Wakes the task that fetches the keys.
     wanted: Notify,
 }
 
-struct RemoteKeysState {
+struct RemoteJwtKeysState {
     /// `None` until the keys have been fetched for the first time.
     keys: Option<Arc<JwtKeys>>,
-    fetch: Fetch,
+    fetch: JwksFetchState,
     /// When a token last caused a request.
     asked: Option<Instant>,
 }
 
 /// The state of the last request for the keys.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Fetch {
+enum JwksFetchState {
     /// It is the first one, or a token has caused it, and it has not ended.
     Awaited,
     /// It has brought keys.
@@ -38,7 +38,7 @@ enum Fetch {
     Failed,
 }
 
-impl RemoteKeys {
+impl RemoteJwtKeys {
     /// Returns the current keys.
     pub fn current(&self) -> Option<Arc<JwtKeys>> {
         self.state.borrow().keys.clone()
@@ -46,14 +46,14 @@ impl RemoteKeys {
 
     /// Returns whether the issuer may have keys that the node could not get, or has not got yet.
     pub(super) fn are_unavailable(&self) -> bool {
-        self.state.borrow().fetch != Fetch::Done
+        self.state.borrow().fetch != JwksFetchState::Done
     }
 
     /// Notes that the keys were fetched, or could not be: then the former ones stay.
     pub fn handle_fetched(&self, keys: Option<JwtKeys>) {
         self.state.send_modify(|state| {
             let has_any = keys.as_ref().is_some_and(|keys| !keys.keys.is_empty());
-            state.fetch = if has_any { Fetch::Done } else { Fetch::Failed };
+            state.fetch = if has_any { JwksFetchState::Done } else { JwksFetchState::Failed };
             state.keys = keys.map(Arc::new).or(state.keys.take());
         });
     }
@@ -64,17 +64,17 @@ impl RemoteKeys {
     }
 
     /// Asks for the keys, because a token names one that is not there. Returns whether there is an
-    /// [answer](RemoteKeys::answer) to wait for. There is none if another token has caused a request a moment ago.
+    /// [answer](RemoteJwtKeys::answer) to wait for. There is none if another token has caused a request a moment ago.
     pub(super) fn ask(&self, now: Instant) -> bool {
         let mut is_awaited = false;
         self.state.send_if_modified(|state| {
-            let asks =
-                state.fetch != Fetch::Awaited && state.asked.is_none_or(|asked| now >= asked + ASK_INTERVAL);
+            let asks = state.fetch != JwksFetchState::Awaited
+                && state.asked.is_none_or(|asked| now >= asked + ASK_INTERVAL);
             if asks {
-                (state.fetch, state.asked) = (Fetch::Awaited, Some(now));
+                (state.fetch, state.asked) = (JwksFetchState::Awaited, Some(now));
                 self.wanted.notify_one();
             }
-            is_awaited = state.fetch == Fetch::Awaited;
+            is_awaited = state.fetch == JwksFetchState::Awaited;
             asks
         });
         is_awaited
@@ -83,25 +83,25 @@ impl RemoteKeys {
     /// Waits until the keys have been fetched, or could not be.
     pub async fn answer(&self) {
         // The sender lives as long as `self`.
-        let _ = self.state.subscribe().wait_for(|state| state.fetch != Fetch::Awaited).await;
+        let _ = self.state.subscribe().wait_for(|state| state.fetch != JwksFetchState::Awaited).await;
     }
 }
 
-impl Default for RemoteKeys {
-    fn default() -> RemoteKeys {
-        let state = RemoteKeysState { keys: None, fetch: Fetch::Awaited, asked: None };
-        RemoteKeys { state: watch::Sender::new(state), wanted: Notify::new() }
+impl Default for RemoteJwtKeys {
+    fn default() -> RemoteJwtKeys {
+        let state = RemoteJwtKeysState { keys: None, fetch: JwksFetchState::Awaited, asked: None };
+        RemoteJwtKeys { state: watch::Sender::new(state), wanted: Notify::new() }
     }
 }
 
 /// The keys are equal only to themselves.
-impl PartialEq for RemoteKeys {
-    fn eq(&self, other: &RemoteKeys) -> bool {
+impl PartialEq for RemoteJwtKeys {
+    fn eq(&self, other: &RemoteJwtKeys) -> bool {
         std::ptr::eq(self, other)
     }
 }
 
-impl fmt::Debug for RemoteKeys {
+impl fmt::Debug for RemoteJwtKeys {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("RemoteKeys").field(&self.current()).finish()
     }

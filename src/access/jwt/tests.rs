@@ -7,7 +7,7 @@ use ring::hmac;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::access::actions::Actions;
+use crate::access::actions::TopicActionSet;
 use crate::access::rules::ClientAccessRules;
 use crate::topic::Topic;
 
@@ -41,7 +41,7 @@ fn in_secs(secs: i64) -> i64 {
 }
 
 /// Returns the identity that the token gives to the client `c`.
-fn check(config: &JwtConfig, token: &str) -> Result<Identity, TokenFault> {
+fn check(config: &JwtConfig, token: &str) -> Result<Identity, JwtRejection> {
     let credentials = ClientCredentials {
         client_id: "c",
         password: Some(token.as_bytes()),
@@ -49,12 +49,12 @@ fn check(config: &JwtConfig, token: &str) -> Result<Identity, TokenFault> {
     };
     match JwtCheck::new(config).check(credentials) {
         Some(AccessVerdict::Known(identity)) => Ok(identity),
-        Some(AccessVerdict::Denied(Denial::Token(fault))) => Err(fault),
+        Some(AccessVerdict::Denied(ConnectDenial::Token(fault))) => Err(fault),
         _ => panic!("{token} is not a token"),
     }
 }
 
-fn name(identity: Result<Identity, TokenFault>) -> Result<Option<String>, TokenFault> {
+fn name(identity: Result<Identity, JwtRejection>) -> Result<Option<String>, JwtRejection> {
     identity.map(|identity| identity.username().map(str::to_owned))
 }
 
@@ -80,9 +80,9 @@ fn signatures_of_all_algorithms_are_checked() {
             let (message, signature) = token.rsplit_once('.').expect("a signature");
             let (header, _) = message.split_once('.').expect("claims");
             let changed = format!("{header}.{}.{signature}", encode(&json!({"sub": "bob"})));
-            assert_eq!(name(check(&config, &changed)), Err(TokenFault::Signature), "{algorithm}");
+            assert_eq!(name(check(&config, &changed)), Err(JwtRejection::Signature), "{algorithm}");
             for (other, _) in signed.iter().filter(|(other, _)| other != pem) {
-                assert_eq!(name(check(&keys(other.as_bytes()), token)), Err(TokenFault::Algorithm));
+                assert_eq!(name(check(&keys(other.as_bytes()), token)), Err(JwtRejection::Algorithm));
             }
         }
     }
@@ -97,16 +97,16 @@ fn the_token_does_not_choose_its_algorithm() {
     for (pem, _) in signed() {
         // Everybody has the public key, so anyone could use it as a secret.
         let forged = token(&json!({"alg": "HS256"}), &claims, pem.as_bytes());
-        assert_eq!(name(check(&keys(pem.as_bytes()), &forged)), Err(TokenFault::Algorithm));
+        assert_eq!(name(check(&keys(pem.as_bytes()), &forged)), Err(JwtRejection::Algorithm));
     }
     for algorithm in ["none", "None", "", "RS256", "ES256", "EdDSA", "HS1"] {
         let unsigned = format!("{}.{}.", encode(&json!({"alg": algorithm})), encode(&claims));
-        assert_eq!(name(check(&keys(SECRET), &unsigned)), Err(TokenFault::Algorithm), "{algorithm:?}");
+        assert_eq!(name(check(&keys(SECRET), &unsigned)), Err(JwtRejection::Algorithm), "{algorithm:?}");
         let forged = token(&json!({"alg": algorithm}), &claims, SECRET);
-        assert_eq!(name(check(&keys(SECRET), &forged)), Err(TokenFault::Algorithm), "{algorithm:?}");
+        assert_eq!(name(check(&keys(SECRET), &forged)), Err(JwtRejection::Algorithm), "{algorithm:?}");
     }
     let unsigned = format!("{}.{}.", encode(&json!({"alg": "HS256"})), encode(&claims));
-    assert_eq!(name(check(&keys(SECRET), &unsigned)), Err(TokenFault::Signature));
+    assert_eq!(name(check(&keys(SECRET), &unsigned)), Err(JwtRejection::Signature));
 }
 
 #[test]
@@ -122,34 +122,34 @@ fn claims_decide_when_for_whom_and_from_whom_a_token_is() {
         (&any, json!({"sub": "alice", "exp": in_secs(60), "nbf": in_secs(-60), "iss": "x"}), alice.clone()),
         (&any, json!({"sub": "alice", "exp": in_secs(60) as f64 + 0.5}), alice.clone()),
         (&any, json!({"sub": "alice", "exp": u64::MAX}), alice.clone()),
-        (&any, json!({"exp": in_secs(-1)}), Err(TokenFault::Expired)),
-        (&any, json!({"exp": 1_600_000_000_000_u64}), Err(TokenFault::Expired)),
-        (&any, json!({"exp": 0}), Err(TokenFault::Expired)),
-        (&any, json!({"exp": -1}), Err(TokenFault::Claims)),
-        (&any, json!({"exp": "soon"}), Err(TokenFault::Claims)),
+        (&any, json!({"exp": in_secs(-1)}), Err(JwtRejection::Expired)),
+        (&any, json!({"exp": 1_600_000_000_000_u64}), Err(JwtRejection::Expired)),
+        (&any, json!({"exp": 0}), Err(JwtRejection::Expired)),
+        (&any, json!({"exp": -1}), Err(JwtRejection::Claims)),
+        (&any, json!({"exp": "soon"}), Err(JwtRejection::Claims)),
         (&any, json!({"nbf": in_secs(30)}), Ok(None)), // Clocks differ.
-        (&any, json!({"nbf": in_secs(600)}), Err(TokenFault::NotYet)),
-        (&any, json!({"nbf": "1"}), Err(TokenFault::Claims)),
-        (&any, json!({"aud": "mqtt"}), Err(TokenFault::Audience)),
+        (&any, json!({"nbf": in_secs(600)}), Err(JwtRejection::NotYet)),
+        (&any, json!({"nbf": "1"}), Err(JwtRejection::Claims)),
+        (&any, json!({"aud": "mqtt"}), Err(JwtRejection::Audience)),
         (&any, json!({"clientid": "c"}), Ok(None)),
-        (&any, json!({"clientid": "d"}), Err(TokenFault::ClientId)),
-        (&any, json!({"username": ""}), Err(TokenFault::Claims)),
-        (&any, json!({"username": "a\nb"}), Err(TokenFault::Claims)),
+        (&any, json!({"clientid": "d"}), Err(JwtRejection::ClientId)),
+        (&any, json!({"username": ""}), Err(JwtRejection::Claims)),
+        (&any, json!({"username": "a\nb"}), Err(JwtRejection::Claims)),
         (&any, json!({"username": 1}), Ok(Some("1".to_owned()))),
         (&any, json!({"sub": u64::MAX}), Ok(Some(u64::MAX.to_string()))),
-        (&any, json!({"sub": 1e30}), Err(TokenFault::Claims)),
-        (&any, json!({"sub": ["alice"]}), Err(TokenFault::Claims)),
-        (&any, json!({"clientid": 7}), Err(TokenFault::ClientId)),
+        (&any, json!({"sub": 1e30}), Err(JwtRejection::Claims)),
+        (&any, json!({"sub": ["alice"]}), Err(JwtRejection::Claims)),
+        (&any, json!({"clientid": 7}), Err(JwtRejection::ClientId)),
         (&named, json!({"sub": "f81d", "username": "bob", "preferred_username": "alice"}), alice.clone()),
         (&named, json!({"preferred_username": 42}), Ok(Some("42".to_owned()))),
-        (&named, json!({"sub": "alice"}), Err(TokenFault::NoName)),
-        (&any, json!([]), Err(TokenFault::Claims)),
-        (&any, json!({"acl": "everything"}), Err(TokenFault::Rules)),
+        (&named, json!({"sub": "alice"}), Err(JwtRejection::NoName)),
+        (&any, json!([]), Err(JwtRejection::Claims)),
+        (&any, json!({"acl": "everything"}), Err(JwtRejection::Rules)),
         (&one, json!({"sub": "alice", "iss": "us", "aud": ["http", "mqtt"]}), alice.clone()),
-        (&one, json!({"iss": "us", "aud": "http"}), Err(TokenFault::Audience)),
-        (&one, json!({"iss": "us"}), Err(TokenFault::Audience)),
-        (&one, json!({"iss": "them", "aud": "mqtt"}), Err(TokenFault::Issuer)),
-        (&one, json!({"aud": "mqtt"}), Err(TokenFault::Issuer)),
+        (&one, json!({"iss": "us", "aud": "http"}), Err(JwtRejection::Audience)),
+        (&one, json!({"iss": "us"}), Err(JwtRejection::Audience)),
+        (&one, json!({"iss": "them", "aud": "mqtt"}), Err(JwtRejection::Issuer)),
+        (&one, json!({"aud": "mqtt"}), Err(JwtRejection::Issuer)),
     ] {
         assert_eq!(name(check(config, &hs256(&claims))), expected, "{claims} {config:?}");
     }
@@ -195,9 +195,9 @@ fn a_key_set_has_a_key_for_each_key_id() {
         (json!({"alg": "HS256", "kid": "old"}), "old", alice.clone()),
         (json!({"alg": "HS256", "kid": "new"}), "new", alice.clone()),
         (json!({"alg": "HS256"}), "new", alice),
-        (json!({"alg": "HS256", "kid": "old"}), "new", Err(TokenFault::Signature)),
-        (json!({"alg": "HS256", "kid": "x"}), "new", Err(TokenFault::Key)),
-        (json!({"alg": "HS384", "kid": "new"}), "new", Err(TokenFault::Algorithm)),
+        (json!({"alg": "HS256", "kid": "old"}), "new", Err(JwtRejection::Signature)),
+        (json!({"alg": "HS256", "kid": "x"}), "new", Err(JwtRejection::Key)),
+        (json!({"alg": "HS384", "kid": "new"}), "new", Err(JwtRejection::Algorithm)),
     ] {
         assert_eq!(name(check(&config, &token(&header, &claims, secret.as_bytes()))), expected, "{header}");
     }
@@ -227,7 +227,7 @@ fn a_key_file_that_cannot_be_used_is_refused() {
 #[test]
 fn rules_in_a_token_are_those_of_an_acl_file_or_of_emqx() {
     const TOPICS: [&str; 4] = ["a", "b", "u/x", "u/c"];
-    const PUBLISH: Actions = Actions::publish(1, false);
+    const PUBLISH: TopicActionSet = TopicActionSet::publish(1, false);
     let allowed = |claim: &Value, publish: bool| {
         let identity = check(&keys(SECRET), &hs256(&json!({"sub": "u", "acl": claim})));
         let identity = identity.unwrap_or_else(|fault| panic!("{fault}: {claim}"));
@@ -288,7 +288,7 @@ fn rules_in_a_token_are_those_of_an_acl_file_or_of_emqx() {
         json!(vec!["a"; 257]),
     ] {
         let identity = check(&keys(SECRET), &hs256(&json!({"sub": "u", "acl": claim})));
-        assert_eq!(name(identity), Err(TokenFault::Rules), "{claim}");
+        assert_eq!(name(identity), Err(JwtRejection::Rules), "{claim}");
     }
     for (claim, expected) in [(json!(true), true), (json!(false), false), (json!("yes"), false)] {
         let identity = check(&keys(SECRET), &hs256(&json!({"sub": "u", "is_superuser": claim})));
@@ -297,6 +297,6 @@ fn rules_in_a_token_are_those_of_an_acl_file_or_of_emqx() {
     // Names that are not a text within one level would change what the rule means.
     for name in ["a/b", "#", "$SYS"] {
         let identity = check(&keys(SECRET), &hs256(&json!({"sub": name, "acl": ["deny %u/#", "#"]})));
-        assert_eq!(identity.map(drop), Err(TokenFault::Rules), "{name}");
+        assert_eq!(identity.map(drop), Err(JwtRejection::Rules), "{name}");
     }
 }

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use ring::hmac;
 
 use super::file::PasswordFile;
-use super::hashing::Hashing;
-use crate::access::{AccessVerdict, ClientCredentials, Denial, Identity};
+use super::hashing::PasswordHashingQueue;
+use crate::access::{AccessVerdict, ClientCredentials, ConnectDenial, Identity};
 
 /// Checks the passwords of the users of a password file.
 pub(in crate::access) struct PasswordCheck {
     pub passwords: Arc<PasswordFile>,
-    pub hashing: Hashing,
+    pub hashing: PasswordHashingQueue,
     /// The key for digests of passwords that were right; `None` if the machine provides no random numbers.
     pub key: Option<hmac::Key>,
 }
@@ -34,7 +34,7 @@ impl PasswordCheck {
     pub fn refuse(&self, credentials: ClientCredentials<'_>) -> AccessVerdict {
         match credentials.username {
             Some(name) => self.hash(name, credentials),
-            None => AccessVerdict::Denied(Denial::WrongPassword),
+            None => AccessVerdict::Denied(ConnectDenial::WrongPassword),
         }
     }
 
@@ -43,7 +43,7 @@ impl PasswordCheck {
         let digest = self.key.as_ref().map(|key| hmac::sign(key, password));
         match self.hashing.verify(&self.passwords, name, password, digest, credentials.peer) {
             Some(verification) => AccessVerdict::Hashing(verification),
-            None => AccessVerdict::Denied(Denial::Busy),
+            None => AccessVerdict::Denied(ConnectDenial::Busy),
         }
     }
 }

@@ -19,12 +19,12 @@ use crate::access::network::network_of;
 pub struct FairQueue {
     running: Arc<Semaphore>,
     running_max: usize,
-    waiting: Arc<Mutex<QueueState>>,
+    waiting: Arc<Mutex<FairQueueState>>,
 }
 
 /// The waiting and running entries. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
-struct QueueState {
+struct FairQueueState {
     total: usize,
     /// The entries by address. An address without entries is removed.
     addresses: HashMap<IpAddr, AddressQueue>,
@@ -38,15 +38,15 @@ struct AddressQueue {
 
 /// A place in the queue. Dropping it gives it back.
 #[derive(Debug)]
-pub struct QueuePlace {
-    waiting: Arc<Mutex<QueueState>>,
+pub struct FairQueueSlot {
+    waiting: Arc<Mutex<FairQueueState>>,
     address: Option<(IpAddr, Arc<Semaphore>)>,
     running: Arc<Semaphore>,
 }
 
 /// The permission to run, until it is dropped.
 #[derive(Debug)]
-pub struct RunPermit {
+pub struct FairQueueRunPermit {
     _common: OwnedSemaphorePermit,
     _own: Option<OwnedSemaphorePermit>,
 }
@@ -58,7 +58,7 @@ impl FairQueue {
     }
 
     /// Takes one of `maximum` places. Returns `None` if none is free, or if the address has its share.
-    pub fn enter(&self, address: Option<IpAddr>, maximum: usize) -> Option<QueuePlace> {
+    pub fn enter(&self, address: Option<IpAddr>, maximum: usize) -> Option<FairQueueSlot> {
         let address = address.map(|address| network_of(address).addr());
         let mut waiting = self.waiting.lock();
         let free = maximum.saturating_sub(waiting.total);
@@ -75,23 +75,23 @@ impl FairQueue {
             (address, entry.turns.clone())
         });
         drop(waiting);
-        Some(QueuePlace { waiting: self.waiting.clone(), address, running: self.running.clone() })
+        Some(FairQueueSlot { waiting: self.waiting.clone(), address, running: self.running.clone() })
     }
 }
 
-impl QueuePlace {
+impl FairQueueSlot {
     /// Waits for the permission to run, which may outlive the place. Returns `None` if the process ends.
-    pub async fn wait(&self) -> Option<RunPermit> {
+    pub async fn wait(&self) -> Option<FairQueueRunPermit> {
         let own = match &self.address {
             Some((_, turns)) => Some(turns.clone().acquire_owned().await.ok()?),
             None => None,
         };
         let common = self.running.clone().acquire_owned().await.ok()?;
-        Some(RunPermit { _common: common, _own: own })
+        Some(FairQueueRunPermit { _common: common, _own: own })
     }
 }
 
-impl Drop for QueuePlace {
+impl Drop for FairQueueSlot {
     fn drop(&mut self) {
         let mut waiting = self.waiting.lock();
         waiting.total -= 1;
@@ -120,10 +120,11 @@ mod tests {
     #[test]
     fn an_address_has_half_of_the_places_and_the_others_the_rest() {
         let turns = FairQueue::new(1);
-        let flood: Vec<QueuePlace> = (0..100).filter_map(|_| turns.enter(address(1), 10)).collect();
+        let flood: Vec<FairQueueSlot> = (0..100).filter_map(|_| turns.enter(address(1), 10)).collect();
         assert_eq!(flood.len(), 6, "until fewer are free than it has");
         assert!(turns.enter(address(2), 10).is_some());
-        let others: Vec<QueuePlace> = (2..20).filter_map(|other| turns.enter(address(other), 10)).collect();
+        let others: Vec<FairQueueSlot> =
+            (2..20).filter_map(|other| turns.enter(address(other), 10)).collect();
         assert_eq!(others.len(), 4);
         assert!(turns.enter(None, 10).is_none(), "they are all taken");
         drop((flood, others));
@@ -136,7 +137,7 @@ mod tests {
         let turns = FairQueue::new(1);
         let first = turns.enter(address(1), 100).expect("a place");
         let running = first.wait().await.expect("a turn");
-        let flood: Vec<QueuePlace> = (0..40).filter_map(|_| turns.enter(address(1), 100)).collect();
+        let flood: Vec<FairQueueSlot> = (0..40).filter_map(|_| turns.enter(address(1), 100)).collect();
         let mut flood_turns: Vec<_> = flood.iter().map(|place| Box::pin(place.wait())).collect();
         for turn in &mut flood_turns {
             assert!(timeout(std::time::Duration::ZERO, turn).await.is_err());

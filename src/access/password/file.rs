@@ -13,7 +13,7 @@ use super::scram::{ITERATIONS, KEY_LEN, SALT_LEN, ScramVerifier, hash, sign};
 /// Blank lines and lines that begin with `#` are ignored.
 #[derive(Default)]
 pub struct PasswordFile {
-    users: HashMap<Arc<str>, Arc<User>>,
+    users: HashMap<Arc<str>, Arc<UserVerifiers>>,
     /// The names of the users that have a password hash.
     with_password: Vec<Arc<str>>,
     /// The hash of the whole file. It is the same on all nodes that have the file, and unknown to others.
@@ -26,7 +26,7 @@ pub struct PasswordFile {
 
 /// The verifiers of a user, at least one. It is small, because a file may have millions of users.
 #[derive(Debug, Default)]
-pub struct User {
+pub struct UserVerifiers {
     /// For a user name and password.
     pub password: Option<PasswordVerifier>,
     /// For the exchange that does not reveal the password.
@@ -40,12 +40,12 @@ pub struct PasswordFileError {
     /// The line, counted from 1.
     pub line: usize,
     /// The error in that line.
-    pub fault: Fault,
+    pub fault: PasswordLineError,
 }
 
 /// An error in a line.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Fault {
+pub enum PasswordLineError {
     /// The line is not an entry.
     #[error("a line is NAME:VERIFIER, as `rumormq passwd FILE NAME` writes it")]
     NoEntry,
@@ -89,7 +89,7 @@ impl PasswordFile {
 
     /// Returns the users of this file together with others, which replace those with the same names. `version`
     /// distinguishes these others from former ones.
-    pub fn joined_by(&self, others: &HashMap<Arc<str>, Arc<User>>, version: u64) -> PasswordFile {
+    pub fn joined_by(&self, others: &HashMap<Arc<str>, Arc<UserVerifiers>>, version: u64) -> PasswordFile {
         // The names and salts of decoys must be unknown to others, and an empty file has no secret.
         let first = others.iter().min_by_key(|(name, _)| *name).filter(|_| self.users.is_empty());
         let secret = first.map_or(self.hash, |(_, user)| hash(user.secret().as_bytes()));
@@ -102,7 +102,7 @@ impl PasswordFile {
         joined.with_users(others.iter().map(|(name, user)| (name.clone(), user.clone())))
     }
 
-    fn with_users(mut self, users: impl Iterator<Item = (Arc<str>, Arc<User>)>) -> PasswordFile {
+    fn with_users(mut self, users: impl Iterator<Item = (Arc<str>, Arc<UserVerifiers>)>) -> PasswordFile {
         self.users.extend(users);
         // Nodes with the same users choose the same decoys.
         let mut names: Vec<&Arc<str>> = self.users.keys().collect();
@@ -120,7 +120,7 @@ impl PasswordFile {
     }
 
     /// Returns the name and the verifiers of a user.
-    pub fn user(&self, name: &str) -> Option<(&Arc<str>, &Arc<User>)> {
+    pub fn user(&self, name: &str) -> Option<(&Arc<str>, &Arc<UserVerifiers>)> {
         self.users.get_key_value(name)
     }
 
@@ -170,18 +170,18 @@ impl PasswordFile {
     }
 }
 
-impl User {
+impl UserVerifiers {
     /// Returns the user with these verifiers.
     ///
     /// # Errors
     /// A name or a verifier would be refused in a password file.
-    pub fn parse(name: &str, verifiers: &[String]) -> Result<User, Fault> {
+    pub fn parse(name: &str, verifiers: &[String]) -> Result<UserVerifiers, PasswordLineError> {
         check_name(name)?;
         let mut users = HashMap::new();
         for verifier in verifiers {
             add(&mut users, &format!("{name}:{verifier}"))?;
         }
-        users.remove(name).and_then(Arc::into_inner).ok_or(Fault::NoEntry)
+        users.remove(name).and_then(Arc::into_inner).ok_or(PasswordLineError::NoEntry)
     }
 
     /// Returns the verifiers as a password file has them.
@@ -196,18 +196,18 @@ impl User {
     }
 }
 
-fn add(users: &mut HashMap<Arc<str>, Arc<User>>, line: &str) -> Result<(), Fault> {
-    let (name, verifier) = line.split_once(':').ok_or(Fault::NoEntry)?;
+fn add(users: &mut HashMap<Arc<str>, Arc<UserVerifiers>>, line: &str) -> Result<(), PasswordLineError> {
+    let (name, verifier) = line.split_once(':').ok_or(PasswordLineError::NoEntry)?;
     check_name(name)?;
-    let broken = |error| Fault::Verifier { name: name.to_owned(), error };
+    let broken = |error| PasswordLineError::Verifier { name: name.to_owned(), error };
     // A user is shared only after the whole file is read.
-    let user = Arc::get_mut(users.entry(name.into()).or_default()).ok_or(Fault::NoEntry)?;
+    let user = Arc::get_mut(users.entry(name.into()).or_default()).ok_or(PasswordLineError::NoEntry)?;
     let taken = if ScramVerifier::is_meant(verifier) {
         user.scram.replace(Box::new(verifier.parse().map_err(broken)?)).is_some()
     } else {
         user.password.replace(verifier.parse().map_err(broken)?).is_some()
     };
-    if taken { Err(Fault::Repeated(name.to_owned())) } else { Ok(()) }
+    if taken { Err(PasswordLineError::Repeated(name.to_owned())) } else { Ok(()) }
 }
 
 /// Replaces the lines of a user in a password file by these verifiers, at the position of the first line, or at the end
@@ -251,9 +251,9 @@ pub fn check_form(content: &str) -> Result<(), PasswordFileError> {
         }
         let checked = match line.split_once(':') {
             Some((name, verifier)) if ScramVerifier::is_meant(verifier) || !verifier.contains(':') => {
-                check_name(name).map_err(Fault::from)
+                check_name(name).map_err(PasswordLineError::from)
             }
-            _ => Err(Fault::NoEntry),
+            _ => Err(PasswordLineError::NoEntry),
         };
         checked.map_err(|fault| PasswordFileError { line: index + 1, fault })?;
     }
@@ -305,7 +305,7 @@ mod tests {
     /// The limit of password files rests on this size.
     #[test]
     fn a_user_is_small() {
-        assert!(size_of::<User>() <= 80, "{} bytes", size_of::<User>());
+        assert!(size_of::<UserVerifiers>() <= 80, "{} bytes", size_of::<UserVerifiers>());
     }
 
     #[test]

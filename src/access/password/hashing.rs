@@ -10,32 +10,36 @@ use ring::hmac;
 
 use super::fair_queue::FairQueue;
 use super::file::PasswordFile;
-use super::shared_check::{PasswordQuestion, SharedChecks};
-use crate::access::{Denial, Identity};
+use super::shared_check::{PasswordCheckKey, SharedPasswordChecks};
+use crate::access::{ConnectDenial, Identity};
 use crate::machine::spawn_blocking;
 
 /// The queue of password checks. Its length is limited, and a client that finds it full is refused. Clients that give
 /// the same user name and password at the same time share one check.
 #[derive(Clone)]
-pub struct Hashing {
+pub struct PasswordHashingQueue {
     queue: FairQueue,
     waiting_max: usize,
-    checks: SharedChecks,
+    checks: SharedPasswordChecks,
 }
 
 /// A running or waiting password check. If it is dropped before its turn, it leaves the queue.
-pub type Verification = Pin<Box<dyn Future<Output = Result<Identity, Denial>> + Send>>;
+pub type Verification = Pin<Box<dyn Future<Output = Result<Identity, ConnectDenial>> + Send>>;
 
-impl Hashing {
+impl PasswordHashingQueue {
     /// Creates a queue for up to `waiting_max` passwords. Half of the cores compute hashes.
-    pub fn new(waiting_max: usize) -> Hashing {
+    pub fn new(waiting_max: usize) -> PasswordHashingQueue {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        Hashing { queue: FairQueue::new(cores.div_ceil(2)), waiting_max, checks: SharedChecks::default() }
+        PasswordHashingQueue {
+            queue: FairQueue::new(cores.div_ceil(2)),
+            waiting_max,
+            checks: SharedPasswordChecks::default(),
+        }
     }
 
     /// Returns the same queue with another limit.
-    pub fn with_bounds(&self, waiting_max: usize) -> Hashing {
-        Hashing { waiting_max, ..self.clone() }
+    pub fn with_bounds(&self, waiting_max: usize) -> PasswordHashingQueue {
+        PasswordHashingQueue { waiting_max, ..self.clone() }
     }
 
     /// Checks the password of a user. If there is no such user, the check takes as long. `digest` is remembered if the
@@ -53,7 +57,7 @@ impl Hashing {
     ) -> Option<Verification> {
         let question = digest.as_ref().and_then(|digest| {
             let digest = digest.as_ref().try_into().ok()?;
-            Some(PasswordQuestion { file: *passwords.fingerprint(), username: name.into(), digest })
+            Some(PasswordCheckKey { file: *passwords.fingerprint(), username: name.into(), digest })
         });
         let check = self.checks.enter(question, password);
         let place = match check.has_begun() {
@@ -83,8 +87,8 @@ impl Hashing {
             }
             match check.outcome().await {
                 Some(true) => Ok(Identity::user(name)),
-                Some(false) => Err(Denial::WrongPassword),
-                None => Err(Denial::Busy), // The runtime is ending.
+                Some(false) => Err(ConnectDenial::WrongPassword),
+                None => Err(ConnectDenial::Busy), // The runtime is ending.
             }
         }))
     }
@@ -119,15 +123,15 @@ mod tests {
 
     #[tokio::test]
     async fn the_queue_is_bounded_and_places_are_given_back() {
-        let (hashing, passwords) = (Hashing::new(2), passwords());
+        let (hashing, passwords) = (PasswordHashingQueue::new(2), passwords());
         let verify = || hashing.verify(&passwords, "alice", b"x", None, None);
         let (first, second) = (verify().expect("a place"), verify().expect("a place"));
         assert!(verify().is_none());
         drop(first);
         let third = verify().expect("the place of the first");
         assert!(verify().is_none());
-        assert_eq!(second.await, Err(Denial::WrongPassword));
-        assert_eq!(third.await, Err(Denial::WrongPassword));
+        assert_eq!(second.await, Err(ConnectDenial::WrongPassword));
+        assert_eq!(third.await, Err(ConnectDenial::WrongPassword));
         assert!(verify().is_some());
     }
 
@@ -136,14 +140,14 @@ mod tests {
     async fn a_fleet_with_one_account_is_checked_once() {
         let hash = PasswordVerifier::hash(b"fleet").expect("hashed");
         let passwords = Arc::new(PasswordFile::parse(&format!("fleet:{hash}")).expect("a password file"));
-        let (hashing, key) = (Hashing::new(1), hmac::Key::new(hmac::HMAC_SHA256, b"key"));
+        let (hashing, key) = (PasswordHashingQueue::new(1), hmac::Key::new(hmac::HMAC_SHA256, b"key"));
         let verify = |name, password: &[u8]| {
             hashing.verify(&passwords, name, password, Some(hmac::sign(&key, password)), None)
         };
         for (name, password, outcome) in [
             ("fleet", &b"fleet"[..], Ok(Identity::user("fleet".into()))),
-            ("fleet", b"wrong", Err(Denial::WrongPassword)),
-            ("nobody", b"fleet", Err(Denial::WrongPassword)),
+            ("fleet", b"wrong", Err(ConnectDenial::WrongPassword)),
+            ("nobody", b"fleet", Err(ConnectDenial::WrongPassword)),
         ] {
             let mut first = verify(name, password).expect("a place");
             assert!(timeout(Duration::ZERO, &mut first).await.is_err(), "it has begun");

@@ -10,9 +10,9 @@ use subtle::ConstantTimeEq;
 use super::file::PasswordFile;
 use super::scram::{KEY_LEN, ScramVerifier, hash, sign};
 use crate::access::method::{AuthExchange, AuthMethod, AuthStep};
-use crate::access::{Denial, Identity};
+use crate::access::{ConnectDenial, Identity};
 
-const REFUSED: AuthStep = AuthStep::Refused(Denial::Proof);
+const REFUSED: AuthStep = AuthStep::Refused(ConnectDenial::Proof);
 
 /// The method for the users of a password file.
 pub struct Scram(Arc<PasswordFile>);
@@ -44,12 +44,12 @@ struct ScramExchange {
 
 enum ScramStage {
     ClientFirst,
-    ClientFinal(Box<Challenge>),
+    ClientFinal(Box<ScramChallenge>),
     Nothing,
 }
 
 /// The messages so far, and the data to check the client's answer.
-struct Challenge {
+struct ScramChallenge {
     /// `None` if there is no such user. The challenge looks the same, and no answer is right.
     user: Option<Arc<str>>,
     verifier: ScramVerifier,
@@ -88,7 +88,7 @@ impl AuthExchange for ScramExchange {
 }
 
 /// Answers the message `n,,n=NAME,r=NONCE`. Returns `None` if the message has another format.
-fn challenge(passwords: &PasswordFile, message: &str) -> Option<Challenge> {
+fn challenge(passwords: &PasswordFile, message: &str) -> Option<ScramChallenge> {
     let (binding, rest) = message.split_once(',')?;
     let (authorization, bare) = rest.split_once(',')?;
     // `y` means that the client could bind a channel if the server could, `p=` that it insists.
@@ -114,10 +114,10 @@ fn challenge(passwords: &PasswordFile, message: &str) -> Option<Challenge> {
     let nonce = format!("{client_nonce}{}", STANDARD.encode(random));
     let server_first = format!("r={nonce},s={},i={}", STANDARD.encode(&verifier.salt), verifier.iterations);
     let (header, client_first_bare) = (format!("{binding},{authorization},"), bare.to_owned());
-    Some(Challenge { user, verifier, header, nonce, client_first_bare, server_first })
+    Some(ScramChallenge { user, verifier, header, nonce, client_first_bare, server_first })
 }
 
-impl Challenge {
+impl ScramChallenge {
     /// Checks the message `c=HEADER,r=NONCE,p=PROOF`. Returns `None` if it has another format or proves nothing.
     fn check(self, message: &str) -> Option<AuthStep> {
         let (without_proof, proof) = message.rsplit_once(",p=")?;

@@ -11,12 +11,12 @@ use zeroize::Zeroizing;
 
 /// The waiting and running checks, by question. There are no more of them than clients that wait for them.
 #[derive(Clone, Debug, Default)]
-pub struct SharedChecks(Arc<Mutex<HashMap<PasswordQuestion, Weak<SharedCheck>>>>);
+pub struct SharedPasswordChecks(Arc<Mutex<HashMap<PasswordCheckKey, Weak<SharedPasswordCheck>>>>);
 
 /// The question whether a password belongs to a user. It holds the keyed digest of the password. The key is secret, so
 /// the time of a comparison reveals nothing about the password.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct PasswordQuestion {
+pub struct PasswordCheckKey {
     /// The hash of the password file.
     pub file: [u8; 32],
     /// The user name that the client gives, whether or not there is such a user.
@@ -26,16 +26,16 @@ pub struct PasswordQuestion {
 }
 
 /// A check that several clients may wait for.
-pub struct SharedCheck {
+pub struct SharedPasswordCheck {
     /// The password.
     pub password: Zeroizing<Vec<u8>>,
-    progress: watch::Sender<CheckProgress>,
+    progress: watch::Sender<PasswordCheckProgress>,
     /// The map that this check is entered in, and its question. `None` if it is not shared.
-    entry: Option<(SharedChecks, PasswordQuestion)>,
+    entry: Option<(SharedPasswordChecks, PasswordCheckKey)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum CheckProgress {
+enum PasswordCheckProgress {
     Waiting,
     Running,
     /// Whether the password is right; `None` if the check was aborted.
@@ -43,15 +43,19 @@ enum CheckProgress {
 }
 
 /// The task to do a check. One of the waiting clients has it.
-pub struct CheckRun(Arc<SharedCheck>);
+pub struct PasswordCheckRun(Arc<SharedPasswordCheck>);
 
-impl SharedChecks {
+impl SharedPasswordChecks {
     /// Returns the check for this question, which may be running already. Without a question the caller gets its own
     /// check.
-    pub fn enter(&self, question: Option<PasswordQuestion>, password: &[u8]) -> Arc<SharedCheck> {
+    pub fn enter(&self, question: Option<PasswordCheckKey>, password: &[u8]) -> Arc<SharedPasswordCheck> {
         let new = |entry| {
             let password = Zeroizing::new(password.to_vec());
-            Arc::new(SharedCheck { password, progress: watch::Sender::new(CheckProgress::Waiting), entry })
+            Arc::new(SharedPasswordCheck {
+                password,
+                progress: watch::Sender::new(PasswordCheckProgress::Waiting),
+                entry,
+            })
         };
         let Some(question) = question else { return new(None) };
         let check = new(Some((self.clone(), question.clone())));
@@ -70,36 +74,36 @@ impl SharedChecks {
     }
 }
 
-impl SharedCheck {
+impl SharedPasswordCheck {
     /// Returns whether the check is running or done.
     pub fn has_begun(&self) -> bool {
-        *self.progress.borrow() != CheckProgress::Waiting
+        *self.progress.borrow() != PasswordCheckProgress::Waiting
     }
 
     /// Begins the check, unless it has begun already.
-    pub fn begin(self: &Arc<Self>) -> Option<CheckRun> {
+    pub fn begin(self: &Arc<Self>) -> Option<PasswordCheckRun> {
         let begins = self.progress.send_if_modified(|progress| {
-            let begins = *progress == CheckProgress::Waiting;
+            let begins = *progress == PasswordCheckProgress::Waiting;
             if begins {
-                *progress = CheckProgress::Running;
+                *progress = PasswordCheckProgress::Running;
             }
             begins
         });
-        begins.then(|| CheckRun(self.clone()))
+        begins.then(|| PasswordCheckRun(self.clone()))
     }
 
     /// Waits for the result: whether the password is right, or `None` if the check was aborted.
     pub async fn outcome(&self) -> Option<bool> {
         let mut progress = self.progress.subscribe();
-        let done = progress.wait_for(|progress| matches!(progress, CheckProgress::Done(_))).await;
+        let done = progress.wait_for(|progress| matches!(progress, PasswordCheckProgress::Done(_))).await;
         match done.as_deref() {
-            Ok(CheckProgress::Done(outcome)) => *outcome,
+            Ok(PasswordCheckProgress::Done(outcome)) => *outcome,
             _ => None,
         }
     }
 }
 
-impl CheckRun {
+impl PasswordCheckRun {
     /// Returns the password to check.
     pub fn password(&self) -> &[u8] {
         &self.0.password
@@ -107,24 +111,24 @@ impl CheckRun {
 
     /// Reports to all waiting clients whether the password is right.
     pub fn finish(self, is_right: bool) {
-        self.0.progress.send_replace(CheckProgress::Done(Some(is_right)));
+        self.0.progress.send_replace(PasswordCheckProgress::Done(Some(is_right)));
     }
 }
 
 /// Aborts the check if it has no result, so that no client waits for it any longer.
-impl Drop for CheckRun {
+impl Drop for PasswordCheckRun {
     fn drop(&mut self) {
         self.0.progress.send_if_modified(|progress| {
-            let broken_off = *progress == CheckProgress::Running;
+            let broken_off = *progress == PasswordCheckProgress::Running;
             if broken_off {
-                *progress = CheckProgress::Done(None);
+                *progress = PasswordCheckProgress::Done(None);
             }
             broken_off
         });
     }
 }
 
-impl Drop for SharedCheck {
+impl Drop for SharedPasswordCheck {
     fn drop(&mut self) {
         let Some((checks, question)) = self.entry.take() else { return };
         let mut checks = checks.0.lock();
@@ -139,13 +143,13 @@ impl Drop for SharedCheck {
 mod tests {
     use super::*;
 
-    fn question(username: &str, digest: u8) -> Option<PasswordQuestion> {
-        Some(PasswordQuestion { file: [0; 32], username: username.into(), digest: [digest; 32] })
+    fn question(username: &str, digest: u8) -> Option<PasswordCheckKey> {
+        Some(PasswordCheckKey { file: [0; 32], username: username.into(), digest: [digest; 32] })
     }
 
     #[tokio::test]
     async fn equal_questions_are_answered_once() {
-        let checks = SharedChecks::default();
+        let checks = SharedPasswordChecks::default();
         let first = checks.enter(question("a", 1), b"x");
         let second = checks.enter(question("a", 1), b"x");
         let others = [checks.enter(question("b", 1), b"x"), checks.enter(question("a", 2), b"y")];
@@ -162,7 +166,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_check_that_is_broken_off_keeps_nobody_waiting() {
-        let checks = SharedChecks::default();
+        let checks = SharedPasswordChecks::default();
         let check = checks.enter(question("a", 1), b"x");
         drop(check.begin().expect("nobody has begun"));
         assert_eq!(check.outcome().await, None);

@@ -2,14 +2,14 @@
 
 use serde_json::{Map, Value};
 
-use super::{TokenRule, TokenRules};
-use crate::access::acl::{self, Effect, Permission};
-use crate::access::actions::Actions;
+use super::{AclClaimRule, AclClaimRules};
+use crate::access::acl::{self, AclRuleEffect, AclTopicPermission};
+use crate::access::actions::TopicActionSet;
 use crate::access::emqx_topic::EmqxTopic;
-use crate::access::origin::Connections;
-use crate::access::pattern::{Subject, has_names};
-use crate::access::rule_filter::{RuleFilter, as_topic};
-use crate::thin::ThinSort;
+use crate::access::origin::ConnectionCondition;
+use crate::access::pattern::{AclSubject, has_names};
+use crate::access::rule_filter::{AccessRuleFilter, as_topic};
+use crate::thin::SmallCodeSort;
 use crate::topic::TopicFilter;
 
 /// Most rules in a token. They are checked one after the other.
@@ -19,7 +19,7 @@ const RULES_MAX: usize = 256;
 const FIELDS: [&str; 6] = ["permission", "action", "topic", "topics", "qos", "retain"];
 
 /// Reads the claim for this client.
-pub(super) fn read(claim: Value, subject: Subject<'_>) -> Option<TokenRules> {
+pub(super) fn read(claim: Value, subject: AclSubject<'_>) -> Option<AclClaimRules> {
     let mut reader = AclClaimReader { subject, rules: Vec::new() };
     match &claim {
         Value::Object(lists) => reader.read_lists(lists)?,
@@ -27,30 +27,30 @@ pub(super) fn read(claim: Value, subject: Subject<'_>) -> Option<TokenRules> {
         Value::Array(rules) => rules.iter().try_for_each(|rule| reader.read_rule(rule.as_object()?))?,
         _ => return None,
     }
-    Some(TokenRules { rules: reader.rules, is_complete: claim.is_object() })
+    Some(AclClaimRules { rules: reader.rules, is_complete: claim.is_object() })
 }
 
 struct AclClaimReader<'a> {
-    subject: Subject<'a>,
-    rules: Vec<TokenRule>,
+    subject: AclSubject<'a>,
+    rules: Vec<AclClaimRule>,
 }
 
 impl AclClaimReader<'_> {
     /// Reads rules that are written as in an ACL file.
     fn read_lines(&mut self, lines: &[Value]) -> Option<()> {
         let lines = lines.iter().map(|line| acl::permission("acl", line.as_str()?.trim()).ok());
-        let mut lines: Vec<Permission<'_>> = lines.collect::<Option<_>>()?;
-        lines.thin_sort_by_key(|line| line.effect == Effect::Allow);
-        for Permission { connections, effect, actions, filter, is_exact } in lines {
-            if connections != Connections::ALL || effect == Effect::Disconnect {
+        let mut lines: Vec<AclTopicPermission<'_>> = lines.collect::<Option<_>>()?;
+        lines.thin_sort_by_key(|line| line.effect == AclRuleEffect::Allow);
+        for AclTopicPermission { connections, effect, actions, filter, is_exact } in lines {
+            if connections != ConnectionCondition::ALL || effect == AclRuleEffect::Disconnect {
                 return None;
             }
             let filter = filter.replace("${clientid}", "%c").replace("${username}", "%u");
             if filter.contains("${") {
                 return None;
             }
-            let topics = RuleFilter { filter: self.fill_pattern(&filter)?, includes_system: false };
-            self.add(TokenRule { allows: effect == Effect::Allow, actions, topics, is_exact })?;
+            let topics = AccessRuleFilter { filter: self.fill_pattern(&filter)?, includes_system: false };
+            self.add(AclClaimRule { allows: effect == AclRuleEffect::Allow, actions, topics, is_exact })?;
         }
         Some(())
     }
@@ -59,9 +59,9 @@ impl AclClaimReader<'_> {
     fn read_lists(&mut self, lists: &Map<String, Value>) -> Option<()> {
         for (name, list) in lists {
             let actions = match name.as_str() {
-                "sub" => Actions::READ,
-                "pub" => Actions::PUBLISH,
-                "all" => Actions::ALL,
+                "sub" => TopicActionSet::READ,
+                "pub" => TopicActionSet::PUBLISH,
+                "all" => TopicActionSet::ALL,
                 _ => return None,
             };
             if !list.is_null() {
@@ -85,13 +85,13 @@ impl AclClaimReader<'_> {
             _ => return None,
         };
         let actions = match field("action")?.as_str()? {
-            "subscribe" | "sub" => Actions::READ,
-            "publish" | "pub" => Actions::PUBLISH,
-            "all" | "pubsub" => Actions::ALL,
+            "subscribe" | "sub" => TopicActionSet::READ,
+            "publish" | "pub" => TopicActionSet::PUBLISH,
+            "all" | "pubsub" => TopicActionSet::ALL,
             _ => return None,
         };
-        let actions = actions.and(field("qos").map_or(Some(Actions::ALL), with_qos)?);
-        let actions = actions.and(field("retain").map_or(Some(Actions::ALL), with_retain)?);
+        let actions = actions.and(field("qos").map_or(Some(TopicActionSet::ALL), with_qos)?);
+        let actions = actions.and(field("retain").map_or(Some(TopicActionSet::ALL), with_retain)?);
         let topics = match (field("topic"), field("topics")) {
             (None, Some(Value::Array(topics))) => &topics[..],
             (Some(topic), None) => std::slice::from_ref(topic),
@@ -103,7 +103,7 @@ impl AclClaimReader<'_> {
     }
 
     /// Adds the rule for a topic of EMQX.
-    fn add_emqx(&mut self, allows: bool, actions: Actions, text: &str) -> Option<()> {
+    fn add_emqx(&mut self, allows: bool, actions: TopicActionSet, text: &str) -> Option<()> {
         let topic = EmqxTopic::parse(text);
         // A blank too many would make a denial one of another topic.
         if !allows && topic.text.trim() != topic.text {
@@ -117,27 +117,27 @@ impl AclClaimReader<'_> {
         let filter = TopicFilter::parse(&filled).ok()?;
         // Without wildcards, `eq` is about one topic, like any other rule.
         let is_exact = topic.is_exact && filter.has_wildcards();
-        let actions = if is_exact { actions.and(Actions::READ) } else { actions };
-        self.add(TokenRule {
+        let actions = if is_exact { actions.and(TopicActionSet::READ) } else { actions };
+        self.add(AclClaimRule {
             allows,
             actions,
-            topics: RuleFilter { filter, includes_system: !allows },
+            topics: AccessRuleFilter { filter, includes_system: !allows },
             is_exact,
         })?;
         // `%c` and `%u` are text to EMQX 5, and were names to EMQX 4. A denial holds in both meanings.
         if !allows && !topic.is_exact && has_names(topic.text) {
             let filter = self.fill_pattern(&topic.fill(Some("%c"), Some("%u"))?)?;
-            self.add(TokenRule {
+            self.add(AclClaimRule {
                 allows,
                 actions,
-                topics: RuleFilter { filter, includes_system: true },
+                topics: AccessRuleFilter { filter, includes_system: true },
                 is_exact,
             })?;
         }
         Some(())
     }
 
-    fn add(&mut self, mut rule: TokenRule) -> Option<()> {
+    fn add(&mut self, mut rule: AclClaimRule) -> Option<()> {
         if rule.allows && rule.is_exact {
             let wanted = as_topic(&rule.topics.filter);
             let denials =
@@ -157,7 +157,7 @@ impl AclClaimReader<'_> {
 }
 
 /// Returns the actions that meet the field `qos`, such as `1`, `[0, "1"]` or `"0,1"`.
-fn with_qos(value: &Value) -> Option<Actions> {
+fn with_qos(value: &Value) -> Option<TopicActionSet> {
     let digit =
         |text: &str| (0..).zip(["0", "1", "2"]).find_map(|(qos, digit)| (digit == text).then_some(qos));
     let one = |value: &Value| match value {
@@ -173,18 +173,18 @@ fn with_qos(value: &Value) -> Option<Actions> {
     Some(
         list.filter(|list| !list.is_empty())?
             .into_iter()
-            .map(Actions::with_qos)
-            .fold(Actions::NONE, Actions::or),
+            .map(TopicActionSet::with_qos)
+            .fold(TopicActionSet::NONE, TopicActionSet::or),
     )
 }
 
 /// Returns the actions that meet the field `retain`. It is no condition on reading.
-fn with_retain(value: &Value) -> Option<Actions> {
+fn with_retain(value: &Value) -> Option<TopicActionSet> {
     let publishes = match value.as_str().map_or_else(|| value.to_string(), str::to_owned).as_str() {
-        "true" | "1" => Actions::with_retain(true),
-        "false" | "0" => Actions::with_retain(false),
-        "all" => Actions::PUBLISH,
+        "true" | "1" => TopicActionSet::with_retain(true),
+        "false" | "0" => TopicActionSet::with_retain(false),
+        "all" => TopicActionSet::PUBLISH,
         _ => return None,
     };
-    Some(publishes.or(Actions::READ))
+    Some(publishes.or(TopicActionSet::READ))
 }

@@ -3,18 +3,21 @@ use serde_json::json;
 
 use super::*;
 use crate::access::acl::Acl;
-use crate::access::identity::{Grant, Identity};
+use crate::access::identity::{GrantedPermissions, Identity};
 use crate::access::rules::ClientAccessRules;
 
-const SUBJECT: Subject<'static> = Subject { username: Some("u"), client_id: "c", conditional: &[] };
+const SUBJECT: AclSubject<'static> = AclSubject { username: Some("u"), client_id: "c", conditional: &[] };
 
 fn identity(claim: &Value) -> Identity {
-    let rules = TokenRules::parse(claim.clone(), SUBJECT).unwrap_or_else(|| panic!("{claim}"));
-    Identity::with_grant(Some("u".into()), Grant { rules: Some(rules), ..Grant::default() })
+    let rules = AclClaimRules::parse(claim.clone(), SUBJECT).unwrap_or_else(|| panic!("{claim}"));
+    Identity::with_grant(
+        Some("u".into()),
+        GrantedPermissions { rules: Some(rules), ..GrantedPermissions::default() },
+    )
 }
 
 /// Answers `publish QOS TOPIC`, `retain QOS TOPIC`, `subscribe QOS FILTER` or `receive QOS FILTER TOPIC`.
-fn ask(file: &str, claim: &Value, question: &str) -> Result<(), Refusal> {
+fn ask(file: &str, claim: &Value, question: &str) -> Result<(), AclRefusal> {
     let (acl, identity) = (Acl::parse(file).expect("rules"), identity(claim));
     let rules = ClientAccessRules::of(Some(&acl), &identity).expect("rules");
     let words: Vec<&str> = question.split(' ').collect();
@@ -23,7 +26,7 @@ fn ask(file: &str, claim: &Value, question: &str) -> Result<(), Refusal> {
     match words[0] {
         "subscribe" => rules.check_subscribe("c", &filter, qos, usize::MAX),
         "receive" => rules.check_delivery("c", topic(3), &filter, qos),
-        word => rules.check_publish("c", topic(2), Actions::publish(qos, word == "retain")),
+        word => rules.check_publish("c", topic(2), TopicActionSet::publish(qos, word == "retain")),
     }
 }
 
@@ -57,7 +60,7 @@ fn lists_allow_only_what_they_name() {
         ],
     );
     for claim in [json!({}), json!({"pub": []}), json!({"pub": null}), json!({"sub": ["x"]})] {
-        assert_eq!(ask(file, &claim, "publish 0 x"), Err(Refusal::NotListed), "{claim}");
+        assert_eq!(ask(file, &claim, "publish 0 x"), Err(AclRefusal::NotListed), "{claim}");
     }
     // The other forms leave the rest to the ACL file.
     for claim in [json!([]), json!(["read a"]), json!([rule("allow", "all", "a")])] {
@@ -96,7 +99,7 @@ fn a_rule_that_is_not_understood_refuses_all() {
         json!({"pub": [1]}),
         json!("a"),
     ] {
-        assert_eq!(TokenRules::parse(claim.clone(), SUBJECT), None, "{claim}");
+        assert_eq!(AclClaimRules::parse(claim.clone(), SUBJECT), None, "{claim}");
     }
 }
 
@@ -105,13 +108,17 @@ fn no_name_gets_round_a_denial() {
     for claim in [json!(["deny %u/%c/#", "#"]), json!([rule("deny", "all", "${username}/${clientid}/#")])] {
         for name in ["a/b", "+", "#", "a#", ""] {
             for subject in
-                [Subject { client_id: name, ..SUBJECT }, Subject { username: Some(name), ..SUBJECT }]
+                [AclSubject { client_id: name, ..SUBJECT }, AclSubject { username: Some(name), ..SUBJECT }]
             {
-                assert_eq!(TokenRules::parse(claim.clone(), subject), None, "{subject:?} {claim}");
+                assert_eq!(AclClaimRules::parse(claim.clone(), subject), None, "{subject:?} {claim}");
             }
         }
         for username in [None, Some("$SYS")] {
-            assert_eq!(TokenRules::parse(claim.clone(), Subject { username, ..SUBJECT }), None, "{claim}");
+            assert_eq!(
+                AclClaimRules::parse(claim.clone(), AclSubject { username, ..SUBJECT }),
+                None,
+                "{claim}"
+            );
         }
     }
 }
@@ -136,7 +143,7 @@ fn eq_means_this_very_filter() {
     }
     let claim = json!([rule("deny", "all", "a"), rule("deny", "all", "eq #"), rule("allow", "all", "#")]);
     assert_decides("", &claim, &["publish 0 x", "subscribe 0 x/#", "receive 0 +/# x"], &["receive 0 # x"]);
-    assert_eq!(ask("pattern deny b", &claim, "subscribe 0 #"), Err(Refusal::FilterDeniedByToken));
+    assert_eq!(ask("pattern deny b", &claim, "subscribe 0 #"), Err(AclRefusal::FilterDeniedByToken));
     let claim = json!({"pub": ["eq a/${clientid}"]});
     assert_decides("", &claim, &["publish 0 a/${clientid}"], &["publish 0 a/c"]);
     // To EMQX, the `+` of the denial matches the `#` of the subscription.

@@ -5,12 +5,12 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, Version, header};
 
-use super::guard::{Caller, bearer};
+use super::guard::{ApiCallerConnection, bearer};
 use super::refused::AdminRefusal;
 use crate::access::jwt::ClaimedGroups;
 use crate::machine::clock;
 use crate::sensitive::Sensitive;
-use crate::team::{Operator, OperatorLogin, OperatorRights, Operators, SignOn};
+use crate::team::{Operator, OperatorLogin, OperatorRights, Operators, SingleSignOnConfig};
 
 /// The beginning of the name of a login's cookie. The operator's identifier follows, because a browser sends the cookies
 /// of all clusters on one host to each of them.
@@ -23,7 +23,7 @@ pub(in crate::admin) struct RequestHead {
     pub version: Version,
     pub path: Sensitive,
     pub headers: HeaderMap,
-    pub caller: Option<Caller>,
+    pub caller: Option<ApiCallerConnection>,
 }
 
 /// The sender of a request.
@@ -33,7 +33,7 @@ pub(in crate::admin) struct Principal {
     pub name: String,
     /// The address of the sender; behind a trusted proxy, the address that the proxy names.
     pub address: Option<IpAddr>,
-    pub proof: CredentialProof,
+    pub proof: CredentialCheckResult,
     /// The groups from single sign-on, for the log.
     pub groups: Option<String>,
     /// Whether the node has had the time to learn of operators that were removed while it was down.
@@ -41,11 +41,11 @@ pub(in crate::admin) struct Principal {
 }
 
 /// The name that a credential claims, its check, and its [groups](Principal::groups).
-type Claimant = (Option<String>, CredentialProof, Option<String>);
+type Claimant = (Option<String>, CredentialCheckResult, Option<String>);
 
 /// The result of checking a request's credential.
 #[derive(Clone, Debug)]
-pub(in crate::admin) enum CredentialProof {
+pub(in crate::admin) enum CredentialCheckResult {
     /// The request names no operator.
     Unnamed,
     /// The request has an operator's API token.
@@ -85,7 +85,7 @@ impl RequestHead {
     }
 
     /// Returns the address of the sender. A trusted proxy appends that of its client to `X-Forwarded-For`.
-    pub(super) fn address(&self, sign_on: &SignOn) -> Option<IpAddr> {
+    pub(super) fn address(&self, sign_on: &SingleSignOnConfig) -> Option<IpAddr> {
         let (mut address, hops): (_, Vec<&str>) = (self.peer()?, self.list("x-forwarded-for").collect());
         for hop in hops.iter().rev().map_while(|hop| address_of(hop)) {
             if !sign_on.trusts(address) {
@@ -100,15 +100,16 @@ impl RequestHead {
     /// its `Host` is one that no other party can point at this machine.
     pub(super) fn operator(
         &self,
-        sign_on: &SignOn,
+        sign_on: &SingleSignOnConfig,
         operators: &Operators,
         is_own_host: bool,
     ) -> Option<Claimant> {
         let token = bearer(&self.headers).and_then(|token| str::from_utf8(token).ok());
         if let Some((token, name)) = token.and_then(|token| Some((token, Operators::name_in_token(token)?))) {
-            let proof = operators
-                .with_token(token)
-                .map_or(CredentialProof::Invalid(AdminRefusal::UnknownOperator), CredentialProof::Token);
+            let proof = operators.with_token(token).map_or(
+                CredentialCheckResult::Invalid(AdminRefusal::UnknownOperator),
+                CredentialCheckResult::Token,
+            );
             return Some((operators.has_had(&name).then_some(name), proof, None));
         }
         let given: Vec<&str> = sign_on.operator_header.iter().flat_map(|name| self.values(name)).collect();
@@ -128,15 +129,15 @@ impl RequestHead {
         Some(match signed_on {
             Ok((name, groups)) if Operators::is_name(&name) => {
                 let arrived = groups.as_ref().map(ClaimedGroups::to_string);
-                let proof = CredentialProof::SignOn(sign_on.rights(
+                let proof = CredentialCheckResult::SignOn(sign_on.rights(
                     &name,
                     groups.map(ClaimedGroups::into_list),
                     operators,
                 ));
                 (Some(name), proof, arrived)
             }
-            Ok(_) => (None, CredentialProof::Invalid(AdminRefusal::SignOnName), None),
-            Err(refused) => (None, CredentialProof::Invalid(refused), None),
+            Ok(_) => (None, CredentialCheckResult::Invalid(AdminRefusal::SignOnName), None),
+            Err(refused) => (None, CredentialCheckResult::Invalid(refused), None),
         })
     }
 
@@ -147,7 +148,7 @@ impl RequestHead {
             cookies.filter_map(|cookie| cookie.trim().strip_prefix(LOGIN_COOKIE)?.split_once('='));
         let (operator, login) =
             logins.find_map(|(_, text)| operators.with_login(text, clock::cluster_ms()))?;
-        Some((Some(operator.name.clone()), CredentialProof::Login(operator, login), None))
+        Some((Some(operator.name.clone()), CredentialCheckResult::Login(operator, login), None))
     }
 
     /// Returns the values of a header that are not empty.
@@ -167,9 +168,11 @@ impl Principal {
     /// Returns the rights of a named operator.
     pub fn rights(&self) -> Option<OperatorRights> {
         match &self.proof {
-            CredentialProof::Token(operator) | CredentialProof::Login(operator, _) => Some(operator.rights),
-            CredentialProof::SignOn(rights) => *rights,
-            CredentialProof::Unnamed | CredentialProof::Invalid(_) => None,
+            CredentialCheckResult::Token(operator) | CredentialCheckResult::Login(operator, _) => {
+                Some(operator.rights)
+            }
+            CredentialCheckResult::SignOn(rights) => *rights,
+            CredentialCheckResult::Unnamed | CredentialCheckResult::Invalid(_) => None,
         }
     }
 }

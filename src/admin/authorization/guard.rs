@@ -22,19 +22,19 @@ use axum::http::{HeaderMap, Method, Uri, header};
 use parking_lot::RwLock;
 use prometheus::IntCounter;
 
-use super::credentials::{CredentialProof, Principal, RequestHead};
+use super::credentials::{CredentialCheckResult, Principal, RequestHead};
 use super::refused::AdminRefusal;
 use crate::admin::Inspection;
 use crate::admin::proxy::is_forwarded;
 use crate::config::AdminToken;
-use crate::team::{GuestAccess, Right, SignOn};
+use crate::team::{GuestAccess, Right, SingleSignOnConfig};
 
 /// The name of a caller without any credential in the audit log.
 pub(super) const GUEST: &str = "(guest)";
 
 /// The source of a request. The server adds it to each request.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::admin) struct Caller {
+pub(in crate::admin) struct ApiCallerConnection {
     /// The address of the client.
     pub address: SocketAddr,
     /// The address that the client has reached.
@@ -57,11 +57,11 @@ enum RequestSource {
 #[derive(Clone, Debug, Default)]
 pub struct Guard {
     /// The current tokens.
-    tokens: Arc<RwLock<Tokens>>,
+    tokens: Arc<RwLock<RequiredApiTokens>>,
     /// Whether requests through a proxy on this machine count as local.
     proxy_authenticates: Arc<AtomicBool>,
     /// The rights of callers without a credential, and the settings of single sign-on.
-    team: Arc<RwLock<(GuestAccess, Arc<SignOn>)>>,
+    team: Arc<RwLock<(GuestAccess, Arc<SingleSignOnConfig>)>>,
     /// The names of the node's own host.
     hosts: Arc<[String]>,
     /// Counts the refused requests.
@@ -70,7 +70,7 @@ pub struct Guard {
 
 /// The tokens that requests must have, if any.
 #[derive(Debug, Default)]
-struct Tokens {
+struct RequiredApiTokens {
     /// The token for changes. It also allows reading.
     change: Option<AdminToken>,
     /// The token for reading.
@@ -81,13 +81,13 @@ impl Guard {
     /// Creates a guard. Changes need `token`, or a client on this machine if there is none. Reading needs either token
     /// if `read_token` is set.
     pub fn new(token: Option<AdminToken>, read_token: Option<AdminToken>) -> Guard {
-        let tokens = Tokens { change: token, read: read_token };
+        let tokens = RequiredApiTokens { change: token, read: read_token };
         Guard { tokens: Arc::new(RwLock::new(tokens)), ..Guard::default() }
     }
 
     /// Requires these tokens from now on.
     pub fn replace(&self, token: Option<AdminToken>, read_token: Option<AdminToken>) {
-        *self.tokens.write() = Tokens { change: token, read: read_token };
+        *self.tokens.write() = RequiredApiTokens { change: token, read: read_token };
     }
 
     /// Sets whether requests through a proxy on this machine count as local.
@@ -106,7 +106,7 @@ impl Guard {
     }
 
     /// Sets the rights of callers without a credential, and the settings of single sign-on.
-    pub(crate) fn replace_team(&self, guests: GuestAccess, sign_on: SignOn) {
+    pub(crate) fn replace_team(&self, guests: GuestAccess, sign_on: SingleSignOnConfig) {
         *self.team.write() = (guests, Arc::new(sign_on));
     }
 
@@ -134,7 +134,7 @@ impl Guard {
                 Ok(()) | Err(AdminRefusal::NotJson)
             );
             let place = is_local.then(|| if self.is_proxied(head) { "(proxy)" } else { "(local)" });
-            (of_token.or(place).map(str::to_owned), CredentialProof::Unnamed, None)
+            (of_token.or(place).map(str::to_owned), CredentialCheckResult::Unnamed, None)
         });
         let (name, is_current) = (
             name.filter(|it| !self.is_token(it)).unwrap_or_else(|| GUEST.to_owned()),
@@ -174,11 +174,11 @@ impl Guard {
         };
         match principal.proof {
             _ if right == Right::None => return is_unasked(),
-            CredentialProof::Unnamed => return self.allows_unnamed(principal, head, right),
-            CredentialProof::Invalid(refused) => return Err(refused),
-            CredentialProof::Token(_) => {}
+            CredentialCheckResult::Unnamed => return self.allows_unnamed(principal, head, right),
+            CredentialCheckResult::Invalid(refused) => return Err(refused),
+            CredentialCheckResult::Token(_) => {}
             // A browser sends these for a page of any origin.
-            CredentialProof::Login(..) | CredentialProof::SignOn(_) => is_unasked()?,
+            CredentialCheckResult::Login(..) | CredentialCheckResult::SignOn(_) => is_unasked()?,
         }
         match principal.rights() {
             None => Err(AdminRefusal::NoRole),
@@ -254,7 +254,11 @@ impl Guard {
     }
 
     /// Checks a request that only reads.
-    fn check_read(&self, caller: Option<Caller>, headers: &HeaderMap) -> Result<(), AdminRefusal> {
+    fn check_read(
+        &self,
+        caller: Option<ApiCallerConnection>,
+        headers: &HeaderMap,
+    ) -> Result<(), AdminRefusal> {
         let tokens = self.tokens.read();
         if let Some(token) = &tokens.read {
             let given = bearer(headers).ok_or(AdminRefusal::NoReadToken)?;
@@ -461,7 +465,11 @@ mod tests {
         let guard = Guard::default();
         let caller = |reached: &str| {
             let reached = SocketAddr::new(reached.parse().unwrap(), 18083);
-            Some(Caller { address: "127.0.0.1:5000".parse().unwrap(), reached, is_encrypted: false })
+            Some(ApiCallerConnection {
+                address: "127.0.0.1:5000".parse().unwrap(),
+                reached,
+                is_encrypted: false,
+            })
         };
         for host in ["localhost:18083", "127.0.0.1", "[::1]:18083"] {
             let headers = headers(&[(header::HOST, host)]);

@@ -16,16 +16,16 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use futures_util::StreamExt;
 
-pub(super) use credentials::{CredentialProof, LOGIN_COOKIE};
+pub(super) use credentials::{CredentialCheckResult, LOGIN_COOKIE};
 pub use guard::Guard;
-pub(super) use guard::{Caller, bearer};
+pub(super) use guard::{ApiCallerConnection, bearer};
 pub(super) use requester::Requester;
 
 use self::credentials::RequestHead;
 use super::body::whole;
 use super::refusal::ApiError;
 use super::shared::HandlerState;
-use crate::access::Denial;
+use crate::access::ConnectDenial;
 use crate::machine::spawn;
 use crate::sensitive::Sensitive;
 use crate::team::{AuditKind, Right};
@@ -53,7 +53,7 @@ pub(super) async fn authorize(
     let (mut parts, body) = request.into_parts();
     let (head, node) = (RequestHead::of(&parts), shared.view.inspection());
     let mut principal = shared.guard.identify(&head, node.as_deref());
-    if matches!(principal.proof, CredentialProof::Invalid(AdminRefusal::Jwt(Denial::NoKeys))) {
+    if matches!(principal.proof, CredentialCheckResult::Invalid(AdminRefusal::Jwt(ConnectDenial::NoKeys))) {
         shared.guard.keys_fetched().await;
         principal = shared.guard.identify(&head, node.as_deref());
     }

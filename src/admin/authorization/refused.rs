@@ -2,7 +2,7 @@
 
 use axum::http::StatusCode;
 
-use crate::access::Denial;
+use crate::access::ConnectDenial;
 use crate::team::Right;
 
 /// The reason why a request is refused.
@@ -21,7 +21,7 @@ pub(in crate::admin) enum AdminRefusal {
     WrongReadToken,
     NoGuests,
     UnknownOperator,
-    Jwt(Denial),
+    Jwt(ConnectDenial),
     SignOnName,
     NoRole,
     Lacks(Right),
@@ -76,7 +76,7 @@ impl AdminRefusal {
                 StatusCode::UNAUTHORIZED,
                 "no operator has this API token: it is not whole, or its operator was removed or replaced",
             ),
-            AdminRefusal::Jwt(Denial::NoKeys) => (
+            AdminRefusal::Jwt(ConnectDenial::NoKeys) => (
                 StatusCode::SERVICE_UNAVAILABLE,
                 "the keys for this JWT have not been fetched: try again, and check the service at http_jwt_key_url",
             ),

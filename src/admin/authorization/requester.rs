@@ -11,13 +11,13 @@ use axum::http::{Method, StatusCode};
 use parking_lot::Mutex;
 
 use super::EndpointPolicy;
-use super::credentials::{CredentialProof, Principal, RequestHead};
+use super::credentials::{CredentialCheckResult, Principal, RequestHead};
 use super::guard::GUEST;
 use super::refused::AdminRefusal;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::HandlerState;
 use crate::machine::clock;
-use crate::sensitive::{Audience, Sensitive};
+use crate::sensitive::{RedactionAudience, Sensitive};
 use crate::team::{AuditEntry, AuditKind, AuditResult, Right};
 
 /// The longest subject of an entry, and of that of a change, in bytes.
@@ -29,19 +29,19 @@ const SAFE_WITHIN: Duration = Duration::from_secs(1);
 
 /// The sender of a request. A handler gets it as an argument, and says what the request is about.
 #[derive(Clone)]
-pub(in crate::admin) struct Requester(Arc<Inner>);
+pub(in crate::admin) struct Requester(Arc<RequesterInner>);
 
-struct Inner {
+struct RequesterInner {
     shared: HandlerState,
     rule: EndpointPolicy,
     head: RequestHead,
     principal: Principal,
     /// Whether the path has a name that nothing has, and that may be a credential.
     hides_subject: bool,
-    draft: Mutex<Draft>,
+    draft: Mutex<AuditEntryDraft>,
 }
 
-struct Draft {
+struct AuditEntryDraft {
     entry: AuditEntry,
     stage: RequestStage,
 }
@@ -82,13 +82,13 @@ impl Requester {
             count: 1,
         };
         let stage = if rule.audit.is_some() { RequestStage::Checking } else { RequestStage::Reading };
-        Requester(Arc::new(Inner {
+        Requester(Arc::new(RequesterInner {
             shared: shared.clone(),
             rule,
             head,
             principal,
             hides_subject,
-            draft: Mutex::new(Draft { entry, stage }),
+            draft: Mutex::new(AuditEntryDraft { entry, stage }),
         }))
     }
 
@@ -113,8 +113,8 @@ impl Requester {
     }
 
     /// Returns the sender as the reader of a sensitive text.
-    pub fn audience(&self) -> Audience {
-        if self.is_admin() { Audience::Admin } else { Audience::Public }
+    pub fn audience(&self) -> RedactionAudience {
+        if self.is_admin() { RedactionAudience::Admin } else { RedactionAudience::Public }
     }
 
     /// Refuses the request unless the sender has a further right.
@@ -166,7 +166,7 @@ impl Requester {
 
     /// Logs and counts a refusal, and returns the answer.
     pub(super) fn refuse(&self, refused: AdminRefusal) -> ApiError {
-        let (Inner { shared, head, principal, .. }, (status, error)) = (&*self.0, refused.reason());
+        let (RequesterInner { shared, head, principal, .. }, (status, error)) = (&*self.0, refused.reason());
         let address = principal.address.map(tracing::field::display);
         tracing::info!(
             address,
@@ -177,14 +177,15 @@ impl Requester {
             "HTTP request refused: {error}"
         );
         shared.guard.count_refusal();
-        let is_known = principal.name != GUEST && !matches!(principal.proof, CredentialProof::Invalid(_));
+        let is_known =
+            principal.name != GUEST && !matches!(principal.proof, CredentialCheckResult::Invalid(_));
         self.mark_refused(if is_known { AuditKind::Refusal } else { AuditKind::Unauthenticated });
         ApiError(status, error)
     }
 
     /// Returns whether the request would still be allowed.
     pub(super) fn still_has(&self, right: Right) -> bool {
-        let Inner { shared, head, .. } = &*self.0;
+        let RequesterInner { shared, head, .. } = &*self.0;
         let principal = shared.guard.identify(head, shared.view.inspection().as_deref());
         shared.guard.allows(&principal, head, right).is_ok()
     }
@@ -201,7 +202,7 @@ impl Requester {
     }
 
     fn entry(&self, status: StatusCode) -> Option<AuditEntry> {
-        let Draft { entry, stage } = &*self.0.draft.lock();
+        let AuditEntryDraft { entry, stage } = &*self.0.draft.lock();
         let (kind, result) = match stage {
             RequestStage::Reading => return None,
             RequestStage::Refused => (entry.kind, AuditResult::Refused),

@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 
 use crate::admin::authorization::Requester;
 use crate::admin::parameters::{LimitParameter, Scope, ScopeParameter};
-use crate::admin::question::{Replies, SeeLosses, ask};
+use crate::admin::question::{NodeReplies, SeeLosses, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BacklogsView, ClearedLossesView};
@@ -31,7 +31,7 @@ pub(in crate::admin) async fn see_losses(
     given: ScopeParameter,
 ) -> Json<ClearedLossesView> {
     requester.begins(if given.scope == Scope::Node { shared.view.name() } else { "all nodes".to_owned() });
-    let Replies { replies, missing } = ask(&shared.view, SeeLosses {}, given.scope).await;
+    let NodeReplies { replies, missing } = ask(&shared.view, SeeLosses {}, given.scope).await;
     Json(ClearedLossesView {
         seen_losses: replies.iter().map(|(_, seen)| *seen).fold(0, u64::saturating_add),
         missing,

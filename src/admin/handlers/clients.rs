@@ -13,7 +13,7 @@ use crate::admin::page::{ClientsQuery, SlowQuery, SubscriptionsQuery};
 use crate::admin::parameters::{
     ClientsParameters, KickParameters, Scope, ScopeParameter, SlowParameters, SubscriptionsParameters, part,
 };
-use crate::admin::question::{FindClient, GetStats, KickClient, Question, Replies, ask};
+use crate::admin::question::{FindClient, GetStats, KickClient, NodeReplies, NodeViewQuestion, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{
@@ -97,13 +97,13 @@ pub(in crate::admin) async fn kick(
 }
 
 /// Asks about a client, and again while its session is on its way from one node to another.
-async fn ask_owner<Q: Question + Clone>(
+async fn ask_owner<Q: NodeViewQuestion + Clone>(
     view: &Arc<dyn NodeView>,
     question: Q,
     id: &str,
     scope: Scope,
     is_found: fn(&Q::Response) -> bool,
-) -> Replies<Q::Response> {
+) -> NodeReplies<Q::Response> {
     let deadline = clock::now() + MOVED_WITHIN;
     loop {
         let answers = ask(view, question.clone(), scope).await;

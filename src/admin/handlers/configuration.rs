@@ -19,7 +19,7 @@ use crate::admin::question::{CheckConfig, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::{ApiView, HandlerState};
 use crate::admin::view::{AppliedView, ApplyRequest, ConfigView, Missing};
-use crate::broker::Revision;
+use crate::broker::ClusterConfigRevision;
 use crate::config::{COMMON_TEXT_MAX, TextChanges, merged, without_secrets};
 
 /// The longest name of an author, in characters.
@@ -75,7 +75,7 @@ pub(super) async fn replace(
     }
     let (unchecked, node) = (check(shared, &text).await?, inspection::of(&shared.view)?);
     let (operator, by) = (requester.principal().name.clone(), author(requester, by));
-    let draft = Revision { text, by, operator, restores, ..Revision::default() };
+    let draft = ClusterConfigRevision { text, by, operator, restores, ..ClusterConfigRevision::default() };
     let (revising, requester, reviser) = (shared.revising.clone(), requester.clone(), node.clone());
     let revised = blocking(move || {
         let _alone = revising.lock();
@@ -100,7 +100,8 @@ pub(super) async fn replace(
             return Ok((applied, None));
         }
         requester.begins(&changes);
-        let in_force = reviser.clone().revise(Revision { changes: changes.to_string(), ..draft });
+        let in_force =
+            reviser.clone().revise(ClusterConfigRevision { changes: changes.to_string(), ..draft });
         let revision = reviser.config().revision.map(|revision| revision.id);
         requester.is_about(format_args!("revision {}: {changes}", revision.as_deref().unwrap_or_default()));
         Ok((AppliedView { revision, ..applied }, Some(in_force)))

@@ -6,9 +6,9 @@ use axum::Json;
 
 use crate::admin::NodeView;
 use crate::admin::parameters::Scope;
-use crate::admin::question::{Replies, ask};
+use crate::admin::question::{NodeReplies, ask};
 use crate::admin::view::{Confirmed, Missing};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// Returns the answer to a request that has changed users or bans, when the nodes have confirmed the change.
 pub(in crate::admin) async fn confirmed<T>(view: &Arc<dyn NodeView>, change: T) -> Json<Confirmed<T>> {
@@ -18,7 +18,7 @@ pub(in crate::admin) async fn confirmed<T>(view: &Arc<dyn NodeView>, change: T) 
 /// Waits for the nodes to confirm the changes made so far. Returns the nodes that have not, sorted.
 pub(in crate::admin) async fn confirm_access(view: &Arc<dyn NodeView>) -> Vec<Missing> {
     let Some(watermark) = view.spread_access().await else { return Vec::new() };
-    let Replies { replies, mut missing } = ask(view, watermark, Scope::Cluster).await;
+    let NodeReplies { replies, mut missing } = ask(view, watermark, Scope::Cluster).await;
     let behind = replies.into_iter().filter(|(_, is_enforced)| !is_enforced);
     missing.extend(behind.map(|(node, _)| Missing {
         node,

@@ -9,15 +9,15 @@ use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 
 use crate::access::explanation::AccessAttempt;
-use crate::access::origin::ClientOrigin;
-use crate::admin::authorization::{CredentialProof, Requester};
+use crate::access::origin::ClientConnectionInfo;
+use crate::admin::authorization::{CredentialCheckResult, Requester};
 use crate::admin::body::{json, whole};
 use crate::admin::inspection::{self};
 use crate::admin::parameters::{
     AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, Scope, SearchParameters, part,
 };
 use crate::admin::question::{
-    self, Diagnose, GetDenied, GetMessages, GetSamples, Question, Replies, SearchClients,
+    self, Diagnose, GetDenied, GetMessages, GetSamples, NodeReplies, NodeViewQuestion, SearchClients,
 };
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::{ApiView, HandlerState};
@@ -28,7 +28,7 @@ use crate::admin::view::{
 use crate::machine::{clock, spawn_blocking};
 use crate::rules::{Statement, TrialMessage, Value};
 use crate::team::Right;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 use crate::topic::TopicFilter;
 
 /// The most messages for trying a statement, and the most rows that are shown of each.
@@ -57,7 +57,7 @@ pub(in crate::admin) async fn history(
     given: HistoryParameters,
 ) -> JsonResult<HistoryView> {
     let question = GetSamples { after: given.after.unwrap_or(0) };
-    let Replies { replies, missing } = ask(&shared, question, given.scope).await?;
+    let NodeReplies { replies, missing } = ask(&shared, question, given.scope).await?;
     Ok(Json(HistoryView { nodes: replies.into_iter().collect(), missing }))
 }
 
@@ -87,7 +87,7 @@ pub(in crate::admin) async fn diagnose(
     given: DiagnosisParameter,
 ) -> JsonResult<DiagnosisView> {
     let question = Diagnose { id: id?.0, topic: given.topic.clone() };
-    let Replies { replies, missing } = ask(&shared, question, Scope::Cluster).await?;
+    let NodeReplies { replies, missing } = ask(&shared, question, Scope::Cluster).await?;
     let mut parts: Vec<_> = replies.into_iter().map(|(_, part)| part).collect();
     let mut incidents: Vec<_> =
         parts.iter_mut().flat_map(|part| std::mem::take(&mut part.incidents)).collect();
@@ -132,7 +132,7 @@ pub(in crate::admin) async fn access(
             client_id: given.client.as_deref().unwrap_or_default(),
             username: given.username.as_deref(),
             roles: node.roles_of(given.username.as_deref()),
-            origin: ClientOrigin { address: given.address, certificate: None },
+            origin: ClientConnectionInfo { address: given.address, certificate: None },
             filter: &filter,
             qos: given.qos.unwrap_or(0).min(2),
             retain: given.retain.unwrap_or(false),
@@ -152,8 +152,8 @@ pub(in crate::admin) async fn rights(requester: Requester) -> Json<RightsView> {
         may_publish: requester.lacks(Right::Publish).is_none(),
         operator: principal.name.clone(),
         role: principal.rights().map(|rights| rights.role),
-        has_login: matches!(principal.proof, CredentialProof::Login(..)),
-        has_token: matches!(principal.proof, CredentialProof::Token(_)),
+        has_login: matches!(principal.proof, CredentialCheckResult::Login(..)),
+        has_token: matches!(principal.proof, CredentialCheckResult::Token(_)),
     })
 }
 
@@ -191,11 +191,11 @@ pub(in crate::admin) async fn test_rule(body: Body) -> JsonResult<RuleTestView> 
     .await
 }
 
-async fn ask<Q: Question>(
+async fn ask<Q: NodeViewQuestion>(
     shared: &HandlerState,
     question: Q,
     scope: Scope,
-) -> Result<Replies<Q::Response>, ApiError> {
+) -> Result<NodeReplies<Q::Response>, ApiError> {
     inspection::of(&shared.view)?;
     Ok(question::ask(&shared.view, question, scope).await)
 }

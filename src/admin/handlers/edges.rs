@@ -13,7 +13,7 @@ use crate::admin::inspection;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{AddedEdgeView, Confirmed, EdgeRequest, EdgesView, RevokedEdgeView};
-use crate::broker::EdgeRefused;
+use crate::broker::AddEdgeError;
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<EdgesView>, ApiError> {
     Ok(Json(inspection::of(&shared.view)?.edges().await))
@@ -27,8 +27,8 @@ pub(in crate::admin) async fn add(
     let request: EdgeRequest = json(&whole(body).await?)?;
     requester.begins(format_args!("{} with the grant {}", request.name, request.grant));
     let token = inspection::of(&shared.view)?.add_edge(&request).map_err(|error| match error {
-        EdgeRefused::Invalid(reason) => ApiError::bad_request(reason),
-        EdgeRefused::Exists | EdgeRefused::Full => ApiError(StatusCode::CONFLICT, error.to_string()),
+        AddEdgeError::Invalid(reason) => ApiError::bad_request(reason),
+        AddEdgeError::Exists | AddEdgeError::Full => ApiError(StatusCode::CONFLICT, error.to_string()),
     })?;
     Ok(confirmed(&shared.view, AddedEdgeView { name: request.name, token }).await)
 }

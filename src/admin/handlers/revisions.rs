@@ -19,7 +19,7 @@ use crate::admin::shared::ApiView;
 use crate::admin::view::{
     AppliedView, ApplyRequest, ComparedRevisionView, RevisionView, RevisionsView, RollbackRequest,
 };
-use crate::broker::Revision;
+use crate::broker::ClusterConfigRevision;
 use crate::config::widenings;
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<RevisionsView>, ApiError> {
@@ -81,7 +81,7 @@ pub(in crate::admin) async fn roll_back(
     replace(&shared, &requester, request, wanted.map(|revision| revision.id())).await
 }
 
-fn find(all: &[Arc<Revision>], id: &str) -> Result<Arc<Revision>, ApiError> {
+fn find(all: &[Arc<ClusterConfigRevision>], id: &str) -> Result<Arc<ClusterConfigRevision>, ApiError> {
     let found = all.iter().find(|revision| revision.id().eq_ignore_ascii_case(id)).cloned();
     found.ok_or_else(|| {
         ApiError::not_found(format!(

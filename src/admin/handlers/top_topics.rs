@@ -10,12 +10,12 @@ use tokio::time::sleep;
 
 use crate::admin::page::MAX_LIMIT;
 use crate::admin::parameters::TopTopicsParameters;
-use crate::admin::question::{CountTopics, GetTopTopics, Replies, ask};
+use crate::admin::question::{CountTopics, GetTopTopics, NodeReplies, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
-use crate::admin::topic_count::CountedReply;
+use crate::admin::topic_count::TopicCountReply;
 use crate::admin::view::{Missing, RankingView, TopTopicView, TopTopicsView};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// Default and longest duration of a count, in seconds.
 const SECONDS: u64 = 5;
@@ -61,7 +61,7 @@ fn join(rankings: Vec<RankingView>, limit: usize) -> RankingView {
     RankingView { topics, total, unlisted_max: unlisted.max(left_out) }
 }
 
-impl Replies<Option<CountedReply>> {
+impl NodeReplies<Option<TopicCountReply>> {
     fn into_top_topics(self, limit: usize) -> TopTopicsView {
         let (mut seconds, mut by_messages, mut by_bytes) = (0.0_f64, Vec::new(), Vec::new());
         let mut missing = self.missing;
@@ -115,7 +115,7 @@ mod tests {
     use super::*;
     use crate::admin::topic_count::portable;
     use crate::observation::heavy_hitters::HeavyHitters;
-    use crate::observation::top_topics::Ranking;
+    use crate::observation::top_topics::TopicRanking;
 
     proptest! {
         /// Several nodes count with little memory. Their joined result is correct for the whole.
@@ -134,7 +134,7 @@ mod tests {
                     *exact.entry(text).or_default() += 1;
                 }
                 let (total, unlisted_max) = (heavy.total(), heavy.unlisted_max());
-                portable(Ranking { topics: heavy.into_hitters(), total, unlisted_max })
+                portable(TopicRanking { topics: heavy.into_hitters(), total, unlisted_max })
             });
             let joined = join(rankings.collect(), limit);
             prop_assert_eq!(joined.total, exact.values().sum::<u64>());

@@ -6,7 +6,7 @@ use axum::extract::State;
 use super::diagnosis::{blocking, filter_of};
 use crate::admin::inspection::{self, RetainedTextSearch};
 use crate::admin::parameters::{RetainedMessagesParameters, RetainedTopicsParameters, ScopeParameter, part};
-use crate::admin::question::{GetSystemTopics, Replies, ask};
+use crate::admin::question::{GetSystemTopics, NodeReplies, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::trace_question::PAYLOAD_MAX;
@@ -41,7 +41,7 @@ pub(in crate::admin) async fn system_topics(
     given: ScopeParameter,
 ) -> Result<Json<SystemTopicsView>, ApiError> {
     inspection::of(&shared.view)?;
-    let Replies { replies, missing } =
+    let NodeReplies { replies, missing } =
         ask(&shared.view, GetSystemTopics { asker: shared.view.name() }, given.scope).await;
     // All nodes have `$SYS/brokers`. The value of this node comes last, and stays.
     Ok(Json(SystemTopicsView {

@@ -21,16 +21,16 @@ use super::stream::{WATCH_MAX, append, event_stream, message};
 use crate::admin::authorization::Requester;
 use crate::admin::body::whole;
 use crate::admin::parameters::{Scope, ScopeParameter};
-use crate::admin::question::{Replies, ask, read_answers};
+use crate::admin::question::{NodeReplies, ask, read_answers};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::trace_question::{PAYLOAD_MAX, SECONDS_MAX, TraceQuestion, TraceReply};
 use crate::admin::view::{Missing, MissingView, TraceEvent, TraceRequest, TraceView, TracedView};
 use crate::admin::{Answers, Later, NodeView};
 use crate::cluster::requests::encode_request;
-use crate::observation::trace::Selector;
+use crate::observation::trace::TraceSelector;
 use crate::text_file::without_rust_type;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// Default duration of a trace, in seconds.
 const SECONDS: u64 = 600;
@@ -50,7 +50,7 @@ const BYTES_MAX: usize = 128 << 10;
 impl TraceRequest {
     fn question(self) -> Result<TraceQuestion, ApiError> {
         let TraceRequest { client, topic, payload, seconds, trace } = self;
-        Selector::new(client.as_deref(), topic.as_deref())
+        TraceSelector::new(client.as_deref(), topic.as_deref())
             .map_err(|error| ApiError::bad_request(error.to_string()))?;
         if payload > PAYLOAD_MAX {
             return Err(ApiError::bad_request(format!("payload is from 0 to {PAYLOAD_MAX} bytes")));
@@ -232,7 +232,8 @@ impl TraceWatcher {
 
     fn handle_answers(&mut self, answers: Answers) {
         self.asking = None;
-        let (Replies { replies, mut missing }, mut more) = (read_answers::<TraceQuestion>(answers), false);
+        let (NodeReplies { replies, mut missing }, mut more) =
+            (read_answers::<TraceQuestion>(answers), false);
         for (node, TraceReply { events, refused }) in replies {
             more |= is_full(&events);
             match refused {

@@ -23,7 +23,7 @@ use crate::admin::view::{
     ChangedUsersView, Confirmed, RemovedUserView, UserChange, UserChanges, UserDetailsPage, UserDetailsView,
     UserView, UsersPage,
 };
-use crate::broker::{UserEdit, UserRefused, UsersRefused};
+use crate::broker::{UserEdit, UserEditError, UserRefused};
 use crate::machine::spawn_blocking;
 
 /// The most users of one request, the most of them with a password that the node has to hash, and the most bytes.
@@ -62,7 +62,7 @@ pub(in crate::admin) async fn add(
     let scram = edit.verifiers.iter().any(|verifier| ScramVerifier::is_meant(verifier));
     let password = edit.verifiers.iter().any(|verifier| !ScramVerifier::is_meant(verifier));
     requester.begins(subject_of(std::slice::from_ref(&edit)));
-    shared.view.add_user(&name, edit.verifiers).map_err(UsersRefused::User)?;
+    shared.view.add_user(&name, edit.verifiers).map_err(UserEditError::User)?;
     let user = shared.view.inspection().and_then(|node| node.user(&name));
     Ok(confirmed(&shared.view, user.unwrap_or_else(|| UserView { name, password, scram }.into())).await)
 }
@@ -134,9 +134,10 @@ fn no_password() -> ApiError {
     ApiError::bad_request("give either password or verifiers, and not an empty one")
 }
 
-impl From<UsersRefused> for ApiError {
-    fn from(refused: UsersRefused) -> ApiError {
-        let is_valid = matches!(refused, UsersRefused::User(UserRefused::Full(_) | UserRefused::NoPasswords));
+impl From<UserEditError> for ApiError {
+    fn from(refused: UserEditError) -> ApiError {
+        let is_valid =
+            matches!(refused, UserEditError::User(UserRefused::Full(_) | UserRefused::NoPasswords));
         ApiError(if is_valid { StatusCode::CONFLICT } else { StatusCode::BAD_REQUEST }, refused.to_string())
     }
 }

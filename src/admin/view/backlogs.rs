@@ -41,7 +41,7 @@ pub struct LossView {
 
 impl LossView {
     pub(crate) fn of(
-        crate::backlog::NamedLoss { reason, receiver, messages }: crate::backlog::NamedLoss,
+        crate::backlog::LossReportEntry { reason, receiver, messages }: crate::backlog::LossReportEntry,
     ) -> LossView {
         LossView { receiver, reason, messages }
     }

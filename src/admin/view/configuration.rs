@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
-use crate::broker::Revision;
+use crate::broker::ClusterConfigRevision;
 use crate::config::JsonTable;
 pub use crate::config::{TableEdit, TableList};
 
@@ -46,7 +46,7 @@ pub struct RevisionView {
 }
 
 impl RevisionView {
-    pub(crate) fn of(revision: &Revision, text: String) -> RevisionView {
+    pub(crate) fn of(revision: &ClusterConfigRevision, text: String) -> RevisionView {
         RevisionView {
             id: revision.id(),
             at_ms: revision.at_ms,

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// `GET /api/v1/histories`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

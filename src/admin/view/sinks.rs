@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
-use crate::sensitive::{Audience, Sensitive};
+use crate::sensitive::{RedactionAudience, Sensitive};
 pub use crate::sink::SinkAction;
 
 /// `GET /api/v1/sinks`. The numbers are sums over the nodes, since their starts.
@@ -52,7 +52,7 @@ pub struct SinkView {
 
 impl SinkView {
     /// Leaves only as much of the last error as this reader may see.
-    pub(crate) fn restrict_to(&mut self, audience: Audience) {
+    pub(crate) fn restrict_to(&mut self, audience: RedactionAudience) {
         self.last_error.iter_mut().for_each(|it| it.text = Sensitive::new(&it.text).error_for(audience));
     }
 }

@@ -14,7 +14,7 @@ const ROUND_TRIP: Duration = Duration::from_millis(20);
 struct World {
     /// The unacknowledged messages of the session, by packet identifier.
     session: BTreeMap<u16, (String, bool)>,
-    suspects: SuspectedPackets,
+    suspects: DisconnectSuspectPackets,
     now: Instant,
     /// The payloads that the broker has accepted, with their retain flags.
     arrived: Vec<(String, bool)>,
@@ -28,7 +28,7 @@ const STEADY: Lifetime = (usize::MAX, Duration::from_secs(5));
 impl World {
     fn with(payloads: &[&str], retain: bool) -> World {
         let session = (1..).zip(payloads.iter().map(|payload| ((*payload).to_owned(), retain))).collect();
-        let (suspects, now) = (SuspectedPackets::default(), Instant::now());
+        let (suspects, now) = (DisconnectSuspectPackets::default(), Instant::now());
         World { session, suspects, now, arrived: Vec::new(), set_aside: Vec::new() }
     }
 
@@ -39,7 +39,8 @@ impl World {
         cause: DisconnectCause,
         refuses: impl Fn(&Publish<'_>) -> bool,
     ) {
-        let mut gate = OutboundGate::new(VERSION, GateWindow { messages: 20, bytes: 1 << 20 }, self.now);
+        let mut gate =
+            BridgeOutboundGate::new(VERSION, BridgeInFlightLimits { messages: 20, bytes: 1 << 20 }, self.now);
         for (id, (payload, retain)) in &self.session {
             let publish = Publish {
                 dup: false,
@@ -81,10 +82,12 @@ impl World {
         self.suspects.handle_break(gate.state_at_disconnect(self.now), cause, self.now);
     }
 
-    fn take_events(&mut self, gate: &mut OutboundGate) {
-        for (subject, outcome) in gate.events.drain(..).filter(|(_, outcome)| *outcome != GateOutcome::Held) {
+    fn take_events(&mut self, gate: &mut BridgeOutboundGate) {
+        for (subject, outcome) in
+            gate.events.drain(..).filter(|(_, outcome)| *outcome != OutboundPacketOutcome::Held)
+        {
             let (payload, _) = self.session.remove(&subject.packet_id.unwrap().get()).unwrap();
-            self.set_aside.extend((outcome == GateOutcome::SetAside).then_some(payload));
+            self.set_aside.extend((outcome == OutboundPacketOutcome::SetAside).then_some(payload));
         }
     }
 

@@ -10,11 +10,11 @@ const V500: ProtocolVersion = ProtocolVersion::V500;
 const HERE: LocalLimits = LocalLimits { max_packet_size: 300, retain: true, maximum_qos: QoS::ExactlyOnce };
 
 impl BridgeRelay {
-    fn local(&mut self, frame: &[u8], now: Instant) -> Result<(), RelayError> {
+    fn local(&mut self, frame: &[u8], now: Instant) -> Result<(), BridgeRelayError> {
         self.handle_local(&self.decode_local(frame)?, now)
     }
 
-    fn remote(&mut self, frame: &[u8], now: Instant) -> Result<(), RelayError> {
+    fn remote(&mut self, frame: &[u8], now: Instant) -> Result<(), BridgeRelayError> {
         self.handle_remote(&self.decode_remote(frame)?, now)
     }
 }
@@ -103,22 +103,22 @@ fn a_message_from_the_other_broker_is_renamed_too() {
 
 #[test]
 fn a_message_does_not_return_to_a_cluster() {
-    let cases: [(Side, &str, &[&str]); 5] = [
-        (Side::Local, "t/1", &["here"]),
-        (Side::Local, "t/1", &["there", ">elsewhere"]),
-        (Side::Local, "t/1", &[">there"]),
-        (Side::Remote, "r/t/1", &["here", ">there"]),
-        (Side::Remote, "r/t/1", &[">here"]),
+    let cases: [(BridgeSide, &str, &[&str]); 5] = [
+        (BridgeSide::Local, "t/1", &["here"]),
+        (BridgeSide::Local, "t/1", &["there", ">elsewhere"]),
+        (BridgeSide::Local, "t/1", &[">there"]),
+        (BridgeSide::Remote, "r/t/1", &["here", ">there"]),
+        (BridgeSide::Remote, "r/t/1", &[">here"]),
     ];
     for (from, topic, marks) in cases {
         let mut relay = relay(V500, Some("there"));
         let users: Vec<_> = marks.iter().map(|mark| (BRIDGE_MARK, *mark)).collect();
         let frame = bytes(&Packet::Publish(publish(QoS::AtLeastOnce, topic, &users)), V500);
         relay.handle(from, &decode(from, &frame, V500).unwrap(), Instant::now()).unwrap();
-        assert_eq!(relay.counts, RelayCounts { loops: 1, ..RelayCounts::default() });
+        assert_eq!(relay.counts, BridgeMessageCounts { loops: 1, ..BridgeMessageCounts::default() });
         let (answered, other) = match from {
-            Side::Local => (&relay.to_local, &relay.to_remote),
-            Side::Remote => (&relay.to_remote, &relay.to_local),
+            BridgeSide::Local => (&relay.to_local, &relay.to_remote),
+            BridgeSide::Remote => (&relay.to_remote, &relay.to_local),
         };
         assert_eq!(
             *answered,
@@ -153,7 +153,7 @@ fn a_message_that_cannot_be_passed_on_is_acknowledged() {
     relay.local(&bytes(&Packet::Publish(large.clone()), V500), Instant::now()).unwrap();
     let refusal = bytes(&Packet::PubRec(ack(ReasonCode::ImplementationSpecificError)), V500);
     assert_eq!((&relay.to_local, relay.to_remote.len()), (&refusal, 0));
-    assert_eq!(relay.counts, RelayCounts { too_large: 1, lost: 1, ..RelayCounts::default() });
+    assert_eq!(relay.counts, BridgeMessageCounts { too_large: 1, lost: 1, ..BridgeMessageCounts::default() });
     relay
         .remote(&bytes(&Packet::Publish(publish(QoS::AtLeastOnce, "s", &[])), V500), Instant::now())
         .unwrap();
@@ -168,10 +168,10 @@ fn a_message_counts_once_when_it_is_accepted_or_sent_with_qos_0() {
         let message = Publish { dup, ..publish(QoS::AtLeastOnce, "t/1", &[]) };
         relay.local(&bytes(&Packet::Publish(message), V500), now).unwrap();
     }
-    assert_eq!(relay.counts, RelayCounts::default());
+    assert_eq!(relay.counts, BridgeMessageCounts::default());
     relay.remote(&bytes(&Packet::PubAck(ack(ReasonCode::Success)), V500), now).unwrap();
     relay.remote(&bytes(&Packet::Publish(publish(QoS::AtMostOnce, "r/t/1", &[])), V500), now).unwrap();
-    assert_eq!(relay.counts, RelayCounts { outward: 1, inward: 1, ..RelayCounts::default() });
+    assert_eq!(relay.counts, BridgeMessageCounts { outward: 1, inward: 1, ..BridgeMessageCounts::default() });
 }
 
 #[test]
@@ -179,7 +179,7 @@ fn refusals_are_counted_and_passed_on() {
     let mut relay = relay(V500, None);
     relay.remote(&bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500), Instant::now()).unwrap();
     assert_eq!(relay.to_local, bytes(&Packet::PubAck(ack(ReasonCode::NotAuthorized)), V500));
-    assert_eq!(relay.counts, RelayCounts { refused: 1, lost: 1, ..RelayCounts::default() });
+    assert_eq!(relay.counts, BridgeMessageCounts { refused: 1, lost: 1, ..BridgeMessageCounts::default() });
 }
 
 #[test]
@@ -189,10 +189,13 @@ fn a_disconnect_or_malformed_packet_ends_the_relay() {
         properties: Properties::NONE,
     };
     let frame = bytes(&Packet::Disconnect(disconnect), V500);
-    assert!(matches!(relay(V500, None).remote(&frame, Instant::now()), Err(RelayError::Disconnected { .. })));
+    assert!(matches!(
+        relay(V500, None).remote(&frame, Instant::now()),
+        Err(BridgeRelayError::Disconnected { .. })
+    ));
     assert!(matches!(
         relay(V500, None).remote(&[0x00, 0], Instant::now()),
-        Err(RelayError::Undecodable { .. })
+        Err(BridgeRelayError::Undecodable { .. })
     ));
 }
 
@@ -242,7 +245,7 @@ fn a_message_that_recurs_in_a_backlog_is_no_loop() {
         }
         now += std::time::Duration::from_millis(20);
     }
-    assert_eq!(relay.counts, RelayCounts::default(), "nothing is dropped");
+    assert_eq!(relay.counts, BridgeMessageCounts::default(), "nothing is dropped");
 }
 
 #[test]
@@ -273,5 +276,5 @@ fn an_unreadable_message_is_acknowledged_by_its_beginning() {
     assert!((0..10).all(|len| !relay.skip_unreadable(&frame[..len], frame.len())));
     assert!(relay.skip_unreadable(&frame[..10], frame.len()));
     assert_eq!(relay.to_remote, bytes(&Packet::PubAck(ack(ReasonCode::Success)), V311));
-    assert_eq!(relay.counts, RelayCounts { too_large: 1, lost: 1, ..RelayCounts::default() });
+    assert_eq!(relay.counts, BridgeMessageCounts { too_large: 1, lost: 1, ..BridgeMessageCounts::default() });
 }

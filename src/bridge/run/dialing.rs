@@ -3,7 +3,7 @@
 use std::io;
 use std::time::Duration;
 
-use super::{BridgeLane, RunError};
+use super::{BridgeConnectionError, BridgeConnectionPair};
 use crate::bridge::greeting::{ConnAckLimits, goodbye, mark};
 use crate::bridge::state_topic;
 use crate::broker::{BRIDGE_MARK, KEEP_ORDER};
@@ -18,19 +18,27 @@ const QUESTION_MAX: Duration = Duration::from_secs(3);
 /// How long the other broker keeps the session of the bridge, in seconds.
 const SESSION_SECS: u32 = 7 * 24 * 3600;
 
-impl BridgeLane {
+impl BridgeConnectionPair {
     /// Opens the connection to the other broker, up to CONNACK. The bit in a 3.1.1 CONNECT that identifies a bridge is
     /// left out only if the broker is known to reject it, because the broker then echoes the bridge's own messages.
-    pub(super) async fn connect_remote(&mut self) -> Result<(PacketStream, ConnAckLimits), RunError> {
+    pub(super) async fn connect_remote(
+        &mut self,
+    ) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
         self.remote.read_again(&self.config, &self.options).await;
         if !std::mem::take(&mut self.lacks_bridge_bit) {
             let mut is_tried_without = false;
             loop {
                 match self.attempt(true).await {
-                    Err(RunError::NoBridgeBit { is_certain }) if is_certain || is_tried_without => break,
+                    Err(BridgeConnectionError::NoBridgeBit { is_certain })
+                        if is_certain || is_tried_without =>
+                    {
+                        break;
+                    }
                     // The broker may just have been down, behind a proxy that accepted the connection. So after a test
                     // connection without the bridge bit, the bit is tried once more.
-                    Err(RunError::NoBridgeBit { .. }) => say_goodbye(self.attempt(false).await?).await,
+                    Err(BridgeConnectionError::NoBridgeBit { .. }) => {
+                        say_goodbye(self.attempt(false).await?).await
+                    }
                     opened => return opened,
                 }
                 is_tried_without = true;
@@ -45,15 +53,20 @@ impl BridgeLane {
         Ok(opened)
     }
 
-    async fn attempt(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), RunError> {
-        tokio::time::timeout(CONNECT_MAX, self.open(wants_bit)).await.unwrap_or(Err(RunError::Silent))
+    async fn attempt(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
+        tokio::time::timeout(CONNECT_MAX, self.open(wants_bit))
+            .await
+            .unwrap_or(Err(BridgeConnectionError::Silent))
     }
 
-    async fn open(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), RunError> {
+    async fn open(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
         let limits = self.node.broker.context.limits();
-        let version = self.version().await.map_err(RunError::Unreachable)?;
-        let stream =
-            self.remote.connect(!self.topics.urgent.is_empty()).await.map_err(RunError::Unreachable)?;
+        let version = self.version().await.map_err(BridgeConnectionError::Unreachable)?;
+        let stream = self
+            .remote
+            .connect(!self.topics.urgent.is_empty())
+            .await
+            .map_err(BridgeConnectionError::Unreachable)?;
         let mut remote = PacketStream::new(stream, limits.max_packet_size);
         let connect = Connect {
             version,
@@ -86,17 +99,22 @@ impl BridgeLane {
         }
         // A broker without support for the bridge bit of 3.1.1 either refuses the CONNECT or closes the connection.
         let or_bit = |error| match has_bit {
-            true => RunError::NoBridgeBit { is_certain: matches!(error, RunError::Refused(_)) },
+            true => BridgeConnectionError::NoBridgeBit {
+                is_certain: matches!(error, BridgeConnectionError::Refused(_)),
+            },
             false => error,
         };
-        let answer = remote.ask(&frame).await.map_err(|error| or_bit(RunError::Unreachable(error)))?;
+        let answer =
+            remote.ask(&frame).await.map_err(|error| or_bit(BridgeConnectionError::Unreachable(error)))?;
         let Ok(Packet::ConnAck(connack)) = codec::decode(&answer, version) else {
-            return Err(or_bit(RunError::NoConnAck));
+            return Err(or_bit(BridgeConnectionError::NoConnAck));
         };
         match connack.reason {
             ReasonCode::Success => {}
-            reason @ ReasonCode::UnsupportedProtocolVersion => return Err(or_bit(RunError::Refused(reason))),
-            reason => return Err(RunError::Refused(reason)),
+            reason @ ReasonCode::UnsupportedProtocolVersion => {
+                return Err(or_bit(BridgeConnectionError::Refused(reason)));
+            }
+            reason => return Err(BridgeConnectionError::Refused(reason)),
         }
         let mut accepted =
             ConnAckLimits::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
@@ -107,7 +125,7 @@ impl BridgeLane {
         // If 3.1.1 is configured, both clusters may have the same name.
         let must_differ = self.config.version == ProtocolVersion::V500;
         match accepted.peer.cluster.as_ref().filter(|name| must_differ && **name == self.node.cluster) {
-            Some(name) => Err(RunError::SameCluster(name.clone())),
+            Some(name) => Err(BridgeConnectionError::SameCluster(name.clone())),
             None => Ok((remote, accepted)),
         }
     }

@@ -5,12 +5,12 @@
 
 use std::time::{Duration, Instant};
 
-use super::lanes::{LanePlan, LaneStates};
-use super::{BridgeLane, RunError};
+use super::lanes::{BridgeConnectProgress, BridgeTopicPlan};
+use super::{BridgeConnectionError, BridgeConnectionPair};
 use crate::access::edge::EdgeTopics;
-use crate::access::lane::EdgeLane;
+use crate::access::lane::EdgePriorityLane;
 use crate::bridge::config::{BridgeConfig, BridgeTopic};
-use crate::bridge::gate::OutboundGate;
+use crate::bridge::gate::BridgeOutboundGate;
 use crate::bridge::greeting::ConnAckLimits;
 use crate::bridge::retained::LocalRetained;
 use crate::bridge::topics::TopicMapping;
@@ -39,7 +39,7 @@ const WRITE_EVERY: Duration = Duration::from_millis(100);
 const WRITES_AT_ONCE: u32 = 4;
 
 /// Gathers the output of one connection into few writes.
-pub(super) struct Batcher {
+pub(super) struct WriteBatcher {
     /// When the writes so far would have ended if they were spaced `WRITE_EVERY` apart.
     even_at: Instant,
 }
@@ -60,7 +60,7 @@ pub(super) fn config(uplink: &Uplink) -> BridgeConfig {
 }
 
 /// Derives the topic mappings, and the urgent and ordinary subscriptions, from the grant of an edge.
-pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
+pub(super) fn plan(granted: &EdgeTopics) -> BridgeTopicPlan {
     let bridged = |(prefix, filter): (&str, &TopicFilter), out, into| BridgeTopic {
         filter: filter.clone(),
         out,
@@ -79,7 +79,7 @@ pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
     });
     let urgent =
         granted.urgent.iter().filter_map(|it| TopicFilter::parse(&format!("{CERTIFICATES}{it}")).ok());
-    let mut plan = LanePlan::new(
+    let mut plan = BridgeTopicPlan::new(
         up.chain(certificates).map(|it| (&it).into()).collect(),
         urgent.chain(granted.urgent.clone()).collect(),
     );
@@ -91,13 +91,13 @@ pub(super) fn plan(granted: &EdgeTopics) -> LanePlan {
     plan
 }
 
-impl BridgeLane {
+impl BridgeConnectionPair {
     /// Opens the connection to the hub, up to CONNACK, and saves the grant that the CONNACK carries.
     pub(super) async fn connect_hub(
         &mut self,
         uplink: &mut Uplink,
-        states: LaneStates,
-    ) -> Result<(PacketStream, ConnAckLimits), RunError> {
+        states: BridgeConnectProgress,
+    ) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
         let (limits, lane) = (self.node.broker.context.limits(), self.topics.lane);
         let diverts = states.urgent_granted == Some(true);
         // A reconnect to the same address gets a shorter timeout: the hub's node there may hang, and the speed of the
@@ -107,35 +107,44 @@ impl BridgeLane {
         let began = clock::now();
         let opened = tokio::time::timeout(limit, uplink.connect(lane, diverts, &limits)).await;
         self.config.address = uplink.address();
-        let (remote, answer) = opened.map_err(|_| RunError::Silent)?.map_err(RunError::Unreachable)?;
+        let (remote, answer) =
+            opened.map_err(|_| BridgeConnectionError::Silent)?.map_err(BridgeConnectionError::Unreachable)?;
         let Ok(Packet::ConnAck(connack)) = codec::decode(&answer, ProtocolVersion::V500) else {
-            return Err(RunError::NoConnAck);
+            return Err(BridgeConnectionError::NoConnAck);
         };
         match connack.reason {
             ReasonCode::Success => {}
-            ReasonCode::NotAuthorized => return Err(RunError::NoEdge),
-            reason => return Err(RunError::Refused(reason)),
+            ReasonCode::NotAuthorized => return Err(BridgeConnectionError::NoEdge),
+            reason => return Err(BridgeConnectionError::Refused(reason)),
         }
         self.was_connected = true;
         self.watchdog.handle_connected(clock::since(began));
-        if uplink.adopt(&connack).await.map_err(RunError::Unreachable)? {
-            return Err(RunError::OtherGrant);
+        if uplink.adopt(&connack).await.map_err(BridgeConnectionError::Unreachable)? {
+            return Err(BridgeConnectionError::OtherGrant);
         }
         let mut urgent = connack.properties.user_properties.iter().filter(|(name, _)| *name == EDGE_URGENT);
         let known = &mut self.bridge_state.subscriptions.known;
         known.clear();
         match lane {
-            EdgeLane::Urgent => known.extend(urgent.filter(|it| !it.1.is_empty()).map(|it| it.1.to_owned())),
-            EdgeLane::Ordinary if states.has_urgent => {}
-            EdgeLane::Ordinary if !self.topics.urgent.is_empty() => return Err(RunError::NoEdge),
-            EdgeLane::Ordinary if urgent.next().is_some() => return Err(RunError::UrgentSession),
-            EdgeLane::Ordinary if let messages @ 1.. = self.session(EdgeLane::Urgent).backlog() => {
+            EdgePriorityLane::Urgent => {
+                known.extend(urgent.filter(|it| !it.1.is_empty()).map(|it| it.1.to_owned()))
+            }
+            EdgePriorityLane::Ordinary if states.has_urgent => {}
+            EdgePriorityLane::Ordinary if !self.topics.urgent.is_empty() => {
+                return Err(BridgeConnectionError::NoEdge);
+            }
+            EdgePriorityLane::Ordinary if urgent.next().is_some() => {
+                return Err(BridgeConnectionError::UrgentSession);
+            }
+            EdgePriorityLane::Ordinary
+                if let messages @ 1.. = self.session(EdgePriorityLane::Urgent).backlog() =>
+            {
                 tracing::warn!(
                     messages,
                     "urgent messages wait, because the hub has no lane for them: upgrade the hub"
                 );
             }
-            EdgeLane::Ordinary => {}
+            EdgePriorityLane::Ordinary => {}
         }
         let mut accepted =
             ConnAckLimits::of(&connack, ProtocolVersion::V500, KEEP_ALIVE, limits.session.max_inflight);
@@ -146,9 +155,9 @@ impl BridgeLane {
     }
 }
 
-impl Batcher {
-    pub fn new(now: Instant) -> Batcher {
-        Batcher { even_at: now }
+impl WriteBatcher {
+    pub fn new(now: Instant) -> WriteBatcher {
+        WriteBatcher { even_at: now }
     }
 
     /// Returns how many more bytes may be given to a connection that has `unsent` bytes still to write.
@@ -157,7 +166,7 @@ impl Batcher {
     }
 
     /// Returns until when to delay a small write of `gate.to_remote`. After `None`, the caller must write it now.
-    pub fn hold(&mut self, gate: &OutboundGate, now: Instant) -> Option<Instant> {
+    pub fn hold(&mut self, gate: &BridgeOutboundGate, now: Instant) -> Option<Instant> {
         if gate.to_remote.is_empty() || gate.to_remote.len() + gate.waiting_bytes() >= UNSENT_MAX {
             return None;
         }

@@ -14,18 +14,18 @@ use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
-use super::{BridgeLane, RunError, hub, random};
-use crate::access::lane::EdgeLane;
+use super::{BridgeConnectionError, BridgeConnectionPair, hub, random};
+use crate::access::lane::EdgePriorityLane;
 use crate::backoff::Backoff;
 use crate::bridge::BridgeContext;
 use crate::bridge::config::{BridgeConfig, BridgeOptions, OptionsByBridge};
-use crate::bridge::remote::RemoteError;
+use crate::bridge::remote::BridgeSetupError;
 use crate::bridge::topics::TopicMapping;
 use crate::codec::packet::QoS;
 use crate::edge::Uplink;
 use crate::machine::{clock, spawn_in};
 use crate::store::DataDir;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 use crate::topic::TopicFilter;
 
 /// The pauses between attempts to connect.
@@ -35,8 +35,8 @@ const DIVIDE_EVERY: Duration = Duration::from_millis(100);
 
 /// A bridge of this node.
 pub struct BridgeTask {
-    ordinary: BridgeLane,
-    urgent: Option<BridgeLane>,
+    ordinary: BridgeConnectionPair,
+    urgent: Option<BridgeConnectionPair>,
     /// Set if the other broker is the hub of this edge.
     uplink: Option<Uplink>,
     /// The task that retries moving topics between the urgent and ordinary sessions while other nodes replay messages.
@@ -44,23 +44,23 @@ pub struct BridgeTask {
 }
 
 /// The topic mappings of a bridge, and the subscriptions of its urgent and ordinary sessions.
-pub(super) struct LanePlan {
+pub(super) struct BridgeTopicPlan {
     pub topics: Vec<TopicMapping>,
     urgent_filters: Vec<TopicFilter>,
-    ordinary: LaneFilters,
-    pub urgent: LaneFilters,
+    ordinary: BridgeLaneSubscriptions,
+    pub urgent: BridgeLaneSubscriptions,
 }
 
 /// The urgent or the ordinary subscriptions of a bridge: `outward` on this node, and `inward` at the other broker.
 #[derive(Default)]
-pub(super) struct LaneFilters {
+pub(super) struct BridgeLaneSubscriptions {
     pub outward: Vec<(String, QoS)>,
     pub inward: Vec<(String, QoS)>,
 }
 
 /// The progress of a bridge's urgent and ordinary connections in one attempt to connect.
 #[derive(Clone, Copy, Default)]
-pub(super) struct LaneStates {
+pub(super) struct BridgeConnectProgress {
     /// Whether the connection for urgent topics has opened.
     pub has_urgent: bool,
     /// Whether the other broker has granted all urgent subscriptions. `None` until it has answered.
@@ -76,14 +76,14 @@ impl BridgeTask {
         config: BridgeConfig,
         options: &OptionsByBridge,
         node: BridgeContext,
-    ) -> Result<BridgeTask, RemoteError> {
+    ) -> Result<BridgeTask, BridgeSetupError> {
         let options: BridgeOptions = options.get(&config.name).cloned().unwrap_or_default();
-        let ordinary = BridgeLane::ordinary(config, options, node)?;
+        let ordinary = BridgeConnectionPair::ordinary(config, options, node)?;
         Ok(BridgeTask { ordinary, urgent: None, uplink: None, dividing: JoinSet::new() })
     }
 
     /// Creates the bridge of an edge.
-    pub fn to_hub(uplink: Uplink, node: BridgeContext) -> Result<BridgeTask, RemoteError> {
+    pub fn to_hub(uplink: Uplink, node: BridgeContext) -> Result<BridgeTask, BridgeSetupError> {
         node.broker.topics.claims.replace(uplink.topics().borrow().up.clone());
         let bridge = BridgeTask::new(hub::config(&uplink), &OptionsByBridge::new(), node)?;
         Ok(BridgeTask { uplink: Some(uplink), ..bridge })
@@ -114,7 +114,7 @@ impl BridgeTask {
         }
     }
 
-    fn lanes(&mut self) -> impl Iterator<Item = &mut BridgeLane> {
+    fn lanes(&mut self) -> impl Iterator<Item = &mut BridgeConnectionPair> {
         self.urgent.iter_mut().chain([&mut self.ordinary])
     }
 
@@ -127,11 +127,11 @@ impl BridgeTask {
                 hub::plan(&granted)
             }
             None => {
-                let BridgeLane { config, options, .. } = &self.ordinary;
-                LanePlan::new(options.mappings(config), options.urgent.clone())
+                let BridgeConnectionPair { config, options, .. } = &self.ordinary;
+                BridgeTopicPlan::new(options.mappings(config), options.urgent.clone())
             }
         };
-        if !plan.urgent_filters.is_empty() || self.ordinary.session(EdgeLane::Urgent).exists() {
+        if !plan.urgent_filters.is_empty() || self.ordinary.session(EdgePriorityLane::Urgent).exists() {
             self.urgent.get_or_insert_with(|| self.ordinary.urgent());
         }
         for lane in self.lanes() {
@@ -161,16 +161,16 @@ impl BridgeTask {
             let (lane, error) = self.connect_and_relay().await;
             self.ordinary.node.metrics.up.with_label_values(&[&name]).set(0);
             let is_planned = match error {
-                RunError::UrgentSession if self.urgent.is_none() => {
+                BridgeConnectionError::UrgentSession if self.urgent.is_none() => {
                     self.urgent = Some(self.ordinary.urgent());
                     true
                 }
-                RunError::Silent => {
+                BridgeConnectionError::Silent => {
                     self.lanes().for_each(|lane| lane.remote.leave_address());
                     self.uplink.iter_mut().for_each(Uplink::leave_address);
                     false
                 }
-                _ => matches!(error, RunError::OtherGrant),
+                _ => matches!(error, BridgeConnectionError::OtherGrant),
             };
             let mut is_soon = is_planned || clock::since(began) > RETRY.longest;
             for lane in self.lanes() {
@@ -189,7 +189,7 @@ impl BridgeTask {
                 tracing::warn!(hub = uplink.address(), retry_in = ?pause, "{error}; the edge tries again: check its WAN link and any proxy, and `rumormq edges` at the hub");
             } else {
                 let client =
-                    self.urgent.as_ref().filter(|_| lane == EdgeLane::Urgent).map(|it| &it.client_id);
+                    self.urgent.as_ref().filter(|_| lane == EdgePriorityLane::Urgent).map(|it| &it.client_id);
                 tracing::warn!(bridge = name, client, retry_in = ?pause, "{error}; the bridge tries again: check [[bridge]] and the other broker");
             }
             tokio::time::sleep(pause).await;
@@ -198,21 +198,23 @@ impl BridgeTask {
 
     /// Connects for urgent and ordinary topics, and forwards until either connection fails. Returns which, and the
     /// error.
-    async fn connect_and_relay(&mut self) -> (EdgeLane, RunError) {
+    async fn connect_and_relay(&mut self) -> (EdgePriorityLane, BridgeConnectionError) {
         let BridgeTask { ordinary, urgent, uplink, .. } = self;
         let mut opened = None;
         if let Some(urgent) = urgent {
-            match urgent.connect(uplink.as_mut(), LaneStates::default()).await {
+            match urgent.connect(uplink.as_mut(), BridgeConnectProgress::default()).await {
                 Ok(connection) => opened = Some(connection),
                 // A hub of an earlier release refuses a connection for urgent topics. The ordinary connection goes on
                 // to the same address, and learns that from its grant.
-                Err(RunError::NoEdge) => uplink.iter_mut().for_each(Uplink::keep_address),
-                Err(error) => return (EdgeLane::Urgent, error),
+                Err(BridgeConnectionError::NoEdge) => uplink.iter_mut().for_each(Uplink::keep_address),
+                Err(error) => return (EdgePriorityLane::Urgent, error),
             }
         }
-        let states =
-            &watch::Sender::new(LaneStates { has_urgent: opened.is_some(), ..LaneStates::default() });
-        let end = |_: &RunError| states.send_modify(|states| states.has_ended = true);
+        let states = &watch::Sender::new(BridgeConnectProgress {
+            has_urgent: opened.is_some(),
+            ..BridgeConnectProgress::default()
+        });
+        let end = |_: &BridgeConnectionError| states.send_modify(|states| states.has_ended = true);
         let urgent_lane = async {
             if let Some((lane, opened)) = urgent.as_mut().zip(opened) {
                 lane.serve(opened, None, states).await.inspect_err(end)?;
@@ -222,17 +224,21 @@ impl BridgeTask {
             Ok(())
         };
         let ordinary_lane = async {
-            let is_due = |it: &LaneStates| !it.has_urgent || it.urgent_granted.is_some() || it.has_ended;
+            let is_due =
+                |it: &BridgeConnectProgress| !it.has_urgent || it.urgent_granted.is_some() || it.has_ended;
             let so_far = *states.subscribe().wait_for(is_due).await.expect("the sender is borrowed");
             if so_far.has_ended {
-                return Err(RunError::OtherLane);
+                return Err(BridgeConnectionError::OtherLane);
             }
             let mut opened = ordinary.connect(uplink.as_mut(), so_far).await;
             // Retry at once. A round-robin load balancer with two nodes would otherwise give the urgent connection the
             // working node and the ordinary connection the broken node, every time.
             if so_far.has_urgent
                 && !states.borrow().has_ended
-                && matches!(opened, Err(RunError::Silent | RunError::Unreachable(_)))
+                && matches!(
+                    opened,
+                    Err(BridgeConnectionError::Silent | BridgeConnectionError::Unreachable(_))
+                )
             {
                 opened = ordinary.connect(uplink.as_mut(), so_far).await;
             }
@@ -240,16 +246,19 @@ impl BridgeTask {
             ordinary.serve(opened, uplink.as_mut(), states).await.inspect_err(end)
         };
         match tokio::join!(urgent_lane, ordinary_lane) {
-            (Err(error), Err(RunError::OtherLane)) => (EdgeLane::Urgent, error),
-            (_, ended) => (EdgeLane::Ordinary, ended.expect_err("the ordinary lane is always needed")),
+            (Err(error), Err(BridgeConnectionError::OtherLane)) => (EdgePriorityLane::Urgent, error),
+            (_, ended) => {
+                (EdgePriorityLane::Ordinary, ended.expect_err("the ordinary lane is always needed"))
+            }
         }
     }
 }
 
-impl LanePlan {
+impl BridgeTopicPlan {
     /// Divides `topics` into urgent and ordinary subscriptions. An incoming filter is urgent as a whole or not at all.
-    pub fn new(topics: Vec<TopicMapping>, urgent_filters: Vec<TopicFilter>) -> LanePlan {
-        let (mut ordinary, mut urgent) = (LaneFilters::default(), LaneFilters::default());
+    pub fn new(topics: Vec<TopicMapping>, urgent_filters: Vec<TopicFilter>) -> BridgeTopicPlan {
+        let (mut ordinary, mut urgent) =
+            (BridgeLaneSubscriptions::default(), BridgeLaneSubscriptions::default());
         for topic in &topics {
             let local = TopicFilter::parse(&topic.local.filter).ok();
             let parts = urgent_filters.iter().filter_map(|filter| filter.intersection(local.as_ref()?));
@@ -266,22 +275,26 @@ impl LanePlan {
         // Two mappings may yield the same urgent filter. The one with the higher QoS is kept.
         urgent.outward.thin_sort_by(|one, other| other.cmp(one));
         urgent.outward.dedup_by(|one, other| one.0 == other.0);
-        LanePlan { topics, urgent_filters, ordinary, urgent }
+        BridgeTopicPlan { topics, urgent_filters, ordinary, urgent }
     }
 }
 
-impl LaneStates {
+impl BridgeConnectProgress {
     /// Records whether the other broker has granted the subscriptions of `lane`. Returns whether the value has changed.
-    pub fn note_granted(&mut self, lane: EdgeLane, are_granted: Option<bool>) -> bool {
-        let known =
-            if lane == EdgeLane::Urgent { &mut self.urgent_granted } else { &mut self.ordinary_granted };
+    pub fn note_granted(&mut self, lane: EdgePriorityLane, are_granted: Option<bool>) -> bool {
+        let known = if lane == EdgePriorityLane::Urgent {
+            &mut self.urgent_granted
+        } else {
+            &mut self.ordinary_granted
+        };
         std::mem::replace(known, are_granted) != are_granted
     }
 
     /// Returns whether the session of `lane` (urgent or ordinary) may end its former subscriptions. The bridge's other
     /// session must have subscribed first, so that a moved topic has no gap.
-    pub fn may_unsubscribe(&self, lane: EdgeLane) -> bool {
-        let other = if lane == EdgeLane::Urgent { self.ordinary_granted } else { self.urgent_granted };
+    pub fn may_unsubscribe(&self, lane: EdgePriorityLane) -> bool {
+        let other =
+            if lane == EdgePriorityLane::Urgent { self.ordinary_granted } else { self.urgent_granted };
         !self.has_urgent || other == Some(true)
     }
 }

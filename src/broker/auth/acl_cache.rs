@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use super::Permissions;
+use super::ClientAccessControl;
 use super::authorizer::AuthzDecision;
 use crate::access::Identity;
-use crate::access::acl::{Acl, Refusal};
-use crate::access::actions::Actions;
+use crate::access::acl::{Acl, AclRefusal};
+use crate::access::actions::TopicActionSet;
 use crate::access::edge::edge_name;
 use crate::access::rules::ClientAccessRules;
-use crate::broker::client::{Attachment, Client, ClientState};
-use crate::broker::naming::{MemoValue, TopicMemo, is_own_bridge_state};
+use crate::broker::client::{AttachedConnection, Client, ClientState};
+use crate::broker::naming::{PerTopicCache, TopicCacheValue, is_own_bridge_state};
 use crate::broker::record::SessionRecord;
 use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
@@ -25,34 +25,34 @@ pub(super) struct AclCache {
     acl: Option<Arc<Acl>>,
     identity: Identity,
     /// The topic of the last publish, and the combinations of QoS and retain flag that the client may use for it.
-    last: Option<(Box<str>, Actions)>,
-    decisions: TopicMemo<Actions, { 64 << 10 }>,
+    last: Option<(Box<str>, TopicActionSet)>,
+    decisions: PerTopicCache<TopicActionSet, { 64 << 10 }>,
 }
 
 /// An operation that access rules allow or deny. Mountpoint and rewrite rules are already applied to its topic.
 #[derive(Clone, Copy)]
-pub(crate) enum Operation<'a> {
+pub(crate) enum AclOperation<'a> {
     /// To publish to the topic with this QoS and retain flag.
-    Publish(Topic<'a>, Actions),
+    Publish(Topic<'a>, TopicActionSet),
     /// To read everything that a subscription with this QoS matches.
     Subscribe(&'a TopicFilter, QoS),
     /// To get a message through the subscriptions of this session.
     Receive(Topic<'a>, &'a SessionRecord),
 }
 
-impl MemoValue for Actions {}
+impl TopicCacheValue for TopicActionSet {}
 
 impl AclCache {
     /// Returns the rules for a connection of this client, or `None` if everything is allowed.
-    pub fn of(permissions: &Permissions, client: &Client) -> Option<Box<AclCache>> {
-        // The publishes of an edge node are checked against its grant instead, by `EdgeGuard`.
+    pub fn of(permissions: &ClientAccessControl, client: &Client) -> Option<Box<AclCache>> {
+        // The publishes of an edge node are checked against its grant instead, by `EdgePublishChecker`.
         if edge_name(client.id()).is_some() {
             return None;
         }
         let identity = permissions.identity_for_rules(client);
         let acl = permissions.access_of(&identity).acl().cloned();
         ClientAccessRules::of(acl.as_deref(), &identity)?;
-        Some(Box::new(AclCache { acl, identity, last: None, decisions: TopicMemo::default() }))
+        Some(Box::new(AclCache { acl, identity, last: None, decisions: PerTopicCache::default() }))
     }
 
     /// Decides about a publish. If the cache does not allow it, the full check runs: that finds the reason for the
@@ -60,20 +60,20 @@ impl AclCache {
     #[inline]
     pub fn decide(
         &mut self,
-        permissions: &Permissions,
+        permissions: &ClientAccessControl,
         id: &str,
         topic: Topic<'_>,
-        publish: Actions,
+        publish: TopicActionSet,
     ) -> AuthzDecision {
         if self.may_publish(id, topic, publish) {
             return AuthzDecision::Allow;
         }
-        let checked = permissions.check(&self.identity, id, Operation::Publish(topic, publish));
+        let checked = permissions.check(&self.identity, id, AclOperation::Publish(topic, publish));
         checked.map_or_else(AuthzDecision::Deny, |()| AuthzDecision::Allow)
     }
 
     /// Returns whether the client may publish to the topic with the QoS and retain flag in `publish`.
-    fn may_publish(&mut self, client_id: &str, topic: Topic<'_>, publish: Actions) -> bool {
+    fn may_publish(&mut self, client_id: &str, topic: Topic<'_>, publish: TopicActionSet) -> bool {
         if let Some((last, allowed)) = &self.last
             && **last == *topic.as_str()
         {
@@ -81,7 +81,7 @@ impl AclCache {
         }
         let allowed = self.decisions.look_up(topic, || {
             let rules = ClientAccessRules::of(self.acl.as_deref(), &self.identity);
-            rules.map_or(Actions::PUBLISH, |rules| rules.publishes(client_id, topic))
+            rules.map_or(TopicActionSet::PUBLISH, |rules| rules.publishes(client_id, topic))
         });
         self.last = Some((topic.as_str().into(), allowed));
         allowed.overlaps(publish)
@@ -94,13 +94,13 @@ impl AclCache {
     }
 }
 
-impl Permissions {
+impl ClientAccessControl {
     /// Returns the client's identity, with the rules that apply to its connection by the current ACL file.
     pub(crate) fn identity_for_rules(&self, client: &Client) -> Identity {
         let mut state = client.lock();
         let ClientState { record, attachment, .. } = &mut *state;
         let access = self.access_of(&record.identity);
-        let origin = || attachment.as_ref().map(Attachment::origin);
+        let origin = || attachment.as_ref().map(AttachedConnection::origin);
         record.identity.meet_conditions(
             access.acl(),
             client.own_id(),
@@ -115,33 +115,33 @@ impl Permissions {
         &self,
         identity: &Identity,
         id: &str,
-        operation: Operation<'_>,
-    ) -> Result<(), Refusal> {
+        operation: AclOperation<'_>,
+    ) -> Result<(), AclRefusal> {
         if let Some(name) = edge_name(id) {
             // Allow everything for an edge without a grant in force. It cannot connect anyway, and a mistake in the
             // grants must not empty its session.
             let Some(rights) = self.tables.edge_rights(name) else { return Ok(()) };
             let is_granted = match operation {
-                Operation::Receive(topic, _) => rights.topics.goes_down(topic),
-                Operation::Subscribe(filter, _) => rights.topics.covers_down(filter),
-                Operation::Publish(..) => false,
+                AclOperation::Receive(topic, _) => rights.topics.goes_down(topic),
+                AclOperation::Subscribe(filter, _) => rights.topics.covers_down(filter),
+                AclOperation::Publish(..) => false,
             };
-            return if is_granted { Ok(()) } else { Err(Refusal::NotGranted) };
+            return if is_granted { Ok(()) } else { Err(AclRefusal::NotGranted) };
         }
         let access = self.access_of(identity);
         let Some(rules) = ClientAccessRules::of(access.acl().map(Arc::as_ref), identity) else {
             return Ok(());
         };
         match operation {
-            Operation::Publish(topic, _) if is_own_bridge_state(topic.as_str(), id) => Ok(()),
-            Operation::Publish(topic, publish) => rules.check_publish(id, topic, publish),
-            Operation::Subscribe(filter, qos) => {
+            AclOperation::Publish(topic, _) if is_own_bridge_state(topic.as_str(), id) => Ok(()),
+            AclOperation::Publish(topic, publish) => rules.check_publish(id, topic, publish),
+            AclOperation::Subscribe(filter, qos) => {
                 // Check all rules if an inconclusive result would refuse the subscription.
                 let looks_max =
                     if access.refuses_wide_subscriptions() { usize::MAX } else { RULE_CHECKS_MAX };
                 rules.check_subscribe(id, filter, qos as u8, looks_max)
             }
-            Operation::Receive(topic, record) if rules.depend_on_subscription() => {
+            AclOperation::Receive(topic, record) if rules.depend_on_subscription() => {
                 let mut refusal = None;
                 for (it, subscription) in
                     record.subscriptions.iter().filter(|(it, _)| it.filter.matches(topic))
@@ -153,7 +153,7 @@ impl Permissions {
                 }
                 refusal.map_or_else(|| rules.check_read(id, topic), Err)
             }
-            Operation::Receive(topic, _) => rules.check_read(id, topic),
+            AclOperation::Receive(topic, _) => rules.check_read(id, topic),
         }
     }
 
@@ -164,10 +164,10 @@ impl Permissions {
         record: &SessionRecord,
         id: &str,
         topic: Topic<'_>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), AclRefusal> {
         let recorded = record.recorded_topic(topic);
         let topic = recorded.as_deref().and_then(|it| Topic::new(it).ok()).unwrap_or(topic);
-        self.check(&record.identity, id, Operation::Receive(topic, record))
+        self.check(&record.identity, id, AclOperation::Receive(topic, record))
     }
 }
 
@@ -179,15 +179,23 @@ mod tests {
     fn remembered_decisions_are_right() {
         let acl = Some(Arc::new(Acl::parse("pattern write a/%c/+\npattern deny a/c/7").expect("rules")));
         let identity = Identity::ANONYMOUS;
-        let mut cache = AclCache { acl, identity, last: None, decisions: TopicMemo::default() };
+        let mut cache = AclCache { acl, identity, last: None, decisions: PerTopicCache::default() };
         for round in 0..2 {
             for number in 0..2000 {
                 let (own, other) = (format!("a/c/{number}"), format!("a/d/{number}"));
                 for _ in 0..2 {
                     let topic = Topic::new(&own).expect("a topic");
-                    assert_eq!(cache.may_publish("c", topic, Actions::PUBLISH), number != 7, "{round} {own}");
+                    assert_eq!(
+                        cache.may_publish("c", topic, TopicActionSet::PUBLISH),
+                        number != 7,
+                        "{round} {own}"
+                    );
                 }
-                assert!(!cache.may_publish("c", Topic::new(&other).expect("a topic"), Actions::PUBLISH));
+                assert!(!cache.may_publish(
+                    "c",
+                    Topic::new(&other).expect("a topic"),
+                    TopicActionSet::PUBLISH
+                ));
             }
         }
     }

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use super::Permissions;
+use super::ClientAccessControl;
 use crate::access::Identity;
-use crate::access::acl::Refusal;
+use crate::access::acl::AclRefusal;
 use crate::broker::client::Client;
 use crate::broker::context::IncidentKind;
 use crate::expiring_map::{ExpiringMap, WhenFull};
@@ -20,30 +20,30 @@ use crate::topic::Topic;
 const DENIED_KEPT: (usize, Duration) = (1000, Duration::from_secs(600));
 
 /// A record of the operations that access rules have denied.
-pub(super) struct Denials {
+pub(super) struct AclDenialLog {
     /// The time and the reason of the last denied publish, by its topic and its client.
-    publishes: Mutex<ExpiringMap<(String, String), (u64, Refusal)>>,
+    publishes: Mutex<ExpiringMap<(String, String), (u64, AclRefusal)>>,
     /// The number of denied subscriptions, deliveries and wills.
     others: AtomicU64,
 }
 
-impl Default for Denials {
-    fn default() -> Denials {
-        Denials {
+impl Default for AclDenialLog {
+    fn default() -> AclDenialLog {
+        AclDenialLog {
             publishes: Mutex::new(ExpiringMap::new(DENIED_KEPT.0, WhenFull::ReplaceEarliest)),
             others: AtomicU64::new(0),
         }
     }
 }
 
-impl Permissions {
+impl ClientAccessControl {
     /// Returns the number of subscriptions, deliveries and wills that were denied.
     pub fn denials(&self) -> u64 {
         self.denied.others.load(Ordering::Relaxed)
     }
 
     /// Calls `visit` with the topic, the client, the time and the reason of each publish that was denied lately.
-    pub fn for_each_denied_publish(&self, mut visit: impl FnMut(&str, &str, u64, Refusal)) {
+    pub fn for_each_denied_publish(&self, mut visit: impl FnMut(&str, &str, u64, AclRefusal)) {
         let denied = self.denied.publishes.lock();
         denied
             .iter(clock::now())
@@ -53,7 +53,7 @@ impl Permissions {
     /// Reports that the rules deny a client to `publish` to this topic, or to `subscribe` to this filter. Must not be
     /// called while the client's lock is held.
     #[cold]
-    pub(crate) fn report_denied(&self, client: &Client, action: &str, topic: &str, refusal: Refusal) {
+    pub(crate) fn report_denied(&self, client: &Client, action: &str, topic: &str, refusal: AclRefusal) {
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the {action}: {refusal}"));
         if action == "publish" {
             let (key, now) = ((cut(topic), cut(client.id())), clock::now());
@@ -83,7 +83,7 @@ impl Permissions {
         identity: &Identity,
         address: Option<SocketAddr>,
         topic: &str,
-        refusal: Refusal,
+        refusal: AclRefusal,
     ) {
         self.denied.others.fetch_add(1, Ordering::Relaxed);
         self.context.trace_denied(client_id, format!("the ACL denies the will to {topic}: {refusal}"));
@@ -97,7 +97,7 @@ impl Permissions {
 
     /// Reports that a client does not get a message that one of its subscriptions matches. Must not be called while the
     /// client's lock is held.
-    pub(crate) fn report_delivery_denied(&self, client: &Client, topic: Topic<'_>, refusal: Refusal) {
+    pub(crate) fn report_delivery_denied(&self, client: &Client, topic: Topic<'_>, refusal: AclRefusal) {
         self.denied.others.fetch_add(1, Ordering::Relaxed);
         let topic = topic.as_str();
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the delivery: {refusal}"));
@@ -126,7 +126,7 @@ pub(super) fn log_denied(
     address: Option<SocketAddr>,
     action: &str,
     topic: &str,
-    refusal: Refusal,
+    refusal: AclRefusal,
 ) {
     let (username, address) = (identity.username(), address.map(tracing::field::display));
     tracing::warn!(

@@ -4,14 +4,14 @@ use std::borrow::Cow;
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 
-use super::Permissions;
+use super::ClientAccessControl;
 use super::refused::ConnectRefused;
 use crate::access::edge::edge_name;
 use crate::access::jwt::looks_like_token;
 use crate::access::method::{AuthExchange, AuthStep};
 use crate::access::password::hashing::Verification;
-use crate::access::{AccessVerdict, ClientCredentials, Denial, Identity};
-use crate::broker::client::Attachment;
+use crate::access::{AccessVerdict, ClientCredentials, ConnectDenial, Identity};
+use crate::broker::client::AttachedConnection;
 use crate::broker::context::IncidentKind;
 use crate::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
 use crate::machine::clock;
@@ -26,7 +26,7 @@ pub(crate) struct ProvedIdentity {
 }
 
 /// The first result of the authentication of a CONNECT.
-pub(crate) enum Authentication {
+pub(crate) enum InitialAuthResult {
     /// The client's identity is known.
     Proved(ProvedIdentity),
     /// The client has to answer this challenge with an AUTH packet.
@@ -36,37 +36,39 @@ pub(crate) enum Authentication {
 }
 
 /// The answer of an Authentication Method to a client.
-pub(crate) enum AuthAnswer {
+pub(crate) enum AuthMethodAnswer {
     /// The method needs more. This data goes to the client in an AUTH packet.
     Ask(Vec<u8>),
     /// The client has proved its identity.
     Proved(ProvedIdentity),
 }
 
-impl Permissions {
+impl ClientAccessControl {
     /// Begins to authenticate a client.
     pub(crate) fn authenticate(
         &self,
         connect: &Connect<'_>,
         certificate: Option<&str>,
-        attachment: &Attachment,
-    ) -> Result<Authentication, ConnectRefused> {
+        attachment: &AttachedConnection,
+    ) -> Result<InitialAuthResult, ConnectRefused> {
         let peer = attachment.peer;
         if edge_name(connect.client_id).is_some() {
-            let rights =
-                self.tables.admit_edge(connect).ok_or_else(|| self.deny(Denial::Edge, connect, peer))?;
+            let rights = self
+                .tables
+                .admit_edge(connect)
+                .ok_or_else(|| self.deny(ConnectDenial::Edge, connect, peer))?;
             let identity = Identity::user(rights.user.into());
-            return Ok(Authentication::Proved(ProvedIdentity { identity, said: None }));
+            return Ok(InitialAuthResult::Proved(ProvedIdentity { identity, said: None }));
         }
         let access = self.access().on(attachment.listener.as_deref());
         if let Some(name) = connect.properties.authentication_method {
             let Some(method) = access.method(name) else {
-                return Err(self.deny(Denial::Method, connect, peer)); // [MQTT-4.12.0-1]
+                return Err(self.deny(ConnectDenial::Method, connect, peer)); // [MQTT-4.12.0-1]
             };
             let mut exchange = method.begin(connect.client_id);
             return match answer(&mut *exchange, connect.properties.authentication_data) {
-                Ok(AuthAnswer::Ask(data)) => Ok(Authentication::Asking(exchange, data)),
-                Ok(AuthAnswer::Proved(proof)) => Ok(Authentication::Proved(proof)),
+                Ok(AuthMethodAnswer::Ask(data)) => Ok(InitialAuthResult::Asking(exchange, data)),
+                Ok(AuthMethodAnswer::Proved(proof)) => Ok(InitialAuthResult::Proved(proof)),
                 Err(denial) => Err(self.deny(denial, connect, peer)),
             };
         }
@@ -76,10 +78,10 @@ impl Permissions {
         let credentials = ClientCredentials { client_id, username, password, certificate, peer: peer_ip };
         match access.check(credentials) {
             AccessVerdict::Known(identity) => {
-                Ok(Authentication::Proved(ProvedIdentity { identity, said: None }))
+                Ok(InitialAuthResult::Proved(ProvedIdentity { identity, said: None }))
             }
             AccessVerdict::Denied(denial) => Err(self.deny(denial, connect, peer)),
-            AccessVerdict::Hashing(verification) => Ok(Authentication::Hashing(verification)),
+            AccessVerdict::Hashing(verification) => Ok(InitialAuthResult::Hashing(verification)),
         }
     }
 
@@ -89,7 +91,7 @@ impl Permissions {
         identity: &Identity,
         id: &str,
         connect: &Connect<'_>,
-        attachment: &Attachment,
+        attachment: &AttachedConnection,
     ) -> Result<Identity, ConnectRefused> {
         // The grant alone decides about an edge, on any listener.
         if edge_name(id).is_some() {
@@ -130,15 +132,15 @@ impl Permissions {
     /// Logs and counts a client that is refused. The reason code does not reveal which users exist.
     pub(crate) fn deny(
         &self,
-        denial: Denial,
+        denial: ConnectDenial,
         connect: &Connect<'_>,
         peer: Option<SocketAddr>,
     ) -> ConnectRefused {
         let denial = match denial {
-            Denial::WrongPassword | Denial::Proof | Denial::Edge
+            ConnectDenial::WrongPassword | ConnectDenial::Proof | ConnectDenial::Edge
                 if self.lacks_users.load(Ordering::Relaxed) =>
             {
-                Denial::NoUsers
+                ConnectDenial::NoUsers
             }
             denial => denial,
         };
@@ -165,18 +167,21 @@ impl Permissions {
             );
         }
         ConnectRefused(match connect.properties.authentication_method {
-            Some(_) if matches!(denial, Denial::Token(_)) => ReasonCode::NotAuthorized,
+            Some(_) if matches!(denial, ConnectDenial::Token(_)) => ReasonCode::NotAuthorized,
             _ => reason_code(denial),
         })
     }
 }
 
 /// Lets an Authentication Method answer the client's data.
-pub(crate) fn answer(exchange: &mut dyn AuthExchange, data: Option<&[u8]>) -> Result<AuthAnswer, Denial> {
+pub(crate) fn answer(
+    exchange: &mut dyn AuthExchange,
+    data: Option<&[u8]>,
+) -> Result<AuthMethodAnswer, ConnectDenial> {
     match exchange.step(data) {
-        AuthStep::Continue(data) => Ok(AuthAnswer::Ask(data)),
+        AuthStep::Continue(data) => Ok(AuthMethodAnswer::Ask(data)),
         AuthStep::Done(identity, said) => {
-            Ok(AuthAnswer::Proved(ProvedIdentity { identity, said: Some(said) }))
+            Ok(AuthMethodAnswer::Proved(ProvedIdentity { identity, said: Some(said) }))
         }
         AuthStep::Refused(denial) => Err(denial),
     }
@@ -193,17 +198,21 @@ pub(crate) fn auth<'a>(reason: ReasonCode, method: &'a str, data: &'a [u8]) -> P
 }
 
 /// Returns the reason code for a client that is refused.
-pub(super) fn reason_code(denial: Denial) -> ReasonCode {
+pub(super) fn reason_code(denial: ConnectDenial) -> ReasonCode {
     match denial {
-        Denial::WrongPassword => ReasonCode::BadUserNameOrPassword,
-        Denial::Anonymous | Denial::Proof | Denial::Mountpoint | Denial::Edge | Denial::Disabled => {
-            ReasonCode::NotAuthorized
+        ConnectDenial::WrongPassword => ReasonCode::BadUserNameOrPassword,
+        ConnectDenial::Anonymous
+        | ConnectDenial::Proof
+        | ConnectDenial::Mountpoint
+        | ConnectDenial::Edge
+        | ConnectDenial::Disabled => ReasonCode::NotAuthorized,
+        ConnectDenial::Method => ReasonCode::BadAuthenticationMethod,
+        ConnectDenial::Busy | ConnectDenial::Connections => ReasonCode::QuotaExceeded,
+        ConnectDenial::Token(fault) if fault.is_for_others() => ReasonCode::NotAuthorized,
+        ConnectDenial::Token(_) | ConnectDenial::Service => ReasonCode::BadUserNameOrPassword,
+        ConnectDenial::NoService | ConnectDenial::NoKeys | ConnectDenial::NoUsers => {
+            ReasonCode::ServerUnavailable
         }
-        Denial::Method => ReasonCode::BadAuthenticationMethod,
-        Denial::Busy | Denial::Connections => ReasonCode::QuotaExceeded,
-        Denial::Token(fault) if fault.is_for_others() => ReasonCode::NotAuthorized,
-        Denial::Token(_) | Denial::Service => ReasonCode::BadUserNameOrPassword,
-        Denial::NoService | Denial::NoKeys | Denial::NoUsers => ReasonCode::ServerUnavailable,
-        Denial::Banned => ReasonCode::Banned,
+        ConnectDenial::Banned => ReasonCode::Banned,
     }
 }

@@ -3,10 +3,10 @@
 use std::task::{Context, Poll};
 use std::time::Instant;
 
-use super::Permissions;
+use super::ClientAccessControl;
 use super::acl_cache::AclCache;
 use super::authz_callout::AuthzCallout;
-use crate::access::acl::Refusal;
+use crate::access::acl::AclRefusal;
 use crate::access::callout::actions::CalloutAction;
 use crate::broker::client::Client;
 use crate::topic::Topic;
@@ -39,25 +39,25 @@ pub(crate) struct AuthzTarget<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AuthzDecision {
     Allow,
-    Deny(Refusal),
+    Deny(AclRefusal),
     /// The authorization service (`acl_url`) has to be [asked](Authorizer::request) first.
     Wait,
 }
 
 impl Authorizer {
     /// Creates the state for the client's present identity.
-    pub fn new(permissions: &Permissions, client: &Client) -> Authorizer {
+    pub fn new(permissions: &ClientAccessControl, client: &Client) -> Authorizer {
         let mut authorizer = Authorizer::default();
         authorizer.update_acl(permissions, client);
         authorizer
     }
 
     /// Decides whether the client may publish or subscribe to `target`. The access rules for a subscription are left to
-    /// [`Permissions::check`], because they can also restrict a subscription without refusing it.
+    /// [`ClientAccessControl::check`], because they can also restrict a subscription without refusing it.
     #[inline(always)]
     pub fn authorize(
         &mut self,
-        permissions: &Permissions,
+        permissions: &ClientAccessControl,
         client: &Client,
         action: CalloutAction,
         target: AuthzTarget<'_>,
@@ -79,7 +79,7 @@ impl Authorizer {
 
     /// Returns whether the authorization service (`acl_url`) is asked about the client. Call this before each packet.
     #[inline]
-    pub fn has_service(&mut self, permissions: &Permissions, client: &Client) -> bool {
+    pub fn has_service(&mut self, permissions: &ClientAccessControl, client: &Client) -> bool {
         let generation = permissions.generation() + 1;
         if self.callout_generation != generation {
             self.callout = AuthzCallout::of(permissions, client);
@@ -111,7 +111,7 @@ impl Authorizer {
     }
 
     #[cold]
-    fn update_acl(&mut self, permissions: &Permissions, client: &Client) {
+    fn update_acl(&mut self, permissions: &ClientAccessControl, client: &Client) {
         // The generation is read first, so that rules which change meanwhile are noticed at the next publish.
         self.acl_generation = permissions.generation();
         self.acl = AclCache::of(permissions, client);

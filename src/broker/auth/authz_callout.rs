@@ -8,17 +8,19 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use std::time::Instant;
 
-use super::Permissions;
+use super::ClientAccessControl;
 use super::acl_denials::log_denied;
 use super::authorizer::AuthzDecision;
 use crate::access::Identity;
-use crate::access::acl::Refusal;
-use crate::access::actions::Actions;
-use crate::access::callout::actions::{ActionService, Actor, AuthzVerdict, CalloutAction};
-use crate::access::callout::reads::ServiceReads;
+use crate::access::acl::AclRefusal;
+use crate::access::actions::TopicActionSet;
+use crate::access::callout::actions::{
+    AuthzCalloutService, AuthzCalloutSubject, AuthzVerdict, CalloutAction,
+};
+use crate::access::callout::reads::CalloutReadAuthorizer;
 use crate::access::edge::edge_name;
 use crate::access::rules::ClientAccessRules;
-use crate::broker::client::{Attachment, Client};
+use crate::broker::client::{AttachedConnection, Client};
 use crate::broker::naming::is_own_bridge_state;
 use crate::codec::packet::{Connect, ReasonCode};
 use crate::machine::clock;
@@ -28,12 +30,12 @@ const KNOWN_MAX: usize = 256;
 
 /// One connection's cached verdicts of the authorization service, and its pending requests.
 pub(super) struct AuthzCallout {
-    service: Arc<ActionService>,
-    actor: Arc<Actor>,
+    service: Arc<AuthzCalloutService>,
+    actor: Arc<AuthzCalloutSubject>,
     /// Whether the client has a mountpoint. Then its identifier is not unique.
     is_mounted: bool,
     /// The cached verdicts, by topic or filter.
-    known: HashMap<Box<str>, CachedVerdicts>,
+    known: HashMap<Box<str>, CachedAuthzVerdicts>,
     answers: Option<PendingVerdicts>,
     /// Whether the service has just answered, so that the next packet is the one that has waited for it.
     is_answered: bool,
@@ -46,27 +48,27 @@ type PendingVerdicts =
     Pin<Box<dyn Future<Output = Vec<(Box<str>, CalloutAction, Option<AuthzVerdict>)>> + Send>>;
 
 /// The verdicts about a topic or filter.
-struct CachedVerdicts {
+struct CachedAuthzVerdicts {
     /// The actions that the service was asked about.
-    asked: Actions,
-    allowed: Actions,
+    asked: TopicActionSet,
+    allowed: TopicActionSet,
     until: Instant,
 }
 
 impl AuthzCallout {
     /// Creates an empty cache for the client, or returns `None` if the authorization service is not asked about it.
     #[cold]
-    pub fn of(permissions: &Permissions, client: &Client) -> Option<Box<AuthzCallout>> {
+    pub fn of(permissions: &ClientAccessControl, client: &Client) -> Option<Box<AuthzCallout>> {
         let identity = permissions.identity_for_rules(client);
         AuthzCallout::new(permissions, client.own_id(), &identity, client.lock().attachment.as_ref())
             .map(Box::new)
     }
 
     fn new(
-        permissions: &Permissions,
+        permissions: &ClientAccessControl,
         client_id: &str,
         identity: &Identity,
-        attachment: Option<&Attachment>,
+        attachment: Option<&AttachedConnection>,
     ) -> Option<AuthzCallout> {
         if edge_name(client_id).is_some() {
             return None;
@@ -74,10 +76,10 @@ impl AuthzCallout {
         let access = permissions.access_of(identity);
         Some(AuthzCallout {
             service: access.action_service(identity)?.clone(),
-            actor: Arc::new(Actor {
+            actor: Arc::new(AuthzCalloutSubject {
                 client_id: client_id.into(),
                 username: identity.username().map(Into::into),
-                origin: attachment.map(Attachment::origin).unwrap_or_default(),
+                origin: attachment.map(AttachedConnection::origin).unwrap_or_default(),
                 has_rules: ClientAccessRules::of(access.acl().map(Arc::as_ref), identity).is_some(),
             }),
             is_mounted: !identity.mountpoint().is_empty(),
@@ -100,7 +102,7 @@ impl AuthzCallout {
         match known {
             _ if !self.packet_time.is_none_or(is_fresh) => AuthzDecision::Wait,
             Some(known) if known.allowed.overlaps(actions) => AuthzDecision::Allow,
-            _ => AuthzDecision::Deny(Refusal::Service),
+            _ => AuthzDecision::Deny(AclRefusal::Service),
         }
     }
 
@@ -145,7 +147,11 @@ impl AuthzCallout {
         for (topic, action, verdict) in answers {
             // If the request to the service has failed, the previous verdict stays in force.
             if let Some(verdict) = verdict {
-                let new = || CachedVerdicts { asked: Actions::NONE, allowed: Actions::NONE, until: now };
+                let new = || CachedAuthzVerdicts {
+                    asked: TopicActionSet::NONE,
+                    allowed: TopicActionSet::NONE,
+                    until: now,
+                };
                 self.known.entry(topic).or_insert_with(new).note(action.actions(), verdict, now);
             }
         }
@@ -153,11 +159,11 @@ impl AuthzCallout {
     }
 }
 
-impl CachedVerdicts {
-    fn note(&mut self, actions: Actions, verdict: AuthzVerdict, now: Instant) {
+impl CachedAuthzVerdicts {
+    fn note(&mut self, actions: TopicActionSet, verdict: AuthzVerdict, now: Instant) {
         let until = now + verdict.max_age;
         if self.until <= now {
-            self.asked = Actions::NONE;
+            self.asked = TopicActionSet::NONE;
             self.until = until;
         }
         self.until = self.until.min(until);
@@ -169,16 +175,16 @@ impl CachedVerdicts {
     }
 }
 
-impl Permissions {
+impl ClientAccessControl {
     /// Returns a handle for asking the authorization service which jobs and history records a client may read. Returns
     /// `None` if the service is not asked about this client.
     pub(crate) fn service_reads(
         &self,
         client: &Client,
         answered: &Arc<tokio::sync::Notify>,
-    ) -> Option<Arc<ServiceReads>> {
+    ) -> Option<Arc<CalloutReadAuthorizer>> {
         let AuthzCallout { service, actor, .. } = *AuthzCallout::of(self, client)?;
-        Some(ServiceReads::new(service, actor, answered.clone()))
+        Some(CalloutReadAuthorizer::new(service, actor, answered.clone()))
     }
 
     /// Returns the service's decision about the will of a client that connects, if it has to be asked. The error is the
@@ -187,7 +193,7 @@ impl Permissions {
         &self,
         connect: &Connect<'_>,
         identity: &Identity,
-        attachment: &Attachment,
+        attachment: &AttachedConnection,
     ) -> Option<impl Future<Output = Result<(), ReasonCode>> + Send + use<>> {
         let will = connect.will.as_ref()?;
         let callout = AuthzCallout::new(self, connect.client_id, identity, Some(attachment))?;
@@ -202,7 +208,7 @@ impl Permissions {
             if verdict.is_some_and(|verdict| verdict.allows) {
                 return Ok(());
             }
-            log_denied(&actor.client_id, &identity, peer, "will", &topic, Refusal::Service);
+            log_denied(&actor.client_id, &identity, peer, "will", &topic, AclRefusal::Service);
             Err(if verdict.is_some() { ReasonCode::NotAuthorized } else { ReasonCode::ServerUnavailable })
         })
     }

@@ -3,10 +3,10 @@
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-use super::Permissions;
-use super::recent_counts::RecentCounts;
+use super::ClientAccessControl;
+use super::recent_counts::WindowedEventCounts;
 use crate::access::bans::{Ban, BanTarget};
-use crate::access::{Denial, network_of};
+use crate::access::{ConnectDenial, network_of};
 use crate::machine::clock;
 
 /// The time in which failures or connects are counted together.
@@ -16,20 +16,20 @@ const WINDOW: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub(crate) struct AutoBan {
     /// Failed authentications, by network. A client that fails has not proved who it is.
-    failures: RecentCounts,
+    failures: WindowedEventCounts,
     /// Accepted connects, by client identifier.
-    connects: RecentCounts,
+    connects: WindowedEventCounts,
 }
 
 impl Default for AutoBan {
     fn default() -> AutoBan {
-        AutoBan { failures: RecentCounts::new(WINDOW), connects: RecentCounts::new(WINDOW) }
+        AutoBan { failures: WindowedEventCounts::new(WINDOW), connects: WindowedEventCounts::new(WINDOW) }
     }
 }
 
-impl Permissions {
+impl ClientAccessControl {
     /// Counts a failed authentication, and bans the client's network when it reaches `ban_after_failures`.
-    pub(super) fn note_denied(&self, denial: Denial, peer: Option<SocketAddr>) {
+    pub(super) fn note_denied(&self, denial: ConnectDenial, peer: Option<SocketAddr>) {
         let limit = self.context.limits().rates.ban_after_failures;
         let Some(peer) = peer.filter(|_| limit > 0 && denial.is_failure()) else { return };
         let network = network_of(peer.ip());

@@ -3,16 +3,16 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use super::Permissions;
+use super::ClientAccessControl;
 use super::refused::ConnectRefused;
 use crate::access::bans::BanTarget;
 use crate::access::client_id::split_id;
-use crate::access::{Denial, Identity};
-use crate::broker::client::{Client, ClientState, Close};
+use crate::access::{ConnectDenial, Identity};
+use crate::broker::client::{BrokerCloseReason, Client, ClientState};
 use crate::codec::packet::Connect;
 use crate::machine::clock;
 
-impl Permissions {
+impl ClientAccessControl {
     /// Refuses a client that is banned, or whose user is disabled. Only an authenticated user name is checked.
     pub(crate) fn check_bans(
         &self,
@@ -26,8 +26,9 @@ impl Permissions {
         let is_banned = !bans.is_empty()
             && !identity.is_node()
             && bans.has(id, identity.username(), address, clock::cluster_ms());
-        let denial =
-            is_banned.then_some(Denial::Banned).or(self.is_disabled(identity).then_some(Denial::Disabled));
+        let denial = is_banned
+            .then_some(ConnectDenial::Banned)
+            .or(self.is_disabled(identity).then_some(ConnectDenial::Disabled));
         denial.map_or(Ok(()), |denial| Err(self.deny(denial, connect, peer)))
     }
 
@@ -35,7 +36,7 @@ impl Permissions {
     pub(crate) fn end_if_banned(&self, id: &str, state: &ClientState) -> bool {
         let (bans, identity) = (&self.tables.bans, &state.record.identity);
         if let Some(attachment) = state.attachment.as_ref().filter(|_| self.is_disabled(identity)) {
-            attachment.signal.close(Close::Disabled);
+            attachment.signal.close(BrokerCloseReason::Disabled);
             return true;
         }
         let Some(attachment) = state.attachment.as_ref().filter(|_| !bans.is_empty() && !identity.is_node())
@@ -46,7 +47,7 @@ impl Permissions {
         let has = |id| bans.has(id, identity.username(), address, clock::cluster_ms());
         let is_banned = has(id) || split_id(id).is_some_and(|(_, own_id)| has(own_id));
         if is_banned {
-            attachment.signal.close(Close::Banned);
+            attachment.signal.close(BrokerCloseReason::Banned);
         }
         is_banned
     }

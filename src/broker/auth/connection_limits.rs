@@ -5,25 +5,25 @@ use std::net::SocketAddr;
 
 use parking_lot::Mutex;
 
-use super::Permissions;
+use super::ClientAccessControl;
 use super::refused::ConnectRefused;
-use crate::access::{Denial, Identity};
+use crate::access::{ConnectDenial, Identity};
 use crate::codec::packet::Connect;
 use crate::machine::clock;
 
 /// The user against whose limit each connection of this node counts, by client identifier. The lock is held while the
 /// cluster's count changes, and is taken before the lock of a client.
 #[derive(Debug, Default)]
-pub(super) struct ClaimedConnections(Mutex<HashMap<Box<str>, Box<str>>>);
+pub(super) struct UserConnectionSlots(Mutex<HashMap<Box<str>, Box<str>>>);
 
 /// A reservation within a user's limit of connections. Dropping it frees the slot, unless the connection is open by
 /// then.
-pub(crate) struct ConnectionClaim<'a> {
-    permissions: &'a Permissions,
+pub(crate) struct UserConnectionReservation<'a> {
+    permissions: &'a ClientAccessControl,
     id: &'a str,
 }
 
-impl Permissions {
+impl ClientAccessControl {
     /// Refuses a client whose user has all the connections that it may have. A client that replaces its own connection
     /// needs no further one.
     pub(crate) fn check_connections(
@@ -35,26 +35,26 @@ impl Permissions {
     ) -> Result<(), ConnectRefused> {
         match self.connection_limit(identity).zip(self.context.cluster()) {
             Some(((user, limit), cluster)) if !cluster.sets.has_room_for_connection(user, id, limit) => {
-                Err(self.deny(Denial::Connections, connect, peer))
+                Err(self.deny(ConnectDenial::Connections, connect, peer))
             }
             _ => Ok(()),
         }
     }
 
-    /// Like [`Permissions::check_connections`], and also reserves one of the user's connections for the client.
+    /// Like [`ClientAccessControl::check_connections`], and also reserves one of the user's connections for the client.
     pub(crate) fn claim_connection<'a>(
         &'a self,
         connect: &Connect<'_>,
         id: &'a str,
         identity: &Identity,
         peer: Option<SocketAddr>,
-    ) -> Result<ConnectionClaim<'a>, ConnectRefused> {
+    ) -> Result<UserConnectionReservation<'a>, ConnectRefused> {
         if let Some((user, _)) = self.connection_limit(identity) {
             let mut claimed = self.claimed_connections.0.lock();
             self.check_connections(connect, id, identity, peer)?;
             self.replace_claim(&mut claimed, id, Some(user));
         }
-        Ok(ConnectionClaim { permissions: self, id })
+        Ok(UserConnectionReservation { permissions: self, id })
     }
 
     /// Counts a client against its user's limit of connections if it is connected, and frees its slot otherwise. Must
@@ -89,7 +89,7 @@ impl Permissions {
     }
 }
 
-impl Drop for ConnectionClaim<'_> {
+impl Drop for UserConnectionReservation<'_> {
     fn drop(&mut self) {
         self.permissions.count_connection(self.id);
     }

@@ -24,27 +24,27 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 
-use crate::access::{Access, AccessConfig, DenialLog, Identity};
+use crate::access::{AccessConfig, AccessControl, DenialLogThrottle, Identity};
 use crate::broker::context::BrokerContext;
 use crate::broker::sessions::Sessions;
 use crate::broker::tables::ClusterTables;
 use crate::pki::revocation::RevokedCertificates;
-pub(crate) use acl_cache::Operation;
-use acl_denials::Denials;
-pub(crate) use authentication::{AuthAnswer, Authentication, ProvedIdentity, answer, auth};
+pub(crate) use acl_cache::AclOperation;
+use acl_denials::AclDenialLog;
+pub(crate) use authentication::{AuthMethodAnswer, InitialAuthResult, ProvedIdentity, answer, auth};
 pub(crate) use authorizer::{Authorizer, AuthzDecision, AuthzTarget};
 use auto_ban::AutoBan;
-use connection_limits::ClaimedConnections;
+use connection_limits::UserConnectionSlots;
 pub(crate) use reauthentication::ReAuthentication;
-pub(crate) use recent_counts::RecentCounts;
+pub(crate) use recent_counts::WindowedEventCounts;
 pub use refused::ConnectRefused;
 
 /// Authenticates clients, and applies access rules, bans and limits of connections to them.
-pub struct Permissions {
+pub struct ClientAccessControl {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     /// The users and rules in force.
-    access: RwLock<Arc<Access>>,
+    access: RwLock<Arc<AccessControl>>,
     /// Number of changes to the users and rules.
     generation: Arc<AtomicU64>,
     /// The client certificates that have been revoked since the start. Handshakes refuse those that were revoked
@@ -56,19 +56,19 @@ pub struct Permissions {
     applying_users: Mutex<()>,
     lacks_users: AtomicBool,
     auto_ban: AutoBan,
-    denials: DenialLog,
-    denied: Denials,
-    claimed_connections: ClaimedConnections,
+    denials: DenialLogThrottle,
+    denied: AclDenialLog,
+    claimed_connections: UserConnectionSlots,
 }
 
-impl Permissions {
+impl ClientAccessControl {
     pub(super) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
         tables: Arc<ClusterTables>,
-        access: Access,
-    ) -> Permissions {
-        Permissions {
+        access: AccessControl,
+    ) -> ClientAccessControl {
+        ClientAccessControl {
             context,
             sessions,
             access: RwLock::new(Arc::new(access)),
@@ -78,9 +78,9 @@ impl Permissions {
             applying_users: Mutex::default(),
             lacks_users: AtomicBool::new(false),
             auto_ban: AutoBan::default(),
-            denials: DenialLog::default(),
-            denied: Denials::default(),
-            claimed_connections: ClaimedConnections::default(),
+            denials: DenialLogThrottle::default(),
+            denied: AclDenialLog::default(),
+            claimed_connections: UserConnectionSlots::default(),
         }
     }
 
@@ -104,12 +104,12 @@ impl Permissions {
         self.revoked.read()
     }
 
-    pub(super) fn access(&self) -> Arc<Access> {
+    pub(super) fn access(&self) -> Arc<AccessControl> {
         self.access.read().clone()
     }
 
     /// Returns the users and rules for a client with this identity.
-    pub(super) fn access_of(&self, identity: &Identity) -> Arc<Access> {
+    pub(super) fn access_of(&self, identity: &Identity) -> Arc<AccessControl> {
         self.access().on(identity.scope().map(|scope| &*scope.listener))
     }
 

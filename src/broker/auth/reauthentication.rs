@@ -1,9 +1,9 @@
 //! Re-authentication of a client while it is connected (4.12.1).
 
-use super::Permissions;
-use super::authentication::{AuthAnswer, answer};
+use super::ClientAccessControl;
+use super::authentication::{AuthMethodAnswer, answer};
 use crate::access::method::AuthExchange;
-use crate::access::{Denial, Identity};
+use crate::access::{ConnectDenial, Identity};
 use crate::broker::client::Client;
 use crate::codec::packet::{Auth, ReasonCode};
 use crate::machine::clock;
@@ -39,7 +39,7 @@ impl ReAuthentication {
     /// Handles an AUTH packet of a client. It begins an exchange or continues it. An error ends the connection.
     pub fn handle_auth(
         &mut self,
-        permissions: &Permissions,
+        permissions: &ClientAccessControl,
         client: &Client,
         packet: &Auth<'_>,
     ) -> Result<AuthReply, ReasonCode> {
@@ -60,14 +60,14 @@ impl ReAuthentication {
             _ => return violation,
         };
         match answer(&mut **exchange, data) {
-            Ok(AuthAnswer::Ask(data)) => {
+            Ok(AuthMethodAnswer::Ask(data)) => {
                 Ok(AuthReply { reason: ReasonCode::ContinueAuthentication, data, proved: None })
             }
-            Ok(AuthAnswer::Proved(proof)) => {
+            Ok(AuthMethodAnswer::Proved(proof)) => {
                 let identity = proof.identity.within(known.scope().cloned());
                 // The user of a connection cannot change. Another user has to connect again.
                 if identity != known {
-                    return Err(refuse(permissions, client, Denial::Proof));
+                    return Err(refuse(permissions, client, ConnectDenial::Proof));
                 }
                 self.exchange = None;
                 permissions.context.metrics.authentications.with_label_values(&["accepted_again"]).inc();
@@ -80,7 +80,7 @@ impl ReAuthentication {
 }
 
 /// Logs and counts a failed re-authentication. Returns the reason code that ends the connection [MQTT-4.12.1-2].
-fn refuse(permissions: &Permissions, client: &Client, denial: Denial) -> ReasonCode {
+fn refuse(permissions: &ClientAccessControl, client: &Client, denial: ConnectDenial) -> ReasonCode {
     permissions.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
     if let Some(suppressed) = permissions.denials.may_log(denial, clock::now()) {
         let advice = denial.advice();

@@ -9,7 +9,7 @@ use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Counts events by name. The counts of a name begin anew when the window since its first event is over.
 #[derive(Debug)]
-pub(crate) struct RecentCounts {
+pub(crate) struct WindowedEventCounts {
     window: Duration,
     counts: Mutex<ExpiringMap<Box<str>, Cell<u32>>>,
 }
@@ -17,9 +17,9 @@ pub(crate) struct RecentCounts {
 /// Most names that are remembered. Others are not counted meanwhile, so that a flood of names resets no count.
 const MAX: usize = 1000;
 
-impl RecentCounts {
-    pub fn new(window: Duration) -> RecentCounts {
-        RecentCounts { window, counts: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceExpired)) }
+impl WindowedEventCounts {
+    pub fn new(window: Duration) -> WindowedEventCounts {
+        WindowedEventCounts { window, counts: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceExpired)) }
     }
 
     /// Counts an event. Returns the number of events in the window, or 0 if this name is not counted.
@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn counts_begin_anew_after_the_window() {
-        let (counts, begin) = (RecentCounts::new(WINDOW), Instant::now());
+        let (counts, begin) = (WindowedEventCounts::new(WINDOW), Instant::now());
         let noted = [0, 1, 9, 10, 11, 20].map(|secs| counts.note("c", begin + Duration::from_secs(secs)));
         assert_eq!(noted, [1, 2, 3, 1, 2, 1]);
         counts.forget("c");
@@ -55,7 +55,7 @@ mod tests {
 
     #[test]
     fn memory_is_bounded() {
-        let (counts, begin) = (RecentCounts::new(WINDOW), Instant::now());
+        let (counts, begin) = (WindowedEventCounts::new(WINDOW), Instant::now());
         for number in 0..2 * MAX {
             assert_eq!(counts.note(&number.to_string(), begin), u32::from(number < MAX));
         }

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use std::sync::Arc;
 
-use super::Permissions;
+use super::ClientAccessControl;
 use crate::access::Identity;
 use crate::broker::tables::{UserEdit, UserRefused};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
-impl Permissions {
+impl ClientAccessControl {
     /// Checks that added users can log in on this node.
     ///
     /// # Errors

@@ -2,18 +2,22 @@
 //!
 //! MQTT ends them, but their receivers had no chance to get them, and the node's clock may be wrong.
 
-use super::BudgetWatch;
-use crate::backlog::{BacklogReceiver, Exit, LossReason};
+use super::BacklogBudgetEnforcer;
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason};
 use crate::cluster::Downtime;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 
-impl BudgetWatch {
+impl BacklogBudgetEnforcer {
     /// Reports as lost the restored messages that expired during the downtime, or whose sessions did. Call this before
     /// the first tick, which removes them. Messages that expired in the previous incarnation are no longer stored.
     pub fn report_downtime_losses(&self, Downtime { until_ms, .. }: Downtime) {
         let steps = self.context.blocks.clock.steps();
-        let until = Clocks { now: Clocks::read().to_past_instant(until_ms), wall_ms: until_ms };
-        let (blocks, exit, mut sessions) = (&self.context.blocks, Exit::Loss(LossReason::Downtime), 0);
+        let until = InstantWallConverter {
+            now: InstantWallConverter::read().to_past_instant(until_ms),
+            wall_ms: until_ms,
+        };
+        let (blocks, exit, mut sessions) =
+            (&self.context.blocks, BacklogRemovalReason::Loss(LossReason::Downtime), 0);
         let may_have_ended = self.sessions.has_due_timer(until.now);
         for client in self.sessions.clients() {
             if !may_have_ended

@@ -4,10 +4,10 @@
 use std::cmp::Reverse;
 use std::time::{Duration, Instant};
 
-use super::BudgetWatch;
+use super::BacklogBudgetEnforcer;
 use crate::backlog::BacklogReceiver;
 use crate::cluster::wire::{EMPTY, INVENTORY};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The time between two counts of the backlogs. 100 network round trips are added to it.
 const COUNT_EVERY: Duration = Duration::from_secs(5);
@@ -16,16 +16,16 @@ const NAMED_MAX: (usize, usize) = (4, 100);
 
 /// The names and message counts of the largest backlogs: as last counted, and as last told to the other nodes.
 #[derive(Debug, Default)]
-pub(super) struct Inventory {
+pub(super) struct LargestBacklogSizes {
     counted: Vec<(String, u64)>,
     announced: Vec<(String, u64)>,
     due: Option<Instant>,
 }
 
-impl BudgetWatch {
+impl BacklogBudgetEnforcer {
     /// Tells the site the sizes of the largest backlogs of groups, sinks and histories, if one has changed by more than
     /// a quarter and two successive counts agree.
-    pub(super) fn take_inventory(&self, last: &mut Inventory, now: Instant) {
+    pub(super) fn take_inventory(&self, last: &mut LargestBacklogSizes, now: Instant) {
         let Some(cluster) = self.context.cluster().filter(|_| last.due.is_none_or(|due| due <= now)) else {
             return;
         };

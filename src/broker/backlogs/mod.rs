@@ -20,26 +20,26 @@ use crate::broker::histories::Histories;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
-use overflow::BudgetSchedule;
+use overflow::BacklogMaintenanceSchedule;
 
 /// Keeps the node's backlogs within their budgets.
-pub struct BudgetWatch {
+pub struct BacklogBudgetEnforcer {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     storage: Arc<BrokerStorage>,
     shares: Arc<ShareGroups>,
     histories: Arc<Histories>,
-    due: Mutex<BudgetSchedule>,
+    due: Mutex<BacklogMaintenanceSchedule>,
 }
 
-impl BudgetWatch {
+impl BacklogBudgetEnforcer {
     pub(super) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
         storage: Arc<BrokerStorage>,
         shares: Arc<ShareGroups>,
         histories: Arc<Histories>,
-    ) -> BudgetWatch {
-        BudgetWatch { context, sessions, storage, shares, histories, due: Mutex::default() }
+    ) -> BacklogBudgetEnforcer {
+        BacklogBudgetEnforcer { context, sessions, storage, shares, histories, due: Mutex::default() }
     }
 }

@@ -4,15 +4,16 @@ use std::collections::BinaryHeap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::BudgetWatch;
+use super::BacklogBudgetEnforcer;
 use super::short_queues::seal_sleepers;
 use crate::backlog::{
-    Backlog, BacklogReceiver, EndReason, Exit, LossReason, PackedBacklog, Publishes, ReceiverLoss, Usage,
+    Backlog, BacklogReceiver, BacklogRemovalReason, BacklogUsage, CountedPublishIds, LossReason,
+    NoLongerOwedReason, PackedBacklog, ReceiverLoss,
 };
 use crate::broker::client::{Client, ClientState};
-use crate::cluster::host::GroupEntry;
+use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
-use crate::machine::clock::{self, Clocks};
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::message::QueuedMessage;
 use crate::topic::SubscriptionFilter;
 
@@ -30,7 +31,7 @@ const ANNOUNCE_EVERY: Duration = Duration::from_secs(5);
 const RANGES_MAX: usize = 20;
 
 #[derive(Debug, Default)]
-pub(super) struct BudgetSchedule {
+pub(super) struct BacklogMaintenanceSchedule {
     sealing: Option<Instant>,
     /// The number of the save that includes the offline sessions whose queues were last moved into blocks.
     sleepers: u64,
@@ -41,24 +42,24 @@ pub(super) struct BudgetSchedule {
     purge: Option<Instant>,
     announcement: Option<Instant>,
     has_warned: bool,
-    inventory: super::inventory::Inventory,
+    inventory: super::inventory::LargestBacklogSizes,
 }
 
 /// The result of dropping a backlog's oldest messages: their number, about the bytes freed, and the bytes left.
 #[derive(Default)]
-struct BacklogDrop {
+struct BacklogDropResult {
     messages: u64,
     freed: usize,
     left: usize,
 }
 
-impl BudgetWatch {
+impl BacklogBudgetEnforcer {
     /// Keeps the backlogs within the budgets. Called periodically.
     pub(in crate::broker) fn review_backlogs(&self, now: Instant) {
         let (blocks, mut due) = (&self.context.blocks, self.due.lock());
         let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
         let sleepers = &self.storage.sleepers;
-        let is_short = || budget.excess(Usage { disk: 0, ..blocks.usage() }, ROOM_BELOW) > 0;
+        let is_short = || budget.excess(BacklogUsage { disk: 0, ..blocks.usage() }, ROOM_BELOW) > 0;
         // Move more queues into blocks only when the previous ones are saved, or memory is short. Otherwise each save
         // would take longer than the one before, and publishers wait for saves.
         let may_seal = self.storage.gate.safe() >= due.sleepers || is_short();
@@ -151,7 +152,7 @@ impl BudgetWatch {
     }
 
     fn purge_backlogs(&self) {
-        let (blocks, clocks) = (&self.context.blocks, Clocks::read());
+        let (blocks, clocks) = (&self.context.blocks, InstantWallConverter::read());
         let steps = blocks.clock.steps();
         let mut clients = self.backlogs(|state| usize::from(state.session.backlog().may_need_purge(clocks)));
         let (sleepers, lost) = (&self.storage.sleepers, blocks.lost());
@@ -166,7 +167,7 @@ impl BudgetWatch {
             let lost = state.session.remove_lost(blocks);
             if lost.count() > 0 {
                 blocks.note_exit(
-                    Exit::Loss(LossReason::Damage),
+                    BacklogRemovalReason::Loss(LossReason::Damage),
                     BacklogReceiver::Client(client.id()),
                     || lost,
                 );
@@ -176,8 +177,11 @@ impl BudgetWatch {
             state.session.purge_runs(clocks, &steps);
             if let expired @ 1.. = state.session.take_expired() {
                 self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc_by(expired);
-                let (exit, receiver) = (Exit::End(EndReason::Expired), BacklogReceiver::Client(client.id()));
-                self.context.blocks.note_exit(exit, receiver, || Publishes::unnamed(expired));
+                let (exit, receiver) = (
+                    BacklogRemovalReason::End(NoLongerOwedReason::Expired),
+                    BacklogReceiver::Client(client.id()),
+                );
+                self.context.blocks.note_exit(exit, receiver, || CountedPublishIds::unnamed(expired));
                 state.note_stored_form();
                 self.context.page_backlog(&client, &mut state);
             }
@@ -185,8 +189,12 @@ impl BudgetWatch {
         for (_, share) in self.group_backlogs(|backlog| usize::from(backlog.may_need_purge(clocks))) {
             let lost =
                 self.context.with_groups(|it| it.change(&share, |backlog| backlog.remove_lost(blocks)));
-            blocks.note_exit(Exit::Loss(LossReason::Damage), BacklogReceiver::Group(&share), || lost);
-            let purge = |backlog: &mut Backlog<GroupEntry>| {
+            blocks.note_exit(
+                BacklogRemovalReason::Loss(LossReason::Damage),
+                BacklogReceiver::Group(&share),
+                || lost,
+            );
+            let purge = |backlog: &mut Backlog<GroupBacklogEntry>| {
                 backlog.retain_stubs(|run| run.is_expired(clocks, &steps), |_| false)
                     + backlog.take_if(|entry| entry.message.is_expired(clocks.now)).len()
             };
@@ -199,7 +207,7 @@ impl BudgetWatch {
     /// Frees about this many bytes. Drops expired messages first, then message bodies in replicas, which their own
     /// nodes still have. Then drops messages for offline clients and groups, for connected ones, and last for other
     /// nodes.
-    fn relieve(&self, mut bytes: usize, usage: Usage) {
+    fn relieve(&self, mut bytes: usize, usage: BacklogUsage) {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let queued = || {
             let of_clients = self.queued_bytes(false).into_iter().chain(self.queued_bytes(true));
@@ -212,7 +220,7 @@ impl BudgetWatch {
         }
         // With a disk, blocks of messages take no memory, so dropping them helps only the disk budget.
         let budget = blocks.budget();
-        let of_blocks = budget.disk.map_or(bytes, |_| budget.to_drop(Usage { memory: 0, ..usage }));
+        let of_blocks = budget.disk.map_or(bytes, |_| budget.to_drop(BacklogUsage { memory: 0, ..usage }));
         let answers = |node: &_| cluster.is_some_and(|cluster| cluster.context.answers(node));
         bytes = bytes.saturating_sub(self.storage.decline_blocks(of_blocks, answers));
         for is_connected in [false, true] {
@@ -239,7 +247,7 @@ impl BudgetWatch {
             cluster.filter(|_| bytes > 0).and_then(|it| it.streams.drop_from_largest(bytes))
         {
             blocks.note_exit(
-                Exit::PossibleLoss(LossReason::Budget),
+                BacklogRemovalReason::PossibleLoss(LossReason::Budget),
                 BacklogReceiver::Node(node.as_str()),
                 || dropped,
             );
@@ -252,7 +260,7 @@ impl BudgetWatch {
         }
     }
 
-    fn drop_oldest_of(&self, client: &Arc<Client>, reason: LossReason) -> BacklogDrop {
+    fn drop_oldest_of(&self, client: &Arc<Client>, reason: LossReason) -> BacklogDropResult {
         let mut state = client.lock();
         let (freed, dropped) = (state.session.backlog().cost_of_oldest(), state.session.drop_oldest());
         let messages = dropped.count();
@@ -260,24 +268,24 @@ impl BudgetWatch {
         self.context.page_backlog(client, &mut state);
         let exit = state.record.loss(reason, self.context.phase());
         self.context.blocks.note_exit(exit, BacklogReceiver::Client(client.id()), || dropped);
-        BacklogDrop { messages, freed, left: state.session.backlog().bytes() }
+        BacklogDropResult { messages, freed, left: state.session.backlog().bytes() }
     }
 
-    fn drop_oldest_of_group(&self, share: &Arc<SubscriptionFilter>) -> BacklogDrop {
+    fn drop_oldest_of_group(&self, share: &Arc<SubscriptionFilter>) -> BacklogDropResult {
         self.context.with_groups(|it| {
             let exit = it.loss_of_oldest(share, LossReason::Budget);
             let (freed, dropped) =
                 (it.backlog(share).map_or(0, Backlog::cost_of_oldest), it.drop_oldest(share));
             let messages = dropped.count();
             self.context.blocks.note_exit(exit, BacklogReceiver::Group(share), || dropped);
-            BacklogDrop { freed, messages, left: it.backlog(share).map_or(0, Backlog::bytes) }
+            BacklogDropResult { freed, messages, left: it.backlog(share).map_or(0, Backlog::bytes) }
         })
     }
 
     /// Returns the shared subscriptions for whose backlogs `size` is not zero, each with that size.
     fn group_backlogs(
         &self,
-        size: impl Fn(&Backlog<GroupEntry>) -> usize,
+        size: impl Fn(&Backlog<GroupBacklogEntry>) -> usize,
     ) -> Vec<(usize, Arc<SubscriptionFilter>)> {
         self.context.with_groups(|it| {
             it.backlogs()
@@ -292,7 +300,7 @@ impl BudgetWatch {
         sized(self.sessions.awake(), |client| client.lock_without_waking().map_or(0, |state| size(&state)))
     }
 
-    /// Like [`BudgetWatch::backlogs`], for sleepers: offline sessions that are packed to save memory.
+    /// Like [`BacklogBudgetEnforcer::backlogs`], for sleepers: offline sessions that are packed to save memory.
     fn sleeping_backlogs(
         &self,
         size: impl Fn(&PackedBacklog<QueuedMessage>) -> usize,

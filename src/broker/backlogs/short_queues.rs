@@ -3,20 +3,24 @@
 
 use std::sync::Arc;
 
-use crate::backlog::SharedBlock;
-use crate::broker::client::{Client, Sleepers};
+use crate::backlog::SharedBlockBuilder;
+use crate::broker::client::{Client, PackedOfflineSessions};
 use crate::broker::context::BrokerContext;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 
 /// The most queues that one tick moves into blocks, unless memory is short.
 const QUEUES_A_TICK: usize = 1000;
 
 /// Moves the queued messages of sleepers (packed offline sessions) into blocks, while together they exceed their memory
 /// budget. Begins with the queue that has waited longest. Returns whether it has moved any.
-pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: impl Fn() -> bool) -> bool {
+pub fn seal_sleepers(
+    sleepers: &PackedOfflineSessions,
+    context: &BrokerContext,
+    is_short: impl Fn() -> bool,
+) -> bool {
     let (budget, mut sealed) = (context.blocks.budget(), 0);
     while sleepers.counts().loose_bytes > budget.sleeping_max() && (sealed < QUEUES_A_TICK || is_short()) {
-        let (mut block, mut clients) = (SharedBlock::new(&context.blocks), Vec::<Arc<Client>>::new());
+        let (mut block, mut clients) = (SharedBlockBuilder::new(&context.blocks), Vec::<Arc<Client>>::new());
         while !block.is_full()
             && clients.len() < QUEUES_A_TICK
             && let Some(client) = sleepers.pop_unsealed()
@@ -30,7 +34,7 @@ pub fn seal_sleepers(sleepers: &Sleepers, context: &BrokerContext, is_short: imp
         if clients.is_empty() {
             break;
         }
-        let _kept_meanwhile = block.finish(Clocks::read());
+        let _kept_meanwhile = block.finish(InstantWallConverter::read());
         for client in &clients {
             if let Err(sleeper) = client.lock_without_waking() {
                 let mut state = sleeper.wake();

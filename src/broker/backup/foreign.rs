@@ -7,21 +7,21 @@ use rumormq_gossip::Stamp;
 use super::{BackupMessages, SessionsBackup};
 use crate::access::ListenerScope;
 use crate::broker::persistence::write;
-use crate::broker::record::PortableRecord;
+use crate::broker::record::SessionRecordSnapshot;
 use crate::broker::retained::value;
 use crate::codec::packet::PacketId;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, QueuedMessage};
 use crate::router::MatchOptions;
 use crate::session::InFlight;
-use crate::session::image::MessageProgress;
-use crate::session::saved::SavedQueued;
+use crate::session::image::SessionDeliveryProgress;
+use crate::session::saved::SavedQueueEntry;
 
 /// The most packet identifiers from the oldest message in flight to the newest.
 const WINDOW_MAX: usize = 16_384;
 
 /// A session of another broker.
-pub struct ForeignSession {
+pub struct OtherBrokerSession {
     /// The client identifier.
     pub id: String,
     /// The user that the session belongs to.
@@ -42,10 +42,10 @@ pub struct ForeignSession {
     window: Vec<InFlight>,
 }
 
-impl ForeignSession {
+impl OtherBrokerSession {
     /// Creates an empty session that has last used this packet identifier.
-    pub fn after(last: Option<PacketId>) -> ForeignSession {
-        ForeignSession {
+    pub fn after(last: Option<PacketId>) -> OtherBrokerSession {
+        OtherBrokerSession {
             id: String::new(),
             username: None,
             is_node: false,
@@ -81,8 +81,8 @@ impl ForeignSession {
 
 impl SessionsBackup {
     /// Adds a session of another broker.
-    pub fn add_foreign(&mut self, session: ForeignSession) {
-        let ForeignSession {
+    pub fn add_foreign(&mut self, session: OtherBrokerSession) {
+        let OtherBrokerSession {
             id,
             username,
             is_node,
@@ -94,9 +94,9 @@ impl SessionsBackup {
             first,
             window,
         } = session;
-        let (clocks, mut saved) = (Clocks::read(), BackupMessages::new());
+        let (clocks, mut saved) = (InstantWallConverter::read(), BackupMessages::new());
         let mut number = |queued: QueuedMessage| {
-            let (number, how) = (saved.len() as u64 + 1, SavedQueued::of(&queued));
+            let (number, how) = (saved.len() as u64 + 1, SavedQueueEntry::of(&queued));
             saved.push((number, self.place(queued.message, clocks), how));
             number
         };
@@ -108,7 +108,7 @@ impl SessionsBackup {
         let window: Vec<_> = window.into_iter().map(numbered).collect();
         let queue_from = window.iter().filter_map(InFlight::published).count() as u64 + 1;
         queue.into_iter().for_each(|queued| _ = number(queued));
-        let progress = MessageProgress {
+        let progress = SessionDeliveryProgress {
             first,
             window,
             queue_from,
@@ -118,13 +118,13 @@ impl SessionsBackup {
             held: Vec::new(),
         };
         let expiry_ms = u64::try_from(expiry.as_millis()).unwrap_or(u64::MAX);
-        let record = PortableRecord {
+        let record = SessionRecordSnapshot {
             subscriptions,
             expiry_ms,
             username,
             is_node,
             scope,
-            ..PortableRecord::default()
+            ..SessionRecordSnapshot::default()
         };
         let entry = write(&(record.write(), progress, saved));
         self.bytes += id.len() + entry.len();
@@ -134,7 +134,7 @@ impl SessionsBackup {
 
 /// Encodes a retained message as a backup entry, with the current time as its timestamp.
 pub fn retained_backup(message: &Message) -> Option<Vec<u8>> {
-    let clocks = Clocks::read();
+    let clocks = InstantWallConverter::read();
     let value = message.with_application(|application| value::write(application, clocks.now))?;
     Some([&Stamp::at_ms(clocks.wall_ms).0.to_le_bytes()[..], &value].concat())
 }

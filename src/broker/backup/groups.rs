@@ -4,18 +4,18 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
-use super::{Imports, IncompleteBacklog, PART_BYTES, SavedPart, SessionsBackup};
-use crate::backlog::Run;
+use super::{BackupImporter, IncompleteBacklog, PART_BYTES, SavedPart, SessionsBackup};
+use crate::backlog::MessageRun;
 use crate::broker::persistence::write;
 use crate::cluster::Cluster;
-use crate::cluster::host::{GroupEntry, SharedMessage};
+use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
 use crate::cluster::shared::BacklogKey;
 use crate::codec::packet::QoS;
 use crate::history::HistoryPage;
-use crate::machine::clock::{self, Clocks};
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::message::{DeliveryToken, QueuedMessage};
-use crate::session::saved::SavedQueued;
-use crate::thin::ThinSort;
+use crate::session::saved::SavedQueueEntry;
+use crate::thin::SmallCodeSort;
 use crate::topic::SubscriptionFilter;
 
 /// An imported backlog waits this long for the sessions of its members, which may be further down in the backup.
@@ -38,7 +38,7 @@ impl SessionsBackup {
         cluster: &Cluster,
         from: Option<&(SubscriptionFilter, u64)>,
     ) -> Result<Option<(SubscriptionFilter, u64)>, IncompleteBacklog> {
-        let (clocks, mut parts, mut bytes) = (Clocks::read(), Vec::new(), self.bytes());
+        let (clocks, mut parts, mut bytes) = (InstantWallConverter::read(), Vec::new(), self.bytes());
         let next = cluster.shared.with_backlogs(|waiting| {
             waiting.close_pages();
             let mut all: Vec<_> = match from
@@ -52,12 +52,13 @@ impl SessionsBackup {
             all.thin_sort_by_key(|(key, _)| key.clone());
             for (share, backlog) in all.iter().filter(|it| from.is_none_or(|from| *it.0 >= from.0)) {
                 let first = from.filter(|from| from.0 == **share).map_or(0, |from| from.1);
-                let has_room = |run: &&Run| {
+                let has_room = |run: &&MessageRun| {
                     bytes += run.bytes();
                     bytes - run.bytes() < PART_BYTES
                 };
-                let runs: Vec<Run> = backlog.unloaded_from(first).take_while(has_room).cloned().collect();
-                let end = backlog.unloaded_from(first).nth(runs.len()).map(Run::first);
+                let runs: Vec<MessageRun> =
+                    backlog.unloaded_from(first).take_while(has_room).cloned().collect();
+                let end = backlog.unloaded_from(first).nth(runs.len()).map(MessageRun::first);
                 let loose = backlog
                     .loose()
                     .iter()
@@ -75,7 +76,7 @@ impl SessionsBackup {
             for run in runs {
                 let loaded = cluster.context.blocks().load_now(&run).ok_or(IncompleteBacklog)?;
                 loose.extend(
-                    loaded.entries::<GroupEntry>(clocks).0.into_iter().filter(|it| it.place >= first),
+                    loaded.entries::<GroupBacklogEntry>(clocks).0.into_iter().filter(|it| it.place >= first),
                 );
             }
             loose.thin_sort_by_key(|entry| entry.place);
@@ -84,10 +85,10 @@ impl SessionsBackup {
         for (share, entries) in entries {
             let Some(first) = entries.first().map(|entry| entry.place) else { continue };
             let token = DeliveryToken::local(share).into();
-            let save = |GroupEntry { message, key, .. }| {
+            let save = |GroupBacklogEntry { message, key, .. }| {
                 let queued =
                     QueuedMessage::new(message, QoS::AtLeastOnce, false, &[]).with_token(Some(&token));
-                (key, self.place(queued.message.clone(), clocks), SavedQueued::of(&queued))
+                (key, self.place(queued.message.clone(), clocks), SavedQueueEntry::of(&queued))
             };
             let part: SavedPart =
                 (format!("\0{}", cluster.context.me()), first, entries.into_iter().map(save).collect(), None);
@@ -97,7 +98,7 @@ impl SessionsBackup {
     }
 }
 
-impl Imports {
+impl BackupImporter {
     /// Appends a chunk from a backup to a group's backlog, unless the group predates the import or already has the
     /// chunk.
     pub(super) fn restore_group_part(

@@ -15,34 +15,34 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use rumormq_gossip::{Entry, Stamp};
 
-use crate::backlog::{Blocks, Run};
+use crate::backlog::{BlockStore, MessageRun};
 use crate::broker::client::Client;
-use crate::broker::context::{BrokerContext, TurnBatch};
+use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::Deliverer;
-use crate::broker::handover::{ImageSource, Installer};
+use crate::broker::handover::{SessionInstaller, SessionSnapshotSource};
 use crate::broker::persistence::{SavedMessage, read_both, write};
-use crate::broker::record::{PortableRecord, SessionHead, SessionImage};
+use crate::broker::record::{SessionRecordSnapshot, SessionSnapshot, SessionSnapshotHeader};
 use crate::broker::retained::{RetainedMessages, value};
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
-use crate::cluster::RetainAt;
+use crate::cluster::RetainedWriteOrder;
 use crate::cluster::host::MalformedSession;
-use crate::machine::clock::{self, Clocks};
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::message::{Message, QueuedMessage};
-use crate::session::image::{MessageImage, MessageProgress};
-use crate::session::saved::SavedQueued;
+use crate::session::image::{SessionDeliveryProgress, SessionProtocolSnapshot};
+use crate::session::saved::SavedQueueEntry;
 use crate::topic::discouraged_character;
-pub use foreign::{ForeignSession, retained_backup};
+pub use foreign::{OtherBrokerSession, retained_backup};
 use groups::ImportedGroups;
 
 /// A session in a backup: its encoded record, its delivery progress, and its messages. If the backlog continues in
 /// another chunk, the number of the next message is encoded after this tuple.
-type SavedSession = (Vec<u8>, MessageProgress, BackupMessages);
+type SavedSession = (Vec<u8>, SessionDeliveryProgress, BackupMessages);
 /// A further chunk of a backlog in a backup: the client, the first message's number, the messages, and the number at
 /// which the next chunk begins.
 pub(super) type SavedPart = (String, u64, BackupMessages, Option<u64>);
 /// A session's messages in a backup: each one's number in the session, its body's index, and its delivery options.
-pub(super) type BackupMessages = Vec<(u64, usize, SavedQueued)>;
+pub(super) type BackupMessages = Vec<(u64, usize, SavedQueueEntry)>;
 
 /// The bytes of stored messages after which a backlog continues in the next chunk of the backup.
 pub(super) const PART_BYTES: usize = 4 << 20;
@@ -70,31 +70,31 @@ impl SessionsBackup {
         &mut self,
         client: &Client,
         from: Option<u64>,
-        blocks: &Blocks,
+        blocks: &BlockStore,
     ) -> Result<Option<u64>, IncompleteBacklog> {
-        let clocks = Clocks::read();
+        let clocks = InstantWallConverter::read();
         let (record, mut image) = {
             let state = client.lock();
             let record = &state.record;
             if !record.is_here() || record.expiry.is_zero() || record.identity.is_node() {
                 return Ok(None);
             }
-            (PortableRecord::of(record).write(), state.session.image())
+            (SessionRecordSnapshot::of(record).write(), state.session.image())
         };
         let (first, mut bytes) = (from.unwrap_or(0), 0);
         image.runs.retain(|run| run.last() >= first);
-        let has_room = |run: &&Run| {
+        let has_room = |run: &&MessageRun| {
             bytes += run.bytes();
             bytes - run.bytes() < PART_BYTES
         };
         let count = image.runs.iter().take_while(has_room).count();
         let next = image.runs.drain(count..).next().map(|run| run.first());
-        let MessageImage { progress, messages, .. } =
+        let SessionProtocolSnapshot { progress, messages, .. } =
             image.without_runs(blocks, clocks).ok_or(IncompleteBacklog)?;
         let part =
             messages.into_iter().filter(|(number, _)| (first..next.unwrap_or(u64::MAX)).contains(number));
         let queued = part.map(|(number, queued)| {
-            let how = SavedQueued::of(&queued);
+            let how = SavedQueueEntry::of(&queued);
             (number, self.place(queued.message, clocks), how)
         });
         let (id, queued): (_, BackupMessages) = (client.id().to_owned(), queued.collect());
@@ -113,7 +113,7 @@ impl SessionsBackup {
         self.bytes
     }
 
-    pub(super) fn place(&mut self, message: Arc<Message>, clocks: Clocks) -> usize {
+    pub(super) fn place(&mut self, message: Arc<Message>, clocks: InstantWallConverter) -> usize {
         let (messages, bytes) = (&mut self.messages, &mut self.bytes);
         let (place, _) = self.places.entry(Arc::as_ptr(&message)).or_insert_with(|| {
             let saved = write(&SavedMessage::of(&message, clocks));
@@ -141,7 +141,7 @@ impl RestoredMessages {
     /// # Errors
     /// A message cannot be read.
     pub fn read<'a>(messages: impl Iterator<Item = &'a [u8]>) -> Result<RestoredMessages, MalformedSession> {
-        let clocks = Clocks::read();
+        let clocks = InstantWallConverter::read();
         let messages = messages.map(|bytes| {
             let saved: SavedMessage = postcard::from_bytes(bytes).map_err(|_| MalformedSession)?;
             Ok(saved.into_message(clocks).map(Arc::new))
@@ -152,7 +152,7 @@ impl RestoredMessages {
 
 /// The reason why a session or a retained message is not taken from a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotRestored {
+pub enum RestoreSkipReason {
     /// A node of the cluster already has a session of the client. That session stays.
     #[error("the client has a session already")]
     Exists,
@@ -174,20 +174,20 @@ pub enum NotRestored {
     RetainedFull,
 }
 
-impl From<MalformedSession> for NotRestored {
+impl From<MalformedSession> for RestoreSkipReason {
     fn from(_: MalformedSession) -> Self {
-        NotRestored::Malformed
+        RestoreSkipReason::Malformed
     }
 }
 
 /// Takes sessions, backlogs and retained messages from a backup.
-pub struct Imports {
+pub struct BackupImporter {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     retained: Arc<RetainedMessages>,
     delivery: Arc<Deliverer>,
     shares: Arc<ShareGroups>,
-    installer: Arc<Installer>,
+    installer: Arc<SessionInstaller>,
     /// The clients whose backlogs go on in further parts, each with the number at which its next part begins.
     next_parts: Mutex<HashMap<String, u64>>,
     groups: Mutex<ImportedGroups>,
@@ -196,16 +196,16 @@ pub struct Imports {
     changed_topics: Mutex<BTreeSet<String>>,
 }
 
-impl Imports {
+impl BackupImporter {
     pub(super) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
         retained: Arc<RetainedMessages>,
         delivery: Arc<Deliverer>,
         shares: Arc<ShareGroups>,
-        installer: Arc<Installer>,
-    ) -> Imports {
-        Imports {
+        installer: Arc<SessionInstaller>,
+    ) -> BackupImporter {
+        BackupImporter {
             context,
             sessions,
             retained,
@@ -228,25 +228,26 @@ impl Imports {
         id: &str,
         session: &[u8],
         messages: &RestoredMessages,
-    ) -> Result<(), NotRestored> {
+    ) -> Result<(), RestoreSkipReason> {
         let ((record, mut progress, queued), next): (SavedSession, Option<u64>) =
-            read_both(session).ok_or(NotRestored::Malformed)?;
+            read_both(session).ok_or(RestoreSkipReason::Malformed)?;
         if id.is_empty() || id.len() > usize::from(u16::MAX) || discouraged_character(id).is_some() {
-            return Err(NotRestored::Malformed);
+            return Err(RestoreSkipReason::Malformed);
         }
         let limits = self.context.limits();
         if self.sessions.registry().len() >= limits.max_sessions {
-            return Err(NotRestored::Full);
+            return Err(RestoreSkipReason::Full);
         }
         progress.positions = None; // The origins of the earlier cluster owe this session nothing any more.
-        let body = MessageImage::new(progress, messages.queued(queued).collect());
-        let cluster = self.context.cluster().ok_or(NotRestored::Malformed)?;
+        let body = SessionProtocolSnapshot::new(progress, messages.queued(queued).collect());
+        let cluster = self.context.cluster().ok_or(RestoreSkipReason::Malformed)?;
         // The record is checked before the claim, because other nodes learn of the claim.
-        let filters = PortableRecord::read(&record)?.into_record()?.subscriptions.into_keys();
-        let claim = cluster.sets.claim_missing(id, clock::now()).ok_or(NotRestored::Exists)?;
-        let head = SessionHead { client: id.to_owned(), record, ..SessionHead::default() };
-        let image = SessionImage { head, body, ancestry: Default::default() };
-        self.installer.create_from_image(image, claim, ImageSource::Backup)?;
+        let filters = SessionRecordSnapshot::read(&record)?.into_record()?.subscriptions.into_keys();
+        let claim = cluster.sets.claim_missing(id, clock::now()).ok_or(RestoreSkipReason::Exists)?;
+        let head =
+            SessionSnapshotHeader { client: id.to_owned(), record, ..SessionSnapshotHeader::default() };
+        let image = SessionSnapshot { head, body, ancestry: Default::default() };
+        self.installer.create_from_image(image, claim, SessionSnapshotSource::Backup)?;
         if let Some(client) = self.sessions.find(id) {
             self.delivery.correct_missed(&client, &self.changed_topics.lock());
         }
@@ -259,9 +260,13 @@ impl Imports {
     ///
     /// # Errors
     /// The part cannot be read, or its session has moved or ended.
-    pub fn restore_backup_part(&self, part: &[u8], messages: &RestoredMessages) -> Result<(), NotRestored> {
+    pub fn restore_backup_part(
+        &self,
+        part: &[u8],
+        messages: &RestoredMessages,
+    ) -> Result<(), RestoreSkipReason> {
         let (id, from, queued, next): SavedPart =
-            postcard::from_bytes(part).map_err(|_| NotRestored::Malformed)?;
+            postcard::from_bytes(part).map_err(|_| RestoreSkipReason::Malformed)?;
         if id.starts_with('\0') {
             self.restore_group_part((id, from), messages.queued(queued));
             return Ok(());
@@ -271,10 +276,10 @@ impl Imports {
             return Ok(());
         }
         imports.remove(&id);
-        let client = self.sessions.find(&id).ok_or(NotRestored::Gone)?;
-        let (mut batch, mut state) = (TurnBatch::new(clock::now()), client.lock());
+        let client = self.sessions.find(&id).ok_or(RestoreSkipReason::Gone)?;
+        let (mut batch, mut state) = (FlushAndMetricsBatch::new(clock::now()), client.lock());
         if !state.record.is_here() {
-            return Err(NotRestored::Gone);
+            return Err(RestoreSkipReason::Gone);
         }
         state.session.append_imported(messages.queued(queued).map(|(_, queued)| queued), batch.now);
         state.note_stored_form();
@@ -291,11 +296,11 @@ impl Imports {
     ///
     /// # Errors
     /// The message cannot be read, or there is no room for it.
-    pub fn restore_retained_backup(&self, topic: &str, saved: &[u8]) -> Result<bool, NotRestored> {
-        let (stamp, bytes) = saved.split_first_chunk().ok_or(NotRestored::Malformed)?;
+    pub fn restore_retained_backup(&self, topic: &str, saved: &[u8]) -> Result<bool, RestoreSkipReason> {
+        let (stamp, bytes) = saved.split_first_chunk().ok_or(RestoreSkipReason::Malformed)?;
         let entry = Entry::new(topic.as_bytes(), Some(bytes), Stamp(u64::from_le_bytes(*stamp)));
-        let summary = value::summary(&entry).ok_or(NotRestored::Malformed)?;
-        let clocks = Clocks::read();
+        let summary = value::summary(&entry).ok_or(RestoreSkipReason::Malformed)?;
+        let clocks = InstantWallConverter::read();
         let ends_ms = summary.lifetime.map(|lifetime| summary.published_ms + lifetime.as_millis() as u64);
         let present = self.retained.find(summary.topic, clocks.now);
         if present.is_some_and(|it| value::payload(Some(&it.entry)) != value::payload(Some(&entry))) {
@@ -308,11 +313,11 @@ impl Imports {
         }
         let expires_at = ends_ms.map(|ends_ms| clocks.to_instant(ends_ms));
         let retained = value::with_application(&entry, expires_at, |message| {
-            self.retained.retain(message, None, RetainAt::Now, clocks.now)
+            self.retained.retain(message, None, RetainedWriteOrder::Now, clocks.now)
         });
         match retained {
-            None => Err(NotRestored::Malformed),
-            Some(None) => Err(NotRestored::RetainedFull),
+            None => Err(RestoreSkipReason::Malformed),
+            Some(None) => Err(RestoreSkipReason::RetainedFull),
             Some(Some(_)) => Ok(true),
         }
     }
@@ -322,5 +327,5 @@ impl Imports {
 /// imports.
 pub fn session_beginning(session: &[u8]) -> Option<Option<u64>> {
     let (record, _): (&[u8], _) = postcard::take_from_bytes(session).ok()?;
-    Some(PortableRecord::read(record).ok()?.lineage.0)
+    Some(SessionRecordSnapshot::read(record).ok()?.lineage.0)
 }

@@ -11,19 +11,19 @@ use parking_lot::Mutex;
 use smol_str::SmolStr;
 use tokio::sync::oneshot;
 
-use crate::access::origin::ClientOrigin;
-use crate::pki::revocation::{RevokedCertificates, ShownCertificate};
+use crate::access::origin::ClientConnectionInfo;
+use crate::pki::revocation::{RevokedCertificates, VerifiedClientCertificate};
 
 /// Writes to a connection's socket from any task, without waiting. Only plain TCP supports this. With other transports,
 /// the connection's own task writes.
-pub trait DirectWrite: Send + Sync {
+pub trait DirectSocketWrite: Send + Sync {
     /// Writes as much as the socket accepts now. Returns `WouldBlock` if it accepts nothing.
     fn try_write_vectored(&self, slices: &[IoSlice<'_>]) -> io::Result<usize>;
 }
 
 /// Why the broker ends a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Close {
+pub enum BrokerCloseReason {
     /// Another connection has the client identifier now [MQTT-3.1.4-3].
     TakenOver {
         /// Whether the last write ended with a packet, so that a DISCONNECT may follow.
@@ -62,22 +62,22 @@ pub type Handled = oneshot::Receiver<()>;
 
 /// Wakes a connection's task, and tells it what to do.
 #[derive(Debug, Default)]
-pub struct Signal {
+pub struct ConnectionSignal {
     /// Wakes the connection's task.
     pub waker: AtomicWaker,
     /// Whether the connection is in the broker's list of those that wait for the node to catch up.
     pub(in crate::broker) waiting: AtomicBool,
     /// Whether a write to the socket has failed.
     write_failed: AtomicBool,
-    close: Mutex<Option<Close>>,
+    close: Mutex<Option<BrokerCloseReason>>,
     /// The tasks that wait until the received packets are handled. `None` if no task reads the connection.
     followers: Mutex<Option<Vec<oneshot::Sender<()>>>>,
 }
 
-impl Signal {
-    /// Creates the signal of a connection that a task reads. That task answers [`Signal::finish_received`].
-    pub fn of_task() -> Signal {
-        Signal { followers: Mutex::new(Some(Vec::new())), ..Signal::default() }
+impl ConnectionSignal {
+    /// Creates the signal of a connection that a task reads. That task answers [`ConnectionSignal::finish_received`].
+    pub fn of_task() -> ConnectionSignal {
+        ConnectionSignal { followers: Mutex::new(Some(Vec::new())), ..ConnectionSignal::default() }
     }
 
     /// Asks the connection's task to handle what the connection has received by now. Returns `None` if there is no such
@@ -105,7 +105,7 @@ impl Signal {
     }
 
     /// Asks the connection to end. If it was asked before, the first reason stays.
-    pub fn close(&self, why: Close) {
+    pub fn close(&self, why: BrokerCloseReason) {
         self.close.lock().get_or_insert(why);
         self.waker.wake();
     }
@@ -124,18 +124,18 @@ impl Signal {
     }
 
     /// Returns why the connection has to end, or `None` if it may go on.
-    pub fn closing(&self) -> Option<Close> {
+    pub fn closing(&self) -> Option<BrokerCloseReason> {
         *self.close.lock()
     }
 }
 
 /// A session's reference to its client's connection.
 #[derive(Default)]
-pub struct Attachment {
+pub struct AttachedConnection {
     /// Writes from any task, if the transport supports it.
-    pub direct: Option<Arc<dyn DirectWrite>>,
+    pub direct: Option<Arc<dyn DirectSocketWrite>>,
     /// Wakes the connection's task, or asks it to close.
-    pub signal: Arc<Signal>,
+    pub signal: Arc<ConnectionSignal>,
     /// The client's address. `None` for clients inside the node.
     pub peer: Option<SocketAddr>,
     /// The name of the listener. `None` for clients inside the node.
@@ -143,23 +143,23 @@ pub struct Attachment {
     /// The port of the listener that accepted the connection.
     pub port: Option<u16>,
     /// The client's verified certificate, if it has shown one.
-    pub certificate: Option<Arc<ShownCertificate>>,
+    pub certificate: Option<Arc<VerifiedClientCertificate>>,
     /// When the CONNECT arrived, if it could not be answered at once.
     pub waits_since: Option<Instant>,
 }
 
-impl Attachment {
+impl AttachedConnection {
     /// Returns the client's address and certificate name, which access rules can test.
-    pub(in crate::broker) fn origin(&self) -> ClientOrigin {
+    pub(in crate::broker) fn origin(&self) -> ClientConnectionInfo {
         let name = self.certificate.as_ref().and_then(|shown| shown.name.as_deref());
-        ClientOrigin { address: self.peer.map(|peer| peer.ip()), certificate: name.map(SmolStr::new) }
+        ClientConnectionInfo { address: self.peer.map(|peer| peer.ip()), certificate: name.map(SmolStr::new) }
     }
 
     /// Ends the connection if the client's certificate is revoked. Returns whether it is.
     pub(in crate::broker) fn end_if_revoked(&self, revoked: &RevokedCertificates) -> bool {
         let is_revoked = self.certificate.as_ref().is_some_and(|shown| revoked.has_any(&shown.chain));
         if is_revoked {
-            self.signal.close(Close::CertificateRevoked);
+            self.signal.close(BrokerCloseReason::CertificateRevoked);
         }
         is_revoked
     }

@@ -29,12 +29,12 @@ pub fn time(now: Instant) -> Duration {
 /// The time when the oldest unwritten message was read, if it is measured. It has four bytes, because every client has
 /// one.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct ReadAt(Option<NonZeroU32>);
+pub struct DeliveryLatencyStart(Option<NonZeroU32>);
 
-/// [`ReadAt`] counts microseconds from this time.
+/// [`DeliveryLatencyStart`] counts microseconds from this time.
 static BEGINNING: LazyLock<Instant> = LazyLock::new(clock::now);
 
-impl ReadAt {
+impl DeliveryLatencyStart {
     /// Notes that a message was read at `now`. If an earlier message still waits, its time stays.
     pub fn note(&mut self, now: Instant) {
         self.0 = self.0.or_else(|| NonZeroU32::new(micros(now)));
@@ -66,7 +66,7 @@ mod tests {
     #[test]
     fn a_message_that_waits_is_timed_once_and_from_the_first() {
         let begin = *BEGINNING;
-        let mut read_at = ReadAt::default();
+        let mut read_at = DeliveryLatencyStart::default();
         assert_eq!(read_at.take(), None);
         while begin.elapsed() < Duration::from_millis(2) {
             std::hint::spin_loop();

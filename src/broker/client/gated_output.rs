@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use super::unsaved_turn::UnsavedTurn;
+use super::unsaved_turn::UnsavedDeliveryBurst;
 use super::{Client, ClientState};
-use crate::cluster::activity::Activity;
-use crate::custody::open_turns::OpenTurns;
-use crate::custody::saver::DiskPromise;
+use crate::cluster::activity::PeriodicWorkSignal;
+use crate::custody::open_turns::UnsavedDeliveryBatches;
+use crate::custody::saver::DiskDurabilityLevel;
 use crate::session::outbox::Outbox;
 
 /// The first byte of a CONNACK, and a whole PINGRESP.
@@ -24,9 +24,9 @@ const PINGRESP: [u8; 2] = [0xD0, 0];
 #[derive(Debug, Default)]
 pub struct DurabilityGate {
     clients: Mutex<Vec<Arc<Client>>>,
-    turns: Mutex<OpenTurns<Arc<UnsavedTurn>>>,
+    turns: Mutex<UnsavedDeliveryBatches<Arc<UnsavedDeliveryBurst>>>,
     /// The turns (bursts of publishes) that wait for their acknowledgement and have added jobs to queues.
-    job_turns: Mutex<OpenTurns<Arc<UnsavedTurn>>>,
+    job_turns: Mutex<UnsavedDeliveryBatches<Arc<UnsavedDeliveryBurst>>>,
     /// Whether there is a disk, and it works.
     disk_works: AtomicBool,
     /// Whether all output of persistent sessions waits until the disk has synced.
@@ -47,12 +47,12 @@ pub struct DurabilityGate {
     /// Wakes the task that saves changes.
     wake: Notify,
     /// Tells the saver task of changes that are not urgent, because no client waits for them.
-    pub(super) activity: Arc<Activity>,
+    pub(super) activity: Arc<PeriodicWorkSignal>,
 }
 
 /// A client's output while some of it is held back until changes are saved. Newer output is in the session's outbox.
 #[derive(Default)]
-pub struct GatedOutput {
+pub struct OutputAwaitingSave {
     /// Output that may be written to the socket.
     open: Outbox,
     /// Held-back output, oldest first, each with the number of the batch that has to be saved before it is sent.
@@ -65,7 +65,7 @@ pub struct GatedOutput {
 
 impl DurabilityGate {
     /// Creates a gate at which nothing waits.
-    pub fn new(activity: Arc<Activity>) -> DurabilityGate {
+    pub fn new(activity: Arc<PeriodicWorkSignal>) -> DurabilityGate {
         DurabilityGate { activity, ..DurabilityGate::default() }
     }
 
@@ -91,11 +91,11 @@ impl DurabilityGate {
     }
 
     /// Returns how durable a batch of changes has to be before clients are told of them.
-    pub fn promise(&self) -> DiskPromise {
+    pub fn promise(&self) -> DiskDurabilityLevel {
         match (self.waits_for_disk(), self.for_rows.load(Ordering::Relaxed)) {
-            (true, _) => DiskPromise::Synced,
-            (false, true) => DiskPromise::SyncedOrReplicated,
-            (false, false) => DiskPromise::Written,
+            (true, _) => DiskDurabilityLevel::Synced,
+            (false, true) => DiskDurabilityLevel::SyncedOrReplicated,
+            (false, false) => DiskDurabilityLevel::Written,
         }
     }
 
@@ -134,7 +134,13 @@ impl DurabilityGate {
 
     /// Registers a publisher's turn (burst of deliveries) that subscribers have not fully acknowledged, so that a save
     /// can confirm it instead.
-    pub(super) fn add_turn(&self, turn: Arc<UnsavedTurn>, deliveries: u32, has_jobs: bool, since: Instant) {
+    pub(super) fn add_turn(
+        &self,
+        turn: Arc<UnsavedDeliveryBurst>,
+        deliveries: u32,
+        has_jobs: bool,
+        since: Instant,
+    ) {
         let turns = if has_jobs { &self.job_turns } else { &self.turns };
         if turns.lock().handle_turn(turn, deliveries, since) {
             self.wake.notify_one();
@@ -155,14 +161,14 @@ impl DurabilityGate {
     }
 
     /// Takes the publishers' unconfirmed turns (bursts of deliveries), for a batch that saves their messages.
-    pub fn take_turns(&self) -> impl Iterator<Item = Arc<UnsavedTurn>> + use<> {
+    pub fn take_turns(&self) -> impl Iterator<Item = Arc<UnsavedDeliveryBurst>> + use<> {
         self.turns.lock().take().filter(|turn| !turn.is_over())
     }
 
     /// Takes the publishers' unconfirmed turns (bursts of deliveries) that have added jobs to queues. Call this before
     /// a batch collects jobs and sessions. Returns `None` if the publishers keep waiting for workers to finish the
     /// jobs.
-    pub fn take_job_turns(&self) -> Option<Vec<Arc<UnsavedTurn>>> {
+    pub fn take_job_turns(&self) -> Option<Vec<Arc<UnsavedDeliveryBurst>>> {
         let (are_wanted, mut turns) = (self.wants_jobs.swap(false, Ordering::AcqRel), self.job_turns.lock());
         if !are_wanted && turns.poll_due(Duration::ZERO, |turn| turn.is_over()).is_some() {
             return None;

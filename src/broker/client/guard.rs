@@ -5,22 +5,22 @@ use std::ops::{Deref, DerefMut};
 
 use parking_lot::MutexGuard;
 
-use super::sleeper::Sleeper;
+use super::sleeper::PackedOfflineSession;
 use super::{Client, ClientState};
 
 /// A client's state: ready for use, or packed to save memory while the client is offline.
-pub(super) enum ClientStateForm {
+pub(super) enum PackableClientState {
     Awake(Box<ClientState>),
-    Asleep(Box<Sleeper>),
+    Asleep(Box<PackedOfflineSession>),
     /// A placeholder while the holder of the lock packs or unpacks the session.
     Changing,
 }
 
 /// A locked client whose session is unpacked and ready for use.
-pub struct ClientGuard<'a>(MutexGuard<'a, ClientStateForm>);
+pub struct ClientGuard<'a>(MutexGuard<'a, PackableClientState>);
 
 /// A locked offline client whose session stays packed.
-pub struct SleeperGuard<'a>(MutexGuard<'a, ClientStateForm>);
+pub struct PackedSessionGuard<'a>(MutexGuard<'a, PackableClientState>);
 
 impl Client {
     /// Locks the client, and unpacks its session if it is packed. Code that runs under the lock must not lock a second
@@ -28,7 +28,7 @@ impl Client {
     #[inline(always)]
     pub fn lock(&self) -> ClientGuard<'_> {
         let mut form = self.state.lock();
-        if !matches!(*form, ClientStateForm::Awake(_)) {
+        if !matches!(*form, PackableClientState::Awake(_)) {
             form.wake();
         }
         ClientGuard(form)
@@ -39,30 +39,30 @@ impl Client {
     /// # Errors
     /// The session sleeps.
     #[inline(always)]
-    pub fn lock_without_waking(&self) -> Result<ClientGuard<'_>, SleeperGuard<'_>> {
+    pub fn lock_without_waking(&self) -> Result<ClientGuard<'_>, PackedSessionGuard<'_>> {
         let form = self.state.lock();
-        if matches!(*form, ClientStateForm::Awake(_)) {
+        if matches!(*form, PackableClientState::Awake(_)) {
             Ok(ClientGuard(form))
         } else {
-            Err(SleeperGuard(form))
+            Err(PackedSessionGuard(form))
         }
     }
 }
 
-impl ClientStateForm {
+impl PackableClientState {
     #[cold]
     fn wake(&mut self) {
-        *self = match std::mem::replace(self, ClientStateForm::Changing) {
-            ClientStateForm::Asleep(sleeper) => ClientStateForm::Awake(sleeper.wake()),
+        *self = match std::mem::replace(self, PackableClientState::Changing) {
+            PackableClientState::Asleep(sleeper) => PackableClientState::Awake(sleeper.wake()),
             awake => awake,
         };
     }
 
     #[inline(never)]
     fn sleep_if_idle(&mut self) {
-        *self = match std::mem::replace(self, ClientStateForm::Changing) {
-            ClientStateForm::Awake(state) => Sleeper::try_from(state)
-                .map_or_else(ClientStateForm::Awake, |it| ClientStateForm::Asleep(Box::new(it))),
+        *self = match std::mem::replace(self, PackableClientState::Changing) {
+            PackableClientState::Awake(state) => PackedOfflineSession::try_from(state)
+                .map_or_else(PackableClientState::Awake, |it| PackableClientState::Asleep(Box::new(it))),
             asleep => asleep,
         };
     }
@@ -72,7 +72,7 @@ impl ClientGuard<'_> {
     /// Releases the lock for the time of `work`.
     pub(super) fn unlocked<T>(&mut self, work: impl FnOnce() -> T) -> T {
         let result = MutexGuard::unlocked(&mut self.0, work);
-        if !matches!(*self.0, ClientStateForm::Awake(_)) {
+        if !matches!(*self.0, PackableClientState::Awake(_)) {
             self.0.wake();
         }
         result
@@ -82,7 +82,7 @@ impl ClientGuard<'_> {
 impl Drop for ClientGuard<'_> {
     #[inline(always)]
     fn drop(&mut self) {
-        if let ClientStateForm::Awake(state) = &*self.0
+        if let PackableClientState::Awake(state) = &*self.0
             && matches!(
                 **state,
                 ClientState { attachment: None, save_state: Some(_), .. }
@@ -99,7 +99,7 @@ impl Deref for ClientGuard<'_> {
 
     #[inline(always)]
     fn deref(&self) -> &ClientState {
-        let ClientStateForm::Awake(state) = &*self.0 else {
+        let PackableClientState::Awake(state) = &*self.0 else {
             unreachable!("a locked session has fallen asleep")
         };
         state
@@ -109,14 +109,14 @@ impl Deref for ClientGuard<'_> {
 impl DerefMut for ClientGuard<'_> {
     #[inline(always)]
     fn deref_mut(&mut self) -> &mut ClientState {
-        let ClientStateForm::Awake(state) = &mut *self.0 else {
+        let PackableClientState::Awake(state) = &mut *self.0 else {
             unreachable!("a locked session has fallen asleep")
         };
         state
     }
 }
 
-impl<'a> SleeperGuard<'a> {
+impl<'a> PackedSessionGuard<'a> {
     /// Unpacks the offline session, and keeps the lock.
     pub fn wake(mut self) -> ClientGuard<'a> {
         self.0.wake();
@@ -124,8 +124,8 @@ impl<'a> SleeperGuard<'a> {
     }
 
     /// Returns the offline session in its packed form.
-    pub fn sleeper(&mut self) -> &mut Sleeper {
-        let ClientStateForm::Asleep(sleeper) = &mut *self.0 else {
+    pub fn sleeper(&mut self) -> &mut PackedOfflineSession {
+        let PackableClientState::Asleep(sleeper) = &mut *self.0 else {
             unreachable!("a locked session has woken")
         };
         sleeper

@@ -6,11 +6,14 @@ use std::time::Instant;
 use rumormq_gossip::Stamp;
 
 use super::{Client, ClientState};
-use crate::broker::record::{Ancestry, PortableRecord, PortableWill, SessionHead, SessionImage, TimerKey};
-use crate::cluster::host::ClientAwareness;
-use crate::custody::SessionPart;
+use crate::broker::record::{
+    SessionMergeMetadata, SessionRecordSnapshot, SessionSnapshot, SessionSnapshotHeader, TimerKey,
+    WillSnapshot,
+};
+use crate::cluster::host::ClientSessionAwareness;
+use crate::custody::SessionCatchUpRange;
 use crate::machine::clock;
-use crate::session::version::{Dot, Rank};
+use crate::session::version::{SessionMessageId, SessionRecencyRank};
 
 /// A client that has been connected for this many milliseconds is assumed to have received its CONNACK.
 const CONNACK_RECEIVED_MS: u64 = 10_000;
@@ -21,15 +24,15 @@ impl ClientState {
     pub(crate) fn export(
         &mut self,
         client: &Client,
-        own: &mut SessionPart,
+        own: &mut SessionCatchUpRange,
         reached: &[(u64, u64)],
         now: Instant,
-    ) -> SessionImage {
+    ) -> SessionSnapshot {
         self.record.lineage.advance(&mut self.session);
-        let ancestry = Ancestry::clone(&self.record.lineage.ancestry);
+        let ancestry = SessionMergeMetadata::clone(&self.record.lineage.ancestry);
         self.record.lineage.ancestry.allocate().note_exported();
         let head = self.head(client, now);
-        SessionImage { head, body: self.session.export(own, reached), ancestry }
+        SessionSnapshot { head, body: self.session.export(own, reached), ancestry }
     }
 
     /// Returns the stamp of the claim with which the client has last connected.
@@ -58,21 +61,21 @@ impl ClientState {
     }
 
     /// Returns the will with the rest of its delay, or with the whole delay while its client is connected.
-    pub(in crate::broker) fn portable_will(&self, now: Instant) -> Option<PortableWill> {
+    pub(in crate::broker) fn portable_will(&self, now: Instant) -> Option<WillSnapshot> {
         let will = self.record.will.as_ref()?;
         let left = self.will_due().map_or(will.delay, |due| due.saturating_duration_since(now));
-        Some(PortableWill::of(will, left, now))
+        Some(WillSnapshot::of(will, left, now))
     }
 
     /// Returns the session without its messages, in serializable form. Wall-clock deadlines are left out, because the
     /// clocks of nodes may differ.
-    pub fn head(&self, client: &Client, now: Instant) -> SessionHead {
-        SessionHead {
+    pub fn head(&self, client: &Client, now: Instant) -> SessionSnapshotHeader {
+        SessionSnapshotHeader {
             client: client.id().to_owned(),
             claim: client.last_claim().0,
-            record: PortableRecord::of(&self.record).write(),
+            record: SessionRecordSnapshot::of(&self.record).write(),
             will: self.portable_will(now),
-            ..SessionHead::default()
+            ..SessionSnapshotHeader::default()
         }
     }
 
@@ -83,14 +86,14 @@ impl ClientState {
 
     /// Returns whether the client has learned that this session exists. It may have missed the CONNACK that began a new
     /// one.
-    pub(crate) fn awareness(&self) -> ClientAwareness {
+    pub(crate) fn awareness(&self) -> ClientSessionAwareness {
         let record = &self.record;
         let is_new = record.is_unconfirmed() && record.subscriptions.is_empty();
         match &self.attachment {
-            _ if !is_new => ClientAwareness::Known,
-            None => ClientAwareness::Unknown,
-            Some(_) if self.has_heard() => ClientAwareness::Known,
-            Some(_) => ClientAwareness::Recent,
+            _ if !is_new => ClientSessionAwareness::Known,
+            None => ClientSessionAwareness::Unknown,
+            Some(_) if self.has_heard() => ClientSessionAwareness::Known,
+            Some(_) => ClientSessionAwareness::Recent,
         }
     }
 
@@ -110,7 +113,7 @@ impl ClientState {
     }
 
     /// Returns the identifier that the session's version gives its newest message.
-    pub(crate) fn last_message(&mut self) -> Option<Dot> {
+    pub(crate) fn last_message(&mut self) -> Option<SessionMessageId> {
         self.record.lineage.advance(&mut self.session);
         let version = &self.record.lineage.ancestry.version;
         version.dot(version.last())
@@ -118,9 +121,9 @@ impl ClientState {
 
     /// Returns how recent the session is, for comparison with other instances of it. It ranks lowest if its client may
     /// not know of it.
-    pub(crate) fn rank(&self) -> Rank {
+    pub(crate) fn rank(&self) -> SessionRecencyRank {
         match self.awareness() {
-            ClientAwareness::Unknown => Rank::default(),
+            ClientSessionAwareness::Unknown => SessionRecencyRank::default(),
             _ => self.record.lineage.ancestry.version.rank,
         }
     }

@@ -26,24 +26,24 @@ use rumormq_gossip::Stamp;
 
 use crate::access::client_id::own_id;
 use crate::broker::record::SessionRecord;
-use crate::observation::trace::Tap;
+use crate::observation::trace::OutgoingPacketTraceTap;
 use crate::session::Session;
 use crate::topic::TopicFilter;
-pub use attachment::{Attachment, Close, DirectWrite, Handled, Signal};
-use delivery_time::ReadAt;
+pub use attachment::{AttachedConnection, BrokerCloseReason, ConnectionSignal, DirectSocketWrite, Handled};
+use delivery_time::DeliveryLatencyStart;
 pub use gated_output::DurabilityGate;
-use gated_output::GatedOutput;
-pub use guard::{ClientGuard, SleeperGuard};
+use gated_output::OutputAwaitingSave;
+pub use guard::{ClientGuard, PackedSessionGuard};
 pub(crate) use holding::with_session_here;
-pub use registry::Registry;
-pub use save_state::{SessionSaveState, StoredParts};
-pub use sleeper::NewMessages;
-pub use sleepers::Sleepers;
+pub use registry::ClientRegistry;
+pub use save_state::{SessionSaveState, StoredSessionParts};
+pub use sleeper::UnsavedOfflineMessages;
+pub use sleepers::PackedOfflineSessions;
 pub use subscriber::Subscriber;
-pub use summary::{ClientSummary, Lag};
-pub use unsaved_turn::{RunningTurn, UnsavedTurn, Waiter, WaiterKind};
+pub use summary::{ClientBacklogLag, ClientSummary};
+pub use unsaved_turn::{OpenDeliveryBurst, SenderAwaitingAck, UnsavedDeliveryBurst, WaitingSenderKind};
 use writing::ReplacedConnection;
-pub use writing::{OutputSource, WriteStats, write_out};
+pub use writing::{OutputSourceConnection, WriteStats, write_out};
 
 /// A client with a session. It exists as long as the session, with or without a connection.
 pub struct Client {
@@ -59,12 +59,12 @@ pub struct Client {
     /// interest of this node. Taken before any other lock.
     subscriptions: Mutex<()>,
     is_asleep: AtomicBool,
-    /// Whether the client is in the list of offline sessions with messages to page out. See [`Sleepers::pop_unsealed`].
+    /// Whether the client is in the list of offline sessions with messages to page out. See [`PackedOfflineSessions::pop_unsealed`].
     is_listed: AtomicBool,
     /// Whether an earlier instance of the session on this node may have still to be merged into it. Until then the
     /// session does not move to another node.
     pub(super) awaits_former: AtomicBool,
-    state: Mutex<guard::ClientStateForm>,
+    state: Mutex<guard::PackableClientState>,
 }
 
 /// The data that a client's lock guards. The lock is held for the length of a few memory copies, never during a system
@@ -75,7 +75,7 @@ pub struct ClientState {
     /// The broker's record of the session.
     pub record: Box<SessionRecord>,
     /// The current connection. `None` if the client is not connected.
-    pub attachment: Option<Attachment>,
+    pub attachment: Option<AttachedConnection>,
     /// Counts connections, so that a late call for an earlier connection does not affect the current one.
     pub epoch: u64,
     /// Whether a task is writing the outbox now. It does not hold the lock meanwhile.
@@ -93,7 +93,7 @@ pub struct ClientState {
     /// publishers.
     postponed: bool,
     /// The other connection whose packets last caused output for this client.
-    last_source: OutputSource,
+    last_source: OutputSourceConnection,
     /// Whether retained messages are still to be sent. The connection sends more when the client can take more.
     pub owes_retained: bool,
     /// Whether a queue could not send a job because the session was full. The connection wakes the queue when there is
@@ -109,14 +109,14 @@ pub struct ClientState {
     /// The bytes that were written to the socket and not yet added to the metrics.
     written: u64,
     /// When a message was read that the connection's task still has to write.
-    read_at: ReadAt,
+    read_at: DeliveryLatencyStart,
     /// Passes sent packets to the operators' traces of this client.
-    pub(super) tap: Option<Box<Tap>>,
+    pub(super) tap: Option<Box<OutgoingPacketTraceTap>>,
     /// Tracks what the disk and the keeper have of the session. `None` if nothing of it is saved.
     pub(super) save_state: Option<Box<SessionSaveState>>,
     /// Set while some output to the client is held back until the changes that caused it are saved.
-    pub(super) gated: Option<Box<GatedOutput>>,
-    woken: Option<Box<sleeper::Woken>>,
+    pub(super) gated: Option<Box<OutputAwaitingSave>>,
+    woken: Option<Box<sleeper::UnpackedSessionMarker>>,
 }
 
 impl Client {
@@ -131,7 +131,7 @@ impl Client {
             is_asleep: AtomicBool::new(false),
             is_listed: AtomicBool::new(false),
             awaits_former: AtomicBool::new(false),
-            state: Mutex::new(guard::ClientStateForm::Awake(Box::new(ClientState::new(session, record)))),
+            state: Mutex::new(guard::PackableClientState::Awake(Box::new(ClientState::new(session, record)))),
         }
     }
 
@@ -219,14 +219,14 @@ impl ClientState {
             within_frame: false,
             touched: false,
             postponed: false,
-            last_source: OutputSource::NONE,
+            last_source: OutputSourceConnection::NONE,
             owes_retained: false,
             is_awaited_by_queue: false,
             wakes_readers: false,
             pending_subscribes: 0,
             throttled: false,
             written: 0,
-            read_at: ReadAt::default(),
+            read_at: DeliveryLatencyStart::default(),
             tap: None,
             save_state: None,
             gated: None,
@@ -235,13 +235,13 @@ impl ClientState {
     }
 
     /// Sets the next connection. The write state of the previous one is reset. Returns the epoch of the new connection.
-    pub fn attach(&mut self, attachment: Attachment) -> u64 {
+    pub fn attach(&mut self, attachment: AttachedConnection) -> u64 {
         self.epoch += 1;
         self.flushing = false;
         self.blocked = false;
         self.within_frame = false;
         self.throttled = false;
-        self.read_at = ReadAt::default();
+        self.read_at = DeliveryLatencyStart::default();
         self.gated = None;
         self.attachment = Some(attachment);
         self.wakes_readers = !self.record.readings.is_empty();

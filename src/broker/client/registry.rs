@@ -12,10 +12,10 @@ use crate::access::client_id::split_id;
 
 /// The clients with a session on this node.
 #[derive(Debug)]
-pub struct Registry {
+pub struct ClientRegistry {
     /// The clients, sharded by the hash of their identifier. Each lock is held for one access, or while the few
     /// references of a shard are copied. No other lock is taken meanwhile.
-    shards: [Mutex<RegistryShard>; SHARDS],
+    shards: [Mutex<ClientRegistryShard>; SHARDS],
     hasher: RandomState,
     /// The number of clients in all shards. It changes under the lock of the changed shard.
     len: AtomicUsize,
@@ -27,13 +27,13 @@ pub struct Registry {
 const SHARDS: usize = 64;
 
 #[derive(Debug, Default)]
-struct RegistryShard {
+struct ClientRegistryShard {
     all: HashSet<ClientById>,
     /// The shard's clients, without the offline ones whose sessions are packed.
     awake: HashSet<ClientById>,
 }
 
-impl RegistryShard {
+impl ClientRegistryShard {
     /// Inserts a client, and returns the one that had its identifier.
     fn replace(&mut self, client: &Arc<Client>) -> Option<ClientById> {
         self.set_awake(client, !client.is_asleep());
@@ -79,16 +79,16 @@ impl std::hash::Hash for ClientById {
 
 /// The greatest allowed number of sessions is reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RegistryFull;
+pub struct SessionLimitReached;
 
 /// The client with this identifier cannot be replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct IdInUse;
 
-impl Default for Registry {
-    fn default() -> Registry {
+impl Default for ClientRegistry {
+    fn default() -> ClientRegistry {
         let shards = std::array::from_fn(|_| Mutex::default());
-        Registry {
+        ClientRegistry {
             shards,
             hasher: RandomState::new(),
             len: AtomicUsize::new(0),
@@ -97,14 +97,14 @@ impl Default for Registry {
     }
 }
 
-impl Registry {
+impl ClientRegistry {
     /// Returns the client with this identifier. If there is none, `make` creates it.
     pub fn find_or_insert(
         &self,
         id: &str,
         maximum: usize,
         make: impl FnOnce() -> Client,
-    ) -> Result<Arc<Client>, RegistryFull> {
+    ) -> Result<Arc<Client>, SessionLimitReached> {
         let mut clients = self.shard(id).lock();
         if let Some(ClientById(client)) = clients.all.get(id) {
             return Ok(client.clone());
@@ -112,7 +112,7 @@ impl Registry {
         // Count the client before inserting it, so that two concurrent inserts cannot exceed the maximum.
         if self.count_one() >= maximum {
             self.len.fetch_sub(1, Ordering::Relaxed);
-            return Err(RegistryFull);
+            return Err(SessionLimitReached);
         }
         self.note_id(id);
         let client = Arc::new(make());
@@ -144,7 +144,7 @@ impl Registry {
         Ok(former.map(|ClientById(former)| former))
     }
 
-    /// Returns whether `id` can mean only one client, which [`Registry::find`] then finds. An identifier without a
+    /// Returns whether `id` can mean only one client, which [`ClientRegistry::find`] then finds. An identifier without a
     /// mountpoint is ambiguous once any client's identifier has had one.
     pub fn is_unambiguous(&self, id: &str) -> bool {
         split_id(id).is_some() || !self.had_separate_ids.load(Ordering::SeqCst)
@@ -192,7 +192,7 @@ impl Registry {
         self.shards.iter().flat_map(|shard| copy(&shard.lock().all))
     }
 
-    /// Like [`Registry::clients`], without the offline clients whose sessions are packed.
+    /// Like [`ClientRegistry::clients`], without the offline clients whose sessions are packed.
     pub fn awake(&self) -> impl Iterator<Item = Arc<Client>> {
         self.shards.iter().flat_map(|shard| copy(&shard.lock().awake))
     }
@@ -205,7 +205,7 @@ impl Registry {
         }
     }
 
-    fn shard(&self, id: &str) -> &Mutex<RegistryShard> {
+    fn shard(&self, id: &str) -> &Mutex<ClientRegistryShard> {
         &self.shards[self.hasher.hash_one(id) as usize % SHARDS]
     }
 }

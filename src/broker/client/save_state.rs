@@ -7,10 +7,10 @@ use parking_lot::Mutex;
 use smallvec::SmallVec;
 
 use super::gated_output::DurabilityGate;
-use super::sleepers::Sleepers;
-use super::unsaved_turn::UnsavedTurn;
+use super::sleepers::PackedOfflineSessions;
+use super::unsaved_turn::UnsavedDeliveryBurst;
 use super::{Client, ClientState};
-use crate::custody::id_reserve::{IdReserve, IdSupply};
+use crate::custody::id_reserve::{PacketIdSupply, ReservedPacketIds};
 use crate::session::saved::SavedSessionState;
 
 /// If a subscriber has more unacknowledged messages than this, a publisher does not wait for its acknowledgement, and
@@ -24,7 +24,7 @@ pub struct SessionSaveState {
     /// The broker's list of changed sessions.
     pub changed: Weak<Mutex<Vec<Arc<Client>>>>,
     pub gate: Arc<DurabilityGate>,
-    pub sleepers: Arc<Sleepers>,
+    pub sleepers: Arc<PackedOfflineSessions>,
     /// Whether the session is already in the broker's list of sessions to save.
     pub is_noted: bool,
     /// Whether the next save has to include the session's new messages. If not, their publishers are still
@@ -35,14 +35,14 @@ pub struct SessionSaveState {
     pub messages: SavedSessionState,
     /// The number of the last replica of this node that was sent the whole session.
     pub replicated: u64,
-    pub parts: StoredParts,
+    pub parts: StoredSessionParts,
     /// The deliveries that were sent without being saved first. `None` while the client is offline.
     pub ahead: Option<Box<UnsavedDeliveries>>,
 }
 
 /// The parts of a session that are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StoredParts {
+pub enum StoredSessionParts {
     /// Only the will is saved, because the session ends with its connection, or this node saves no sessions.
     Will,
     /// The will and the messages of shared subscriptions are saved. Those messages belong to their groups, and outlive
@@ -57,13 +57,13 @@ pub enum StoredParts {
 pub struct UnsavedDeliveries {
     /// The publishers' turns (bursts of deliveries) that wait for this client's acknowledgements, oldest first. Each
     /// has the [count](crate::session::Session::delivery_counts) of ended deliveries at which it is complete.
-    turns: VecDeque<(u32, Arc<UnsavedTurn>)>,
-    pub ids: IdReserve,
+    turns: VecDeque<(u32, Arc<UnsavedDeliveryBurst>)>,
+    pub ids: ReservedPacketIds,
 }
 
 /// Publishers' turns (bursts of deliveries) that all subscribers have acknowledged. Confirm them after unlocking the
 /// client.
-pub type AcknowledgedTurns = SmallVec<[Arc<UnsavedTurn>; 4]>;
+pub type AcknowledgedTurns = SmallVec<[Arc<UnsavedDeliveryBurst>; 4]>;
 
 impl SessionSaveState {
     /// Marks the session as changed, so that the next batch saves it.
@@ -81,7 +81,7 @@ impl SessionSaveState {
     /// Like [`SessionSaveState::note`], and also makes the next batch save the new messages of all sessions.
     pub fn note_with_messages(&mut self) {
         self.note();
-        if !std::mem::replace(&mut self.needs_messages, true) && self.parts != StoredParts::Will {
+        if !std::mem::replace(&mut self.needs_messages, true) && self.parts != StoredSessionParts::Will {
             self.gate.want_messages();
         }
         // The queue may have been reordered, so counting acknowledgements no longer works. The publishers wait for the
@@ -101,21 +101,25 @@ impl ClientState {
     /// Returns the gate that holds output back until changes are saved, or `None` unless the whole session is saved.
     #[inline]
     pub fn gate(&self) -> Option<&Arc<DurabilityGate>> {
-        self.save_state.as_ref().filter(|saving| saving.parts == StoredParts::All).map(|saving| &saving.gate)
+        self.save_state
+            .as_ref()
+            .filter(|saving| saving.parts == StoredSessionParts::All)
+            .map(|saving| &saving.gate)
     }
 
     /// Returns the tracker of the session's saved state, if a new message has to be saved. `is_shared` says whether the
     /// message comes through a shared subscription.
     #[inline]
     pub fn save_state_for(&mut self, is_shared: bool) -> Option<&mut SessionSaveState> {
-        let has_it = |parts| parts == StoredParts::All || is_shared && parts == StoredParts::Jobs;
+        let has_it =
+            |parts| parts == StoredSessionParts::All || is_shared && parts == StoredSessionParts::Jobs;
         self.save_state.as_deref_mut().filter(|saving| has_it(saving.parts))
     }
 
     /// Marks the session's messages or packet identifiers as changed, and holds back the client's output until the
     /// change is saved. Returns the gate if other clients that learn of the change have to wait, too.
     pub fn note_unsaved(&mut self) -> Option<Arc<DurabilityGate>> {
-        let saving = self.save_state.as_mut().filter(|saving| saving.parts == StoredParts::All)?;
+        let saving = self.save_state.as_mut().filter(|saving| saving.parts == StoredSessionParts::All)?;
         saving.note_with_messages();
         if !saving.gate.is_on() {
             return None;
@@ -136,7 +140,7 @@ impl ClientState {
     pub fn note_stored_form(&mut self) {
         self.save_state
             .iter_mut()
-            .filter(|saving| saving.parts == StoredParts::All)
+            .filter(|saving| saving.parts == StoredSessionParts::All)
             .for_each(|saving| saving.note_with_messages());
     }
 
@@ -144,7 +148,8 @@ impl ClientState {
     /// reserves their packet identifiers. QoS 2 output waits until the change is saved.
     #[inline]
     pub fn note_sent(&mut self) {
-        let Some(saving) = self.save_state.as_mut().filter(|saving| saving.parts == StoredParts::All) else {
+        let Some(saving) = self.save_state.as_mut().filter(|saving| saving.parts == StoredSessionParts::All)
+        else {
             return;
         };
         saving.note();
@@ -156,10 +161,10 @@ impl ClientState {
         } else if self.session.inflight() > 0 {
             let supply =
                 saving.ahead.get_or_insert_default().ids.poll(self.session.next_id(), || saving.gate.safe());
-            if supply == IdSupply::Low {
+            if supply == PacketIdSupply::Low {
                 saving.gate.wake_writer();
             }
-            supply == IdSupply::Exhausted
+            supply == PacketIdSupply::Exhausted
         } else {
             false
         };
@@ -180,7 +185,7 @@ impl ClientState {
     /// Makes the publisher of `turn` wait until this client has acknowledged its newest message, which has QoS 1.
     /// Returns `false` if that will not be soon, or the message has to be saved anyway.
     #[inline]
-    pub fn await_acknowledgement(&mut self, turn: &Arc<UnsavedTurn>) -> bool {
+    pub fn await_acknowledgement(&mut self, turn: &Arc<UnsavedDeliveryBurst>) -> bool {
         let Some(saving) = &mut self.save_state else { return false };
         let (ended, newest) = self.session.delivery_counts();
         if self.attachment.is_none()

@@ -10,42 +10,42 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::gated_output::DurabilityGate;
-use super::save_state::{SessionSaveState, StoredParts};
-use super::sleepers::{SleeperCounts, Sleepers};
+use super::save_state::{SessionSaveState, StoredSessionParts};
+use super::sleepers::{PackedOfflineSessions, PackedSessionCounts};
 use super::{Client, ClientState};
 use crate::access::Identity;
 use crate::backlog::PackedBacklog;
-use crate::broker::record::PackedRecord;
+use crate::broker::record::PackedSessionRecord;
 use crate::message::QueuedMessage;
-use crate::session::frames::Frames;
-use crate::session::image::MessageProgress;
+use crate::session::frames::PublishFrames;
+use crate::session::image::SessionDeliveryProgress;
 use crate::session::version::SessionVersion;
-use crate::session::{DeliveryOptions, PackedProgress, PackedQueue, Session};
+use crate::session::{DeliveryOptions, PackedSessionProgress, PackedSessionQueue, Session};
 
 /// The persistent session of an offline client, packed to save memory.
-pub struct Sleeper {
-    sleepers: Arc<Sleepers>,
+pub struct PackedOfflineSession {
+    sleepers: Arc<PackedOfflineSessions>,
     client: Weak<Client>,
     identity: Identity,
-    /// The session without its messages: a [`SleeperHead`] and a [`PackedRecord`], encoded.
+    /// The session without its messages: a [`PackedSessionHead`] and a [`PackedSessionRecord`], encoded.
     head: Box<[u8]>,
-    queue: PackedQueue,
+    queue: PackedSessionQueue,
 }
 
 /// The messages that were queued for a packed offline session since it was last saved.
-pub struct NewMessages {
+pub struct UnsavedOfflineMessages {
     /// The messages, each with its number.
     pub messages: SmallVec<[QueuedMessage; 1]>,
     /// The session's delivery progress, its version, and whether packet identifiers are reserved. Set only if the
     /// messages begin a new branch of the version, which has to be saved.
-    pub progress: Option<Box<(MessageProgress, SessionVersion, bool)>>,
+    pub progress: Option<Box<(SessionDeliveryProgress, SessionVersion, bool)>>,
 }
 
 /// The fields of a packed offline session that have to be decoded to save a new message.
 #[derive(Serialize, Deserialize)]
-struct SleeperHead {
+struct PackedSessionHead {
     version: SessionVersion,
-    progress: PackedProgress,
+    progress: PackedSessionProgress,
     epoch: u64,
     number: u64,
     replicated: u64,
@@ -54,26 +54,26 @@ struct SleeperHead {
     all_expect_merge: bool,
 }
 
-/// Marks an offline session that the current holder of its lock has unpacked. The totals of [`Sleepers`] still include
+/// Marks an offline session that the current holder of its lock has unpacked. The totals of [`PackedOfflineSessions`] still include
 /// it.
-pub(super) struct Woken {
-    sleepers: Arc<Sleepers>,
+pub(super) struct UnpackedSessionMarker {
+    sleepers: Arc<PackedOfflineSessions>,
     client: Weak<Client>,
-    counts: SleeperCounts,
+    counts: PackedSessionCounts,
 }
 
-impl Sleeper {
+impl PackedOfflineSession {
     /// Returns the messages, if there are any.
     pub fn backlog(&self) -> Option<&PackedBacklog<QueuedMessage>> {
         self.queue.backlog()
     }
 
     /// Queues a message without unpacking the session, and marks the session for saving. Returns the gate at which the
-    /// publisher waits for that save, or `None` if the session has to be unpacked first. See [`PackedQueue::push`].
+    /// publisher waits for that save, or `None` if the session has to be unpacked first. See [`PackedSessionQueue::push`].
     pub fn push(
         &mut self,
         client: &Arc<Client>,
-        frames: &mut Frames<'_>,
+        frames: &mut PublishFrames<'_>,
         delivery: DeliveryOptions<'_>,
     ) -> Option<&Arc<DurabilityGate>> {
         let (before, is_noted) = (self.counts(0), self.has_new());
@@ -89,11 +89,11 @@ impl Sleeper {
 
     /// Returns the session's number in the store and its unsaved messages, and treats these as saved. `series` is the
     /// number of this node's current replica. Returns `None` if the session has to be unpacked to be saved.
-    pub fn save_new(&mut self, series: u64) -> Option<(u64, NewMessages)> {
+    pub fn save_new(&mut self, series: u64) -> Option<(u64, UnsavedOfflineMessages)> {
         if !self.has_new() {
             return None;
         }
-        let (mut head, record): (SleeperHead, _) =
+        let (mut head, record): (PackedSessionHead, _) =
             postcard::take_from_bytes(&self.head).expect("a packed head can be decoded");
         // A session that records its publishes for a merge drops duplicates, and has to be unpacked to do so.
         let has_notes = || {
@@ -119,24 +119,26 @@ impl Sleeper {
             bytes => self.head = [&bytes, record].concat().into(),
         }
         self.sleepers.note_asleep(&self.client, self.backlog());
-        Some((head.number, NewMessages { messages, progress }))
+        Some((head.number, UnsavedOfflineMessages { messages, progress }))
     }
 
-    /// Returns the identity, and the encoded [`PackedRecord`].
+    /// Returns the identity, and the encoded [`PackedSessionRecord`].
     pub(super) fn record(&self) -> (&Identity, &[u8]) {
         (
             &self.identity,
-            postcard::take_from_bytes::<SleeperHead>(&self.head).expect("a packed head can be decoded").1,
+            postcard::take_from_bytes::<PackedSessionHead>(&self.head)
+                .expect("a packed head can be decoded")
+                .1,
         )
     }
 
     pub(super) fn wake(self) -> Box<ClientState> {
         let (has_new, counts) = (self.has_new(), self.counts(0));
-        let Sleeper { sleepers, client, identity, head, queue } = self;
-        let (SleeperHead { version, mut progress, epoch, number, replicated, all_expect_merge }, record): (
-            _,
-            PackedRecord,
-        ) = postcard::from_bytes(&head).expect("a packed head can be decoded");
+        let PackedOfflineSession { sleepers, client, identity, head, queue } = self;
+        let (
+            PackedSessionHead { version, mut progress, epoch, number, replicated, all_expect_merge },
+            record,
+        ): (_, PackedSessionRecord) = postcard::from_bytes(&head).expect("a packed head can be decoded");
         let (mut record, begins_notes) =
             (record.unpack(identity, sleepers.zero()), sleepers.all_expect_merge());
         record.lineage.ancestry.allocate().version = version;
@@ -148,7 +150,7 @@ impl Sleeper {
             record.lineage.end_notes(&mut session, &record.subscriptions);
         }
         let saving = sleepers.tie(client.clone(), number, messages, replicated);
-        let counts = SleeperCounts { subscriptions: record.subscriptions.len(), ..counts };
+        let counts = PackedSessionCounts { subscriptions: record.subscriptions.len(), ..counts };
         Box::new(ClientState {
             epoch,
             save_state: Some(Box::new(SessionSaveState {
@@ -156,7 +158,7 @@ impl Sleeper {
                 needs_messages: has_new,
                 ..saving
             })),
-            woken: Some(Box::new(Woken { sleepers, client, counts })),
+            woken: Some(Box::new(UnpackedSessionMarker { sleepers, client, counts })),
             ..ClientState::new(session, record)
         })
     }
@@ -166,17 +168,17 @@ impl Sleeper {
         self.backlog().and_then(|backlog| backlog.loose().last()).is_some_and(|newest| newest.saved == 0)
     }
 
-    fn counts(&self, subscriptions: usize) -> SleeperCounts {
+    fn counts(&self, subscriptions: usize) -> PackedSessionCounts {
         let (queued, loose_bytes) = self.backlog().map_or((0, 0), |it| (it.count(), it.loose_bytes()));
-        SleeperCounts { subscriptions, queued, loose_bytes }
+        PackedSessionCounts { subscriptions, queued, loose_bytes }
     }
 }
 
-impl TryFrom<Box<ClientState>> for Sleeper {
+impl TryFrom<Box<ClientState>> for PackedOfflineSession {
     /// The unchanged state of a session that cannot be packed.
     type Error = Box<ClientState>;
 
-    fn try_from(mut state: Box<ClientState>) -> Result<Sleeper, Box<ClientState>> {
+    fn try_from(mut state: Box<ClientState>) -> Result<PackedOfflineSession, Box<ClientState>> {
         let woken = state.woken.take();
         if !state.may_sleep() {
             woken.inspect(|woken| woken.sleepers.note_awake(&woken.client, woken.counts));
@@ -189,7 +191,7 @@ impl TryFrom<Box<ClientState>> for Sleeper {
         let version = std::mem::take(&mut record.lineage.ancestry.allocate().version);
         let (record, identity) = record.pack(sleepers.zero());
         let (progress, queue) = session.pack(messages, sleepers.blocks());
-        let head = SleeperHead {
+        let head = PackedSessionHead {
             version,
             progress,
             epoch,
@@ -198,7 +200,8 @@ impl TryFrom<Box<ClientState>> for Sleeper {
             all_expect_merge: sleepers.all_expect_merge(),
         };
         let head = encode(&(head, record));
-        let sleeper = Sleeper { sleepers, client, identity, head: head.as_slice().into(), queue };
+        let sleeper =
+            PackedOfflineSession { sleepers, client, identity, head: head.as_slice().into(), queue };
         sleeper
             .sleepers
             .recount(woken.map(|it| it.counts).unwrap_or_default(), sleeper.counts(subscriptions));
@@ -241,7 +244,7 @@ impl ClientState {
         // Packing would reset the log throttle, and each message dropped from a full queue would be logged.
         let is_losing = record.loss_log.is_some() && session.has_queue_limit();
         is_saved
-            && saving.parts == StoredParts::All
+            && saving.parts == StoredSessionParts::All
             && saving.ahead.is_none()
             && !is_losing
             && record.may_pack()

@@ -10,9 +10,9 @@ use parking_lot::Mutex;
 
 use super::Client;
 use super::gated_output::DurabilityGate;
-use super::registry::Registry;
-use super::save_state::{SessionSaveState, StoredParts};
-use crate::backlog::{Blocks, PackedBacklog};
+use super::registry::ClientRegistry;
+use super::save_state::{SessionSaveState, StoredSessionParts};
+use crate::backlog::{BlockStore, PackedBacklog};
 use crate::cluster::Cluster;
 use crate::machine::clock;
 use crate::message::QueuedMessage;
@@ -20,13 +20,13 @@ use crate::session::saved::SavedSessionState;
 
 /// The shared bookkeeping of a node's packed offline sessions, and the context for unpacking them. Its locks are taken
 /// under a client's lock.
-pub struct Sleepers {
+pub struct PackedOfflineSessions {
     cluster: OnceLock<Weak<Cluster>>,
-    registry: Weak<Registry>,
+    registry: Weak<ClientRegistry>,
     /// The broker's list of changed sessions, which the next batch saves.
     changed: Weak<Mutex<Vec<Arc<Client>>>>,
     gate: Arc<DurabilityGate>,
-    blocks: Arc<Blocks>,
+    blocks: Arc<BlockStore>,
     /// The reference instant: packed sessions store their times as offsets from it.
     zero: Instant,
     sums: [AtomicUsize; 3],
@@ -38,7 +38,7 @@ pub struct Sleepers {
 
 /// The counts of one packed offline session, or their totals over all such sessions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct SleeperCounts {
+pub struct PackedSessionCounts {
     /// The number of subscriptions.
     pub subscriptions: usize,
     /// The number of queued messages.
@@ -47,14 +47,14 @@ pub struct SleeperCounts {
     pub loose_bytes: usize,
 }
 
-impl Sleepers {
+impl PackedOfflineSessions {
     pub(in crate::broker) fn new(
-        blocks: Arc<Blocks>,
-        registry: &Arc<Registry>,
+        blocks: Arc<BlockStore>,
+        registry: &Arc<ClientRegistry>,
         changed: &Arc<Mutex<Vec<Arc<Client>>>>,
         gate: Arc<DurabilityGate>,
-    ) -> Sleepers {
-        Sleepers {
+    ) -> PackedOfflineSessions {
+        PackedOfflineSessions {
             cluster: OnceLock::new(),
             registry: Arc::downgrade(registry),
             changed: Arc::downgrade(changed),
@@ -86,15 +86,15 @@ impl Sleepers {
             is_record_changed: false,
             messages,
             replicated,
-            parts: StoredParts::All,
+            parts: StoredSessionParts::All,
             ahead: None,
         }
     }
 
     /// Returns the totals over all packed offline sessions.
-    pub fn counts(&self) -> SleeperCounts {
+    pub fn counts(&self) -> PackedSessionCounts {
         let [subscriptions, queued, loose_bytes] = self.sums.each_ref().map(|sum| sum.load(Relaxed));
-        SleeperCounts { subscriptions, queued, loose_bytes }
+        PackedSessionCounts { subscriptions, queued, loose_bytes }
     }
 
     /// Takes the offline session that has waited longest for its messages to be paged out. It may have been unpacked
@@ -106,7 +106,7 @@ impl Sleepers {
     }
 
     /// Returns whether a message of a packed offline session may have expired. If so, the deadline is reset: call
-    /// [`Sleepers::note_expiry`] for each such session.
+    /// [`PackedOfflineSessions::note_expiry`] for each such session.
     pub fn take_expired(&self, wall_ms: u64) -> bool {
         self.expires_ms.fetch_update(Relaxed, Relaxed, |at| (at <= wall_ms).then_some(u64::MAX)).is_ok()
     }
@@ -133,8 +133,8 @@ impl Sleepers {
         }
     }
 
-    pub(super) fn note_awake(&self, client: &Weak<Client>, counts: SleeperCounts) {
-        self.recount(counts, SleeperCounts::default());
+    pub(super) fn note_awake(&self, client: &Weak<Client>, counts: PackedSessionCounts) {
+        self.recount(counts, PackedSessionCounts::default());
         client.upgrade().inspect(|client| self.set_asleep(client, false));
     }
 
@@ -146,7 +146,7 @@ impl Sleepers {
         }
     }
 
-    pub(super) fn recount(&self, before: SleeperCounts, after: SleeperCounts) {
+    pub(super) fn recount(&self, before: PackedSessionCounts, after: PackedSessionCounts) {
         let [before, after] = [before, after].map(|it| [it.subscriptions, it.queued, it.loose_bytes]);
         for ((sum, before), after) in self.sums.iter().zip(before).zip(after) {
             // A decrease works too, because both the difference and the addition wrap around.
@@ -181,7 +181,7 @@ impl Sleepers {
         &self.gate
     }
 
-    pub(super) fn blocks(&self) -> &Arc<Blocks> {
+    pub(super) fn blocks(&self) -> &Arc<BlockStore> {
         &self.blocks
     }
 

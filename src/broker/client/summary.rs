@@ -4,13 +4,13 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use super::Client;
-use crate::broker::record::{ConnectionRecord, PackedRecord};
+use crate::broker::record::{ConnectionRecord, PackedSessionRecord};
 use crate::router::MatchOptions;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The backlog of a connected client.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Lag {
+pub struct ClientBacklogLag {
     /// The age of the oldest message that the client has not received or not acknowledged, but not longer than it has
     /// been connected.
     pub waiting: Duration,
@@ -94,7 +94,7 @@ impl Client {
             }
             Err(mut asleep) => {
                 let (identity, record) = asleep.sleeper().record();
-                let (mut filters, peer) = PackedRecord::peek(record);
+                let (mut filters, peer) = PackedSessionRecord::peek(record);
                 identity.username().is_some_and(user)
                     || peer.is_some_and(address)
                     || filters.any(|it| filter(&it))
@@ -103,7 +103,7 @@ impl Client {
     }
 
     /// Returns the client's backlog, or `None` if it is not connected.
-    pub fn lag(&self, now: Instant) -> Option<Lag> {
+    pub fn lag(&self, now: Instant) -> Option<ClientBacklogLag> {
         let mut state = self.lock();
         if state.attachment.is_none() || state.record.ended {
             return None;
@@ -112,7 +112,7 @@ impl Client {
         let oldest = state.session.oldest().and_then(|message| Some((message.taken_at?, message)));
         let waiting = oldest.map(|(taken_at, _)| now.saturating_duration_since(taken_at)).unwrap_or_default();
         let blocked = state.blocked_for(now).filter(|_| outbox_bytes > 0).unwrap_or_default();
-        Some(Lag {
+        Some(ClientBacklogLag {
             waiting: waiting.min(state.record.connected_for()).max(blocked),
             topic: oldest.map(|(_, message)| message.topic().to_owned()),
             inflight: state.session.inflight(),

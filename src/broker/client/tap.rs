@@ -5,9 +5,9 @@ use std::sync::atomic::Ordering;
 
 use super::{Client, ClientState};
 use crate::machine::clock;
-use crate::observation::trace::{Happening, Tap, Trace, TraceEvent, message};
-use crate::session::Delivered;
-use crate::session::frames::Frames;
+use crate::observation::trace::{Happening, OutgoingPacketTraceTap, Trace, TraceEvent, message};
+use crate::session::SessionDeliveryOutcome;
+use crate::session::frames::PublishFrames;
 use crate::session::outbox::Outbox;
 
 impl Client {
@@ -32,7 +32,11 @@ impl Client {
 
     /// Attaches an operator's trace to this client, without adding an event.
     pub(crate) fn tap(&self, state: &mut ClientState, trace: &Arc<Trace>) {
-        let tap = Tap::midway(self.id(), state.session.outbound_aliases(), state.session.outbox().len());
+        let tap = OutgoingPacketTraceTap::midway(
+            self.id(),
+            state.session.outbound_aliases(),
+            state.session.outbox().len(),
+        );
         state.tap.get_or_insert_with(|| Box::new(tap)).add(trace);
         self.traced.store(true, Ordering::Relaxed);
     }
@@ -76,11 +80,18 @@ impl ClientState {
 
     /// Adds an event to the client's traces if a message for it was queued or dropped instead of sent.
     #[cold]
-    pub(crate) fn trace_unsent(&self, id: &str, frames: &Frames<'_>, delivered: Delivered) {
+    pub(crate) fn trace_unsent(
+        &self,
+        id: &str,
+        frames: &PublishFrames<'_>,
+        delivered: SessionDeliveryOutcome,
+    ) {
         let (event, why) = match delivered {
-            Delivered::Queued => (Happening::Queued, None),
-            Delivered::Dropped(reason) => (Happening::Dropped, Some(reason.label())),
-            Delivered::Sent | Delivered::Known | Delivered::PassedOver => return,
+            SessionDeliveryOutcome::Queued => (Happening::Queued, None),
+            SessionDeliveryOutcome::Dropped(reason) => (Happening::Dropped, Some(reason.label())),
+            SessionDeliveryOutcome::Sent
+            | SessionDeliveryOutcome::Known
+            | SessionDeliveryOutcome::PassedOver => return,
         };
         self.tell(|payload_max| {
             message(event, Some(id), frames.application(), payload_max)

@@ -7,7 +7,7 @@ use std::task::{Wake, Waker};
 use std::time::Instant;
 
 use crate::codec::packet::{Packet, ProtocolVersion};
-use crate::session::Negotiated;
+use crate::session::NegotiatedParameters;
 
 use super::*;
 
@@ -19,8 +19,11 @@ fn take_all(slices: &[IoSlice<'_>]) -> io::Result<usize> {
     Ok(slices.iter().map(|slice| slice.len()).sum())
 }
 
-fn attachment(direct: Option<Arc<dyn DirectWrite>>, signal: Arc<Signal>) -> Attachment {
-    Attachment {
+fn attachment(
+    direct: Option<Arc<dyn DirectSocketWrite>>,
+    signal: Arc<ConnectionSignal>,
+) -> AttachedConnection {
+    AttachedConnection {
         direct,
         signal,
         peer: None,
@@ -33,7 +36,7 @@ fn attachment(direct: Option<Arc<dyn DirectWrite>>, signal: Arc<Signal>) -> Atta
 
 struct Refusing;
 
-impl DirectWrite for Refusing {
+impl DirectSocketWrite for Refusing {
     fn try_write_vectored(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
         refuse(slices)
     }
@@ -41,7 +44,7 @@ impl DirectWrite for Refusing {
 
 struct Accepting;
 
-impl DirectWrite for Accepting {
+impl DirectSocketWrite for Accepting {
     fn try_write_vectored(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
         take_all(slices)
     }
@@ -50,7 +53,7 @@ impl DirectWrite for Accepting {
 /// A socket whose client gets more output during each write.
 struct Refilling(OnceLock<Weak<Client>>);
 
-impl DirectWrite for Refilling {
+impl DirectSocketWrite for Refilling {
     fn try_write_vectored(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
         let client = self.0.get().and_then(Weak::upgrade).expect("set by the test");
         let answer = [0; 1000];
@@ -72,12 +75,12 @@ impl Wake for Wakes {
 fn the_task_of_a_blocked_socket_is_woken_once() {
     let now = Instant::now();
     let client = Client::new("c", Session::new(Arc::default()), SessionRecord::default());
-    let signal = Arc::new(Signal::default());
+    let signal = Arc::new(ConnectionSignal::default());
     let wakes = Arc::new(Wakes::default());
     let waker = Waker::from(wakes.clone());
     let mut state = client.lock();
     let epoch = state.attach(attachment(Some(Arc::new(Refusing)), signal.clone()));
-    state.session.handle_connected(Negotiated {
+    state.session.handle_connected(NegotiatedParameters {
         version: ProtocolVersion::V500,
         max_packet_size: u32::MAX,
         receive_maximum: 1,
@@ -92,9 +95,9 @@ fn the_task_of_a_blocked_socket_is_woken_once() {
         wakes.0.swap(0, Ordering::Relaxed)
     };
     woken();
-    client.flush(now, false, OutputSource::NONE);
+    client.flush(now, false, OutputSourceConnection::NONE);
     assert_eq!(woken(), 1, "somebody has to write");
-    client.flush(now, false, OutputSource::NONE);
+    client.flush(now, false, OutputSourceConnection::NONE);
     assert_eq!(woken(), 0, "somebody will");
     assert!(client.drain(epoch, &mut refuse, now).is_some());
     assert_eq!(woken(), 0, "only the socket knows when to try again");
@@ -110,7 +113,7 @@ struct Overtaken {
     cut: usize,
 }
 
-impl DirectWrite for Overtaken {
+impl DirectSocketWrite for Overtaken {
     fn try_write_vectored(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
         let client = self.client.get().and_then(Weak::upgrade).expect("set by the test");
         let mut state = client.lock();
@@ -127,15 +130,15 @@ impl DirectWrite for Overtaken {
 fn a_takeover_during_a_write_tells_whether_a_packet_was_cut() {
     for cut in [0, 1] {
         let client = Arc::new(Client::new("c", Session::new(Arc::default()), SessionRecord::default()));
-        let signal = Arc::new(Signal::default());
+        let signal = Arc::new(ConnectionSignal::default());
         let writer = Arc::new(Overtaken { client: OnceLock::new(), cut });
         writer.client.set(Arc::downgrade(&client)).expect("empty");
         let mut state = client.lock();
         state.attach(attachment(Some(writer), signal.clone()));
         state.session.outbox().buffer().extend_from_slice(&[0; 10]);
         drop(state);
-        client.flush(Instant::now(), false, OutputSource::NONE);
-        assert_eq!(signal.closing(), Some(Close::TakenOver { between_frames: cut == 0 }));
+        client.flush(Instant::now(), false, OutputSourceConnection::NONE);
+        assert_eq!(signal.closing(), Some(BrokerCloseReason::TakenOver { between_frames: cut == 0 }));
         assert!(client.lock().former.is_none());
     }
 }
@@ -144,7 +147,7 @@ fn a_takeover_during_a_write_tells_whether_a_packet_was_cut() {
 fn a_task_does_not_flush_for_others_without_end() {
     let now = Instant::now();
     let client = Arc::new(Client::new("c", Session::new(Arc::default()), SessionRecord::default()));
-    let signal = Arc::new(Signal::default());
+    let signal = Arc::new(ConnectionSignal::default());
     let wakes = Arc::new(Wakes::default());
     let waker = Waker::from(wakes.clone());
     signal.waker.register(&waker);
@@ -154,7 +157,7 @@ fn a_task_does_not_flush_for_others_without_end() {
     let epoch = state.attach(attachment(Some(writer.clone()), signal.clone()));
     state.session.outbox().buffer().push(0);
     drop(state);
-    client.flush(now, false, OutputSource::NONE);
+    client.flush(now, false, OutputSourceConnection::NONE);
     assert_eq!(wakes.0.swap(0, Ordering::Relaxed), 1, "the owner goes on");
     signal.waker.register(&waker);
     assert!(client.drain(epoch, &mut |slices| writer.try_write_vectored(slices), now).is_some());
@@ -169,10 +172,10 @@ fn a_task_does_not_flush_for_others_without_end() {
 fn output_from_changing_sources_is_postponed_once() {
     let now = Instant::now();
     let client = Client::new("c", Session::new(Arc::default()), SessionRecord::default());
-    let own = Arc::new(Signal::default());
+    let own = Arc::new(ConnectionSignal::default());
     client.lock().attach(attachment(Some(Arc::new(Accepting)), own.clone()));
-    let signals = [Arc::new(Signal::default()), Arc::new(Signal::default())];
-    let [a, b] = [OutputSource::of(&signals[0]), OutputSource::of(&signals[1])];
+    let signals = [Arc::new(ConnectionSignal::default()), Arc::new(ConnectionSignal::default())];
+    let [a, b] = [OutputSourceConnection::of(&signals[0]), OutputSourceConnection::of(&signals[1])];
     let append = |length: usize| {
         let mut state = client.lock();
         state.session.outbox().buffer().extend_from_slice(&vec![0; length]);
@@ -180,7 +183,7 @@ fn output_from_changing_sources_is_postponed_once() {
     };
     let is_written = |source| client.flush(now, false, source).is_some_and(|written| written.all);
     for (source, expected) in
-        [(a, true), (a, true), (b, false), (b, true), (b, true), (OutputSource::of(&own), true)]
+        [(a, true), (a, true), (b, false), (b, true), (b, true), (OutputSourceConnection::of(&own), true)]
     {
         append(10);
         assert_eq!(is_written(source), expected);

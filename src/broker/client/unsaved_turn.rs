@@ -11,15 +11,15 @@ use std::time::Instant;
 use parking_lot::Mutex;
 
 use super::Client;
-use super::attachment::Close;
+use super::attachment::BrokerCloseReason;
 use super::gated_output::DurabilityGate;
-use crate::cluster::host::{Confirm, Receipt};
+use crate::cluster::host::{Receipt, WaitingPublisher};
 use crate::machine::clock;
 use crate::session::ack_ring::AckSlot;
 
 /// The kind of sender that waits until its messages to persistent sessions are acknowledged or saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WaiterKind {
+pub enum WaitingSenderKind {
     /// A publisher on this node. It waits until its messages are written and on the keeper.
     Publisher,
     /// Another node that has forwarded the messages. It still holds them, so it waits only until they are written here,
@@ -30,7 +30,7 @@ pub enum WaiterKind {
 /// The sender that waits until a burst of its publishes is acknowledged by subscribers or saved. Only the first publish
 /// is tracked, because later ones are acknowledged after it.
 #[derive(Debug)]
-pub enum Waiter {
+pub enum SenderAwaitingAck {
     /// A publisher on this node, with the acknowledgement slot of its first publish that went to a persistent session.
     Publisher(Arc<Client>, AckSlot),
     /// Another node, with the receipt for its first forwarded message that went to a persistent session.
@@ -40,21 +40,21 @@ pub enum Waiter {
 /// A burst of deliveries to persistent sessions (a turn) whose sender waits. The subscribers and the saver task share
 /// it, because either can confirm it.
 #[derive(Debug)]
-pub struct UnsavedTurn {
+pub struct UnsavedDeliveryBurst {
     /// Whether a local publisher or another node waits for the deliveries.
-    pub kind: WaiterKind,
+    pub kind: WaitingSenderKind,
     /// The number of sessions that have still to acknowledge, plus one while the publisher's task is still delivering.
     open: AtomicU32,
     is_over: AtomicBool,
-    waiter: Mutex<Option<Waiter>>,
+    waiter: Mutex<Option<SenderAwaitingAck>>,
 }
 
 /// A burst of deliveries (a turn) that a task is still adding to. Dropping it may acknowledge the publisher, so drop it
 /// when no client and no stream is locked.
 #[derive(Debug)]
-pub struct RunningTurn {
+pub struct OpenDeliveryBurst {
     /// The state through which subscribers or the saver task confirm the deliveries to the publisher.
-    pub shared: Arc<UnsavedTurn>,
+    pub shared: Arc<UnsavedDeliveryBurst>,
     /// The number of deliveries that wait for their acknowledgement.
     pub deliveries: u32,
     /// Whether the messages have to be saved at once, because some subscriber will not acknowledge soon.
@@ -66,7 +66,7 @@ pub struct RunningTurn {
     gate: Arc<DurabilityGate>,
 }
 
-impl UnsavedTurn {
+impl UnsavedDeliveryBurst {
     /// Notes that a further session has to acknowledge.
     pub fn open_one(&self) {
         self.open.fetch_add(1, Ordering::Relaxed);
@@ -89,36 +89,45 @@ impl UnsavedTurn {
     /// stream.
     pub fn confirm(&self, now: Instant) {
         match self.take_waiter() {
-            Some(Waiter::Publisher(client, slot)) => {
+            Some(SenderAwaitingAck::Publisher(client, slot)) => {
                 client.confirm(&[Receipt { to: client.clone(), slot: slot.0 }], now);
             }
-            Some(Waiter::Origin(receipt)) => receipt.to.confirm(std::slice::from_ref(&receipt), now),
+            Some(SenderAwaitingAck::Origin(receipt)) => {
+                receipt.to.confirm(std::slice::from_ref(&receipt), now)
+            }
             None => {}
         }
     }
 
     /// Disconnects the publisher without its acknowledgements, because the disk has failed.
     pub fn give_up(&self) {
-        if let Some(Waiter::Publisher(client, slot)) = self.take_waiter() {
+        if let Some(SenderAwaitingAck::Publisher(client, slot)) = self.take_waiter() {
             let mut state = client.lock();
-            state.attachment.iter().for_each(|attachment| attachment.signal.close(Close::DiskFailed));
+            state
+                .attachment
+                .iter()
+                .for_each(|attachment| attachment.signal.close(BrokerCloseReason::DiskFailed));
             state.session.withdraw_acknowledgements();
             state.session.confirm(slot);
         }
     }
 
-    fn take_waiter(&self) -> Option<Waiter> {
+    fn take_waiter(&self) -> Option<SenderAwaitingAck> {
         self.is_over.store(true, Ordering::Release);
         self.waiter.lock().take()
     }
 }
 
-impl RunningTurn {
+impl OpenDeliveryBurst {
     /// Starts to track a burst of deliveries, with none so far.
-    pub fn new(kind: WaiterKind, gate: Arc<DurabilityGate>, since: Instant) -> RunningTurn {
-        let shared =
-            Arc::new(UnsavedTurn { kind, open: 1.into(), is_over: false.into(), waiter: None.into() });
-        RunningTurn {
+    pub fn new(kind: WaitingSenderKind, gate: Arc<DurabilityGate>, since: Instant) -> OpenDeliveryBurst {
+        let shared = Arc::new(UnsavedDeliveryBurst {
+            kind,
+            open: 1.into(),
+            is_over: false.into(),
+            waiter: None.into(),
+        });
+        OpenDeliveryBurst {
             shared,
             deliveries: 0,
             needs_batch: false,
@@ -136,13 +145,13 @@ impl RunningTurn {
     }
 
     /// Sets the publisher or origin to acknowledge. Panics if one is set already.
-    pub fn set_waiter(&mut self, waiter: Waiter) {
+    pub fn set_waiter(&mut self, waiter: SenderAwaitingAck) {
         assert!(!std::mem::replace(&mut self.has_waiter, true), "a turn has two waiters");
         *self.shared.waiter.lock() = Some(waiter);
     }
 }
 
-impl Drop for RunningTurn {
+impl Drop for OpenDeliveryBurst {
     fn drop(&mut self) {
         if !self.needs_batch && self.shared.close_one() {
             return self.shared.confirm(clock::now());
@@ -156,7 +165,7 @@ impl Drop for RunningTurn {
 }
 
 /// Confirms publishes of a client when they are safe on other nodes.
-impl Confirm for Client {
+impl WaitingPublisher for Client {
     fn confirm(&self, receipts: &[Receipt], now: Instant) {
         let mut state = self.lock();
         for receipt in receipts {

@@ -4,7 +4,7 @@ use std::io::{self, IoSlice};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::attachment::{Attachment, Close, Signal};
+use super::attachment::{AttachedConnection, BrokerCloseReason, ConnectionSignal};
 use super::guard::ClientGuard;
 use super::{Client, ClientState};
 use crate::session::SentPacketCounts;
@@ -29,28 +29,28 @@ pub struct WriteStats {
 /// Identifies the connection whose packets caused output for a client. It has only four bytes, because every client has
 /// one, so two connections may collide, but rarely do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OutputSource(u32);
+pub struct OutputSourceConnection(u32);
 
-impl OutputSource {
+impl OutputSourceConnection {
     /// Stands for no connection. Output with this source is written at once, and never delayed to be combined with
     /// more.
-    pub const NONE: OutputSource = OutputSource(0);
+    pub const NONE: OutputSourceConnection = OutputSourceConnection(0);
 
     /// Derives a connection's identifier from the address of its signal.
-    pub fn of(signal: &Arc<Signal>) -> OutputSource {
-        OutputSource((Arc::as_ptr(signal).addr() >> 4) as u32)
+    pub fn of(signal: &Arc<ConnectionSignal>) -> OutputSourceConnection {
+        OutputSourceConnection((Arc::as_ptr(signal).addr() >> 4) as u32)
     }
 }
 
 /// A connection that was taken over while a task was writing to it.
 pub(super) struct ReplacedConnection {
     epoch: u64,
-    signal: Arc<Signal>,
+    signal: Arc<ConnectionSignal>,
     why: CloseReasonFn,
 }
 
 /// Returns the reason for closing, given whether a DISCONNECT may follow.
-type CloseReasonFn = fn(bool) -> Close;
+type CloseReasonFn = fn(bool) -> BrokerCloseReason;
 
 impl Client {
     /// Writes as much of the outbox as the socket accepts. The connection's task writes the rest. Returns what any task
@@ -58,7 +58,7 @@ impl Client {
     ///
     /// Returns `None` if the caller has to flush again when other tasks that are ready have run. That is so if the last
     /// output came from a source other than this one: then more may follow, and one system call writes all of it.
-    pub fn flush(&self, now: Instant, timed: bool, source: OutputSource) -> Option<WriteStats> {
+    pub fn flush(&self, now: Instant, timed: bool, source: OutputSourceConnection) -> Option<WriteStats> {
         let mut state = self.lock();
         let postponed = state.postpones(source);
         if !postponed {
@@ -131,17 +131,17 @@ impl ClientState {
 
     /// Ends the current connection because the client has opened another one [MQTT-3.1.4-3].
     pub fn take_over(&mut self) {
-        self.part(|between_frames| Close::TakenOver { between_frames });
+        self.part(|between_frames| BrokerCloseReason::TakenOver { between_frames });
     }
 
     /// Ends the current connection because an operator asked for it.
     pub fn kick(&mut self) {
-        self.part(|between_frames| Close::Kicked { between_frames });
+        self.part(|between_frames| BrokerCloseReason::Kicked { between_frames });
     }
 
     /// Detaches the connection from the session and tells it to end.
     fn part(&mut self, why: CloseReasonFn) {
-        let Some(Attachment { signal, .. }) = self.attachment.take() else { return };
+        let Some(AttachedConnection { signal, .. }) = self.attachment.take() else { return };
         if !self.flushing {
             return signal.close(why(!self.within_frame && !self.is_connack_gated()));
         }
@@ -175,13 +175,18 @@ impl ClientState {
 
     /// Returns whether to postpone output that came from `source`. This happens only once for each output, and never to
     /// answers to the client itself.
-    fn postpones(&mut self, source: OutputSource) -> bool {
-        let answers = || self.attachment.as_ref().is_some_and(|own| OutputSource::of(&own.signal) == source);
-        if source == OutputSource::NONE || self.postponed || self.session.fills_outbox() || answers() {
+    fn postpones(&mut self, source: OutputSourceConnection) -> bool {
+        let answers =
+            || self.attachment.as_ref().is_some_and(|own| OutputSourceConnection::of(&own.signal) == source);
+        if source == OutputSourceConnection::NONE
+            || self.postponed
+            || self.session.fills_outbox()
+            || answers()
+        {
             return false;
         }
         let last = std::mem::replace(&mut self.last_source, source);
-        self.postponed = last != source && last != OutputSource::NONE;
+        self.postponed = last != source && last != OutputSourceConnection::NONE;
         self.postponed
     }
 }

@@ -1,13 +1,13 @@
 //! Decides whether to accept a CONNECT, and what has to be awaited before.
 
 use super::ClientConnector;
-use super::open::Connected;
+use super::open::AcceptedConnection;
 use super::pending_connect::{ConnectStage, PendingConnect};
 use crate::access::Identity;
 use crate::access::client_id::split_id;
-use crate::broker::auth::{Authentication, ConnectRefused, ProvedIdentity};
-use crate::broker::client::Attachment;
-use crate::broker::context::TurnBatch;
+use crate::broker::auth::{ConnectRefused, InitialAuthResult, ProvedIdentity};
+use crate::broker::client::AttachedConnection;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::naming::BRIDGE_CLIENTS;
 use crate::codec::packet::{Connect, ReasonCode};
 
@@ -18,7 +18,7 @@ pub struct ConnectRequest<'a> {
     /// The bytes of the packet.
     pub frame: &'a [u8],
     /// The connection on which the CONNECT arrived.
-    pub attachment: Attachment,
+    pub attachment: AttachedConnection,
     /// The name in the client's certificate, if the transport has checked one.
     pub certificate: Option<&'a str>,
     /// Whether the client is a part of this node, which need not authenticate.
@@ -28,7 +28,7 @@ pub struct ConnectRequest<'a> {
 /// The state of a CONNECT.
 pub enum ConnectProgress {
     /// The client is accepted, and its connection is open.
-    Open(Connected),
+    Open(AcceptedConnection),
     /// The CONNECT cannot be answered yet. Continue with [`ClientConnector::poll_connect`].
     Pending(Box<PendingConnect>),
 }
@@ -38,7 +38,7 @@ impl ClientConnector {
     pub fn connect(
         &self,
         request: ConnectRequest<'_>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<ConnectProgress, ConnectRefused> {
         let connect = request.connect;
         if !request.internal {
@@ -50,14 +50,14 @@ impl ClientConnector {
             )?;
         }
         let authentication = match request.internal {
-            true => Authentication::Proved(ProvedIdentity { identity: Identity::NODE, said: None }),
+            true => InitialAuthResult::Proved(ProvedIdentity { identity: Identity::NODE, said: None }),
             false if is_reserved(connect.client_id) => {
                 return Err(ConnectRefused(ReasonCode::ClientIdentifierNotValid));
             }
             false => self.permissions.authenticate(connect, request.certificate, &request.attachment)?,
         };
         let (stage, question) = match authentication {
-            Authentication::Proved(proof) => {
+            InitialAuthResult::Proved(proof) => {
                 match self.before_open(connect, &proof.identity, &request.attachment)? {
                     None => {
                         let connected = self.open(connect, proof, request.attachment, batch)?;
@@ -66,12 +66,12 @@ impl ClientConnector {
                     Some(wait) => (ConnectStage::Opening(proof, wait), None),
                 }
             }
-            Authentication::Asking(exchange, question) => {
+            InitialAuthResult::Asking(exchange, question) => {
                 (ConnectStage::Exchanging(exchange), Some(question))
             }
-            Authentication::Hashing(verification) => (ConnectStage::Hashing(verification), None),
+            InitialAuthResult::Hashing(verification) => (ConnectStage::Hashing(verification), None),
         };
-        let attachment = Attachment { waits_since: Some(batch.now), ..request.attachment };
+        let attachment = AttachedConnection { waits_since: Some(batch.now), ..request.attachment };
         let mut pending = PendingConnect::new(connect, request.frame, attachment, stage);
         if let Some(question) = question {
             pending.ask(&question, &self.context)?;

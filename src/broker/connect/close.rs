@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::ClientConnector;
 use crate::broker::client::{Client, ClientGuard};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::PendingWill;
 use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
@@ -34,7 +34,7 @@ impl ClientConnector {
         client: &Arc<Client>,
         epoch: u64,
         ending: ConnectionEnding,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         self.context.metrics.connections.dec();
         let mut state = client.lock();
@@ -63,7 +63,7 @@ impl ClientConnector {
         client: &Arc<Client>,
         mut state: ClientGuard<'_>,
         ending: ConnectionEnding,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> bool {
         state.note_heard();
         if state.record.timers.token.is_some() {

@@ -4,13 +4,13 @@
 use std::time::{Duration, Instant};
 
 use super::ClientAdmission;
-use crate::broker::auth::RecentCounts;
+use crate::broker::auth::WindowedEventCounts;
 use crate::broker::context::{DisconnectReason, Disconnected, IncidentKind};
 use crate::machine::clock;
 
 /// Client identifiers whose connections were recently taken over.
 #[derive(Debug)]
-pub(crate) struct ContestedIds(RecentCounts);
+pub(crate) struct ContestedIds(WindowedEventCounts);
 
 /// The period in which the takeovers of one client identifier are counted. The operator is warned at most once in a
 /// period.
@@ -21,7 +21,7 @@ const TAKEOVERS: u32 = 4;
 
 impl Default for ContestedIds {
     fn default() -> ContestedIds {
-        ContestedIds(RecentCounts::new(WINDOW))
+        ContestedIds(WindowedEventCounts::new(WINDOW))
     }
 }
 

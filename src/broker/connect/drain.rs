@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use parking_lot::RwLock;
 
 use super::ClientAdmission;
-use crate::broker::client::{Client, Close};
+use crate::broker::client::{BrokerCloseReason, Client};
 use crate::cluster::handover::{DrainTarget, preferred_node};
 use crate::codec::packet::ReasonCode;
 
@@ -24,7 +24,7 @@ pub struct DrainTargets {
 
 /// The state of a client on a node that is drained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Whereabouts {
+pub enum ClientDrainState {
     /// The client is connected.
     Here,
     /// The client is not connected, and its session is on this node.
@@ -94,20 +94,20 @@ impl ClientAdmission {
     }
 
     /// Returns whether the client is connected or offline, or its session has moved or ended.
-    pub fn whereabouts(&self, client: &Client) -> Whereabouts {
-        let Ok(state) = client.lock_without_waking() else { return Whereabouts::Offline };
+    pub fn whereabouts(&self, client: &Client) -> ClientDrainState {
+        let Ok(state) = client.lock_without_waking() else { return ClientDrainState::Offline };
         match (state.record.ended, state.record.shipped, &state.attachment) {
-            (true, true, _) => Whereabouts::Moved,
-            (true, false, _) => Whereabouts::Over,
-            (false, _, Some(_)) => Whereabouts::Here,
-            (false, _, None) => Whereabouts::Offline,
+            (true, true, _) => ClientDrainState::Moved,
+            (true, false, _) => ClientDrainState::Over,
+            (false, _, Some(_)) => ClientDrainState::Here,
+            (false, _, None) => ClientDrainState::Offline,
         }
     }
 
     /// Disconnects a client so that it connects to another node.
     pub fn send_off(&self, client: &Client) {
         if let Some(attachment) = &client.lock().attachment {
-            attachment.signal.close(Close::Leaving);
+            attachment.signal.close(BrokerCloseReason::Leaving);
         }
     }
 

@@ -19,12 +19,12 @@ mod will;
 
 use std::sync::Arc;
 
-use crate::broker::auth::Permissions;
+use crate::broker::auth::ClientAccessControl;
 use crate::broker::context::BrokerContext;
 use crate::broker::delivery::Deliverer;
-use crate::broker::endings::SessionEndings;
+use crate::broker::endings::SessionTerminator;
 use crate::broker::persistence::BrokerStorage;
-use crate::broker::publish::{Publishing, TopicResolver};
+use crate::broker::publish::{PublishPipeline, TopicResolver};
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
 use crate::broker::subscribe::SubscriptionManager;
@@ -33,16 +33,16 @@ pub use accept::{ConnectProgress, ConnectRequest};
 use budget::ConnectMemoryBudget;
 pub use close::ConnectionEnding;
 use contested_ids::ContestedIds;
+pub use drain::ClientDrainState;
 use drain::DrainTargets;
-pub use drain::Whereabouts;
 pub use open::{
-    BRIDGE_MARK, COMPRESSION, Connected, EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER,
+    AcceptedConnection, BRIDGE_MARK, COMPRESSION, EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER,
     asks_for_compression,
 };
-pub use overload::Load;
 use overload::Overload;
+pub use overload::ProcessLoadSample;
 pub use pending_connect::PendingConnect;
-use takeover_order::ConnectQueue;
+use takeover_order::TakeoverQueue;
 
 /// Decides whether and when new clients may connect, given memory, overload, a drain and their earlier connections.
 pub struct ClientAdmission {
@@ -51,7 +51,7 @@ pub struct ClientAdmission {
     /// Memory for clients that are not accepted yet.
     pub connecting: ConnectMemoryBudget,
     /// Connects that wait for earlier connections of their clients.
-    connects: Arc<ConnectQueue>,
+    connects: Arc<TakeoverQueue>,
     contested: ContestedIds,
     overload: Overload,
     drain: DrainTargets,
@@ -75,14 +75,14 @@ impl ClientAdmission {
 pub struct ClientConnector {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     topics: Arc<TopicResolver>,
     storage: Arc<BrokerStorage>,
     delivery: Arc<Deliverer>,
     shares: Arc<ShareGroups>,
-    publishing: Arc<Publishing>,
+    publishing: Arc<PublishPipeline>,
     system: Arc<SystemTopics>,
-    endings: Arc<SessionEndings>,
+    endings: Arc<SessionTerminator>,
     subscriptions: Arc<SubscriptionManager>,
     intake: Arc<ClientAdmission>,
 }
@@ -92,14 +92,14 @@ impl ClientConnector {
     pub(super) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         topics: Arc<TopicResolver>,
         storage: Arc<BrokerStorage>,
         delivery: Arc<Deliverer>,
         shares: Arc<ShareGroups>,
-        publishing: Arc<Publishing>,
+        publishing: Arc<PublishPipeline>,
         system: Arc<SystemTopics>,
-        endings: Arc<SessionEndings>,
+        endings: Arc<SessionTerminator>,
         subscriptions: Arc<SubscriptionManager>,
         intake: Arc<ClientAdmission>,
     ) -> ClientConnector {

@@ -5,26 +5,26 @@ use std::time::Duration;
 
 use super::ClientConnector;
 use crate::access::edge::{edge_name, edge_session};
-use crate::access::lane::EdgeLane;
-use crate::access::{Denial, Identity};
-use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason};
+use crate::access::lane::EdgePriorityLane;
+use crate::access::{ConnectDenial, Identity};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason, NoLongerOwedReason};
 use crate::broker::auth::{ConnectRefused, ProvedIdentity};
-use crate::broker::client::{Attachment, Client, ClientGuard, ClientState};
-use crate::broker::context::TurnBatch;
+use crate::broker::client::{AttachedConnection, Client, ClientGuard, ClientState};
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::naming::is_own_bridge_state;
 use crate::broker::record::{ConnectionRecord, SessionRecord};
 use crate::broker::settings::Limits;
 use crate::broker::tables::EdgeRights;
-use crate::cluster::sets::WantedSession;
+use crate::cluster::sets::RequestedSessionKind;
 use crate::codec;
 use crate::codec::packet::{ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode};
 use crate::machine::clock;
 use crate::session::outbox::Outbox;
-use crate::session::{Negotiated, Session, SessionLimits};
+use crate::session::{NegotiatedParameters, Session, SessionLimits};
 
 /// An accepted connection. Its CONNACK is in the session's outbox.
 #[derive(Debug)]
-pub struct Connected {
+pub struct AcceptedConnection {
     /// The client.
     pub client: Arc<Client>,
     /// The number that distinguishes the client's connections.
@@ -49,10 +49,10 @@ pub struct Connected {
     pub is_compressed: bool,
 }
 
-impl Connected {
+impl AcceptedConnection {
     /// Reads the bridge bit from the raw CONNECT, because the decoded packet does not have it.
-    pub(super) fn with_frame(self, frame: &[u8]) -> Connected {
-        Connected { is_bridge: self.is_bridge || codec::has_bridge_bit(frame), ..self }
+    pub(super) fn with_frame(self, frame: &[u8]) -> AcceptedConnection {
+        AcceptedConnection { is_bridge: self.is_bridge || codec::has_bridge_bit(frame), ..self }
     }
 }
 
@@ -65,8 +65,8 @@ struct NewConnection<'a> {
     is_present: bool,
     keep_alive_secs: u16,
     identity: Identity,
-    negotiated: Negotiated,
-    attachment: Attachment,
+    negotiated: NegotiatedParameters,
+    attachment: AttachedConnection,
 }
 
 impl ClientConnector {
@@ -75,9 +75,9 @@ impl ClientConnector {
         &self,
         connect: &Connect<'_>,
         proof: ProvedIdentity,
-        attachment: Attachment,
-        batch: &mut TurnBatch,
-    ) -> Result<Connected, ConnectRefused> {
+        attachment: AttachedConnection,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<AcceptedConnection, ConnectRefused> {
         let ProvedIdentity { identity, said } = proof;
         let rules = self.permissions.generation();
         let mut limits = self.context.limits_on(attachment.listener.as_deref());
@@ -100,7 +100,7 @@ impl ClientConnector {
             self.check_will(connect, id, &identity, &attachment)?;
         }
         // Check an edge node again: it may have been revoked while its session was moving to this node.
-        let admit = |_| self.permissions.tables.admit_edge(connect).map(Box::new).ok_or(Denial::Edge);
+        let admit = |_| self.permissions.tables.admit_edge(connect).map(Box::new).ok_or(ConnectDenial::Edge);
         let edge = edge_name(id)
             .map(admit)
             .transpose()
@@ -152,11 +152,13 @@ impl ClientConnector {
                 // Another user never gets the session, even with the same client identifier.
                 state.take_over();
                 if state.record.identity != identity && !state.record.expiry.is_zero() {
-                    let (exit, receiver) =
-                        (Exit::Loss(LossReason::OtherUser), BacklogReceiver::Client(client.id()));
+                    let (exit, receiver) = (
+                        BacklogRemovalReason::Loss(LossReason::OtherUser),
+                        BacklogReceiver::Client(client.id()),
+                    );
                     self.context.blocks.note_exit(exit, receiver, || state.session.owed());
                 }
-                self.endings.note_session_end(&client, &state, EndReason::SessionEnded);
+                self.endings.note_session_end(&client, &state, NoLongerOwedReason::SessionEnded);
                 self.endings.end_session(&client, state, batch); // [MQTT-3.1.2-4]
             } else {
                 let mut set = PropertySet {
@@ -216,7 +218,7 @@ impl ClientConnector {
                 let limits = limits.clone();
                 let keeps_order = connect.properties.user_properties.contains(&KEEP_ORDER);
                 let is_compressed = asks_for_compression(connect);
-                return Ok(Connected {
+                return Ok(AcceptedConnection {
                     client,
                     epoch,
                     silence_max,
@@ -239,7 +241,7 @@ impl ClientConnector {
         client: &Arc<Client>,
         mut state: ClientGuard<'_>,
         opening: NewConnection<'_>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> u64 {
         let NewConnection { connect, connack, is_present, keep_alive_secs, identity, negotiated, attachment } =
             opening;
@@ -363,15 +365,18 @@ impl ClientConnector {
     }
 
     /// Returns the kind of session for which a client connects.
-    pub(super) fn wanted(&self, connect: &Connect<'_>) -> WantedSession {
-        WantedSession { discard: connect.clean_start, is_transient: self.session_expiry(connect).is_zero() }
+    pub(super) fn wanted(&self, connect: &Connect<'_>) -> RequestedSessionKind {
+        RequestedSessionKind {
+            discard: connect.clean_start,
+            is_transient: self.session_expiry(connect).is_zero(),
+        }
     }
 
     /// Returns the user properties of the CONNACK for an edge node.
     fn greeting(&self, edge: &EdgeRights) -> Vec<(&'static str, String)> {
         let mut properties = vec![(EDGE_GRANT, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
         properties.push((EDGE_CERTIFICATES, String::new()));
-        let urgent = edge_session(&edge.name, EdgeLane::Urgent);
+        let urgent = edge_session(&edge.name, EdgePriorityLane::Urgent);
         properties.extend(self.sessions.exists(&urgent).then(|| (EDGE_URGENT, String::new())));
         properties.extend(self.sessions.filters_of(&urgent).into_iter().map(|filter| (EDGE_URGENT, filter)));
         properties
@@ -420,9 +425,9 @@ impl ClientConnector {
     }
 }
 
-fn negotiate(connect: &Connect<'_>, limits: &SessionLimits) -> Negotiated {
+fn negotiate(connect: &Connect<'_>, limits: &SessionLimits) -> NegotiatedParameters {
     let asked = connect.properties.receive_maximum.map_or(u16::MAX, |maximum| maximum.get());
-    Negotiated {
+    NegotiatedParameters {
         version: connect.version,
         max_packet_size: connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get()),
         receive_maximum: asked.min(limits.max_inflight.get()),

@@ -9,7 +9,7 @@ use super::ClientAdmission;
 
 /// The memory of the process, and how late its tasks run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Load {
+pub struct ProcessLoadSample {
     /// Resident memory in bytes; 0 if it is not known.
     pub memory: usize,
     /// How much later than scheduled a task ran.
@@ -38,7 +38,7 @@ impl ClientAdmission {
     }
 
     /// Notes a measurement. Call this regularly.
-    pub fn note_load(&self, load: Load) {
+    pub fn note_load(&self, load: ProcessLoadSample) {
         let limits = self.context.limits();
         let (max_memory, max_lag) = (limits.rates.max_memory, limits.rates.max_lag);
         let mut state = self.overload.0.lock();
@@ -92,7 +92,7 @@ mod tests {
             (0, 1001, None),
             (1001, 1001, Some("max_memory")),
         ] {
-            broker.intake.note_load(Load { memory, lag: Duration::from_millis(lag_ms) });
+            broker.intake.note_load(ProcessLoadSample { memory, lag: Duration::from_millis(lag_ms) });
             assert_eq!(broker.intake.exceeded_limit(), expected, "{memory} bytes, {lag_ms} ms");
         }
     }

@@ -6,15 +6,15 @@ use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
 use super::ClientConnector;
-use super::open::Connected;
-use super::takeover_order::QueuedConnect;
+use super::open::AcceptedConnection;
+use super::takeover_order::QueuedTakeover;
 use crate::access::Identity;
 use crate::access::method::AuthExchange;
 use crate::access::password::hashing::Verification;
-use crate::broker::auth::{AuthAnswer, ConnectRefused, ProvedIdentity, answer, auth};
-use crate::broker::client::Attachment;
-use crate::broker::context::{BrokerContext, TurnBatch};
-use crate::cluster::handover::{PendingSession, Superseded};
+use crate::broker::auth::{AuthMethodAnswer, ConnectRefused, ProvedIdentity, answer, auth};
+use crate::broker::client::AttachedConnection;
+use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
+use crate::cluster::handover::{ConnectionSuperseded, PendingSession};
 use crate::codec;
 use crate::codec::packet::{Auth, Connect, Packet, ProtocolVersion, ReasonCode};
 use crate::machine::clock;
@@ -31,7 +31,7 @@ pub struct PendingConnect {
     version: ProtocolVersion,
     max_packet_size: u32,
     /// The handle to the client's connection. The session takes it when the client is accepted.
-    attachment: Option<Attachment>,
+    attachment: Option<AttachedConnection>,
     stage: ConnectStage,
     /// AUTH packets for the client.
     outbox: Outbox,
@@ -39,7 +39,7 @@ pub struct PendingConnect {
 
 /// The guards that a CONNECT holds until its connection is open: its place in the queue of the client's connects, and
 /// the session that has arrived from another node.
-pub type ConnectGuards = (Option<QueuedConnect>, Option<PendingSession>);
+pub type ConnectGuards = (Option<QueuedTakeover>, Option<PendingSession>);
 
 /// The steps from CONNECT to CONNACK, in their order.
 pub(super) enum ConnectStage {
@@ -65,7 +65,7 @@ impl PendingConnect {
     pub(super) fn new(
         connect: &Connect<'_>,
         frame: &[u8],
-        attachment: Attachment,
+        attachment: AttachedConnection,
         stage: ConnectStage,
     ) -> Box<PendingConnect> {
         Box::new(PendingConnect {
@@ -143,9 +143,9 @@ impl ClientConnector {
         &self,
         connect: &Connect<'_>,
         identity: &Identity,
-        attachment: &Attachment,
+        attachment: &AttachedConnection,
     ) -> Result<Option<Wait<ConnectGuards>>, ConnectRefused> {
-        let Attachment { signal, peer, .. } = attachment;
+        let AttachedConnection { signal, peer, .. } = attachment;
         let id = connect.client_id;
         self.permissions.check_bans(connect, id, identity, *peer)?;
         if id.len() > self.context.limits().max_client_id_len || discouraged_character(id).is_some() {
@@ -204,8 +204,8 @@ impl ClientConnector {
             return Err(ConnectRefused(ReasonCode::ProtocolError));
         };
         match answer(&mut **exchange, Some(auth.properties.authentication_data.unwrap_or_default())) {
-            Ok(AuthAnswer::Ask(data)) => pending.ask(&data, &self.context),
-            Ok(AuthAnswer::Proved(proof)) => {
+            Ok(AuthMethodAnswer::Ask(data)) => pending.ask(&data, &self.context),
+            Ok(AuthMethodAnswer::Proved(proof)) => {
                 pending.stage = ConnectStage::Known(proof);
                 Ok(())
             }
@@ -218,8 +218,8 @@ impl ClientConnector {
         &self,
         pending: &mut PendingConnect,
         cx: &mut Context<'_>,
-        batch: &mut TurnBatch,
-    ) -> Poll<Result<Connected, ConnectRefused>> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Poll<Result<AcceptedConnection, ConnectRefused>> {
         // The session that has arrived for this connection is kept until the connection is open.
         let mut _awaited = None;
         loop {
@@ -289,7 +289,7 @@ fn after_will(
 async fn arrived(mut arrival: Option<PendingSession>) -> Result<Option<PendingSession>, ReasonCode> {
     if let Some(arrival) = &mut arrival {
         // Another connection of the client was faster, or is newer than this one.
-        arrival.wait().await.map_err(|Superseded| ReasonCode::ServerBusy)?;
+        arrival.wait().await.map_err(|ConnectionSuperseded| ReasonCode::ServerBusy)?;
     }
     Ok(arrival)
 }
@@ -302,7 +302,7 @@ mod tests {
     use tokio::sync::oneshot;
 
     use super::*;
-    use crate::broker::client::Signal;
+    use crate::broker::client::ConnectionSignal;
     use crate::broker::tests::{batch, broker};
     use crate::codec::packet::Properties;
 
@@ -321,9 +321,9 @@ mod tests {
         let mut frame = Vec::new();
         let packet = Packet::Connect(Box::new(connect));
         codec::encode(&packet, ProtocolVersion::V500, u32::MAX, &mut frame).expect("a CONNECT");
-        let attachment = Attachment {
+        let attachment = AttachedConnection {
             direct: None,
-            signal: Arc::new(Signal::default()),
+            signal: Arc::new(ConnectionSignal::default()),
             peer: None,
             listener: None,
             port: None,

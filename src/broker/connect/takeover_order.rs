@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, timeout_at};
 
 use super::ClientAdmission;
-use crate::broker::client::{Handled, Signal};
+use crate::broker::client::{ConnectionSignal, Handled};
 
 /// Longest time that a connect, on this node or another, waits for the client's former connection. A connection that is
 /// stuck within a packet is not awaited at all. Only one that goes on receiving, or whose publishes wait for other
@@ -23,20 +23,20 @@ const PREDECESSOR_TIMEOUT: Duration = Duration::from_millis(500);
 /// The last connect of each client whose connects wait for former connections. Their number is limited by that of the
 /// connections that are not accepted yet.
 #[derive(Debug, Default)]
-pub struct ConnectQueue {
-    last: Mutex<HashMap<Box<str>, Arc<Signal>>>,
+pub struct TakeoverQueue {
+    last: Mutex<HashMap<Box<str>, Arc<ConnectionSignal>>>,
 }
 
 /// A connect that waits for its client's former connections. The client's next connect waits for it until it is
 /// dropped.
-pub struct QueuedConnect {
-    queue: Arc<ConnectQueue>,
+pub struct QueuedTakeover {
+    queue: Arc<TakeoverQueue>,
     id: Box<str>,
-    signal: Arc<Signal>,
+    signal: Arc<ConnectionSignal>,
     predecessors: Vec<Handled>,
 }
 
-impl QueuedConnect {
+impl QueuedTakeover {
     /// Returns the client identifier.
     pub fn id(&self) -> &str {
         &self.id
@@ -54,7 +54,7 @@ impl QueuedConnect {
     }
 }
 
-impl Drop for QueuedConnect {
+impl Drop for QueuedTakeover {
     fn drop(&mut self) {
         if let Entry::Occupied(last) = self.queue.last.lock().entry(std::mem::take(&mut self.id))
             && Arc::ptr_eq(last.get(), &self.signal)
@@ -67,7 +67,7 @@ impl Drop for QueuedConnect {
 impl ClientAdmission {
     /// Queues the connect behind the client's former connections. `signal` reaches its connection. Returns `None` if it
     /// need not wait.
-    pub(super) fn follow(&self, id: &str, signal: &Arc<Signal>) -> Option<QueuedConnect> {
+    pub(super) fn follow(&self, id: &str, signal: &Arc<ConnectionSignal>) -> Option<QueuedTakeover> {
         let mut last = self.connects.last.lock();
         // Wait for both the client's previous CONNECT and its open connection, which stays open if that CONNECT is
         // refused.
@@ -79,6 +79,6 @@ impl ClientAdmission {
         }
         last.insert(id.into(), signal.clone());
         let (queue, signal) = (self.connects.clone(), signal.clone());
-        Some(QueuedConnect { queue, id: id.into(), signal, predecessors })
+        Some(QueuedTakeover { queue, id: id.into(), signal, predecessors })
     }
 }

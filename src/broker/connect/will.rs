@@ -1,13 +1,13 @@
 //! Checks the will of a CONNECT.
 
-use crate::broker::client::Attachment;
+use crate::broker::client::AttachedConnection;
 
 use super::ClientConnector;
 use crate::access::Identity;
-use crate::access::acl::Refusal;
-use crate::access::actions::Actions;
+use crate::access::acl::AclRefusal;
+use crate::access::actions::TopicActionSet;
 use crate::access::edge::edge_name;
-use crate::access::lane::EdgeLane;
+use crate::access::lane::EdgePriorityLane;
 use crate::broker::auth::ConnectRefused;
 use crate::broker::naming::edge_topic;
 use crate::broker::record::PendingWill;
@@ -21,12 +21,18 @@ impl ClientConnector {
         connect: &Connect<'_>,
         id: &str,
         identity: &Identity,
-        attachment: &Attachment,
+        attachment: &AttachedConnection,
     ) -> Result<(), ConnectRefused> {
         let Some(will) = &connect.will else { return Ok(()) };
         let peer = attachment.peer;
         if edge_name(id).is_some() {
-            self.permissions.report_will_denied(id, identity, peer, will.topic.as_str(), Refusal::NotGranted);
+            self.permissions.report_will_denied(
+                id,
+                identity,
+                peer,
+                will.topic.as_str(),
+                AclRefusal::NotGranted,
+            );
             return Err(ConnectRefused(ReasonCode::NotAuthorized));
         }
         self.context
@@ -42,7 +48,7 @@ impl ClientConnector {
         {
             return Err(ConnectRefused(ReasonCode::TopicNameInvalid));
         }
-        let publish = Actions::publish(will.qos as u8, will.retain);
+        let publish = TopicActionSet::publish(will.qos as u8, will.retain);
         let check = |topic: Option<Topic<'_>>, _: Properties<'_>| {
             let topic = topic.unwrap_or(will.topic);
             self.subscriptions.check_will_topic(identity, id, topic, publish).map_err(|refusal| {
@@ -59,7 +65,7 @@ impl ClientConnector {
     /// the hub sets the will itself: a retained `0` on the edge node's `state` topic.
     pub(super) fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
         if let Some(topic) = edge_name(connect.client_id).map(|name| edge_topic(name, "state")) {
-            (EdgeLane::of_session(connect.client_id).0 == EdgeLane::Ordinary).then_some(())?;
+            (EdgePriorityLane::of_session(connect.client_id).0 == EdgePriorityLane::Ordinary).then_some(())?;
             let (topic, qos) = (Topic::new(&topic).ok()?, QoS::AtLeastOnce);
             let will = Will { topic, payload: b"0", qos, retain: true, properties: Properties::NONE };
             return Some(Box::new(PendingWill::of(&will)));
@@ -79,7 +85,7 @@ impl ClientConnector {
 mod tests {
     use super::*;
     use crate::access::acl::Acl;
-    use crate::access::{Access, AccessConfig};
+    use crate::access::{AccessConfig, AccessControl};
     use crate::broker::Broker;
     use crate::broker::settings::{Extras, Limits};
 
@@ -91,7 +97,7 @@ mod tests {
         let acl = Some(std::sync::Arc::new(
             Acl::parse("pattern write new/#\npattern deny new/shut").expect("rules"),
         ));
-        let access = Access::new(AccessConfig { acl, ..AccessConfig::default() });
+        let access = AccessControl::new(AccessConfig { acl, ..AccessConfig::default() });
         let broker = Broker::with_access(Limits::default(), extras, access);
         for (topic, expected) in [
             ("new/a", true),
@@ -105,7 +111,7 @@ mod tests {
             assert_eq!(
                 broker
                     .subscriptions
-                    .check_will_topic(&Identity::ANONYMOUS, "c", topic, Actions::PUBLISH)
+                    .check_will_topic(&Identity::ANONYMOUS, "c", topic, TopicActionSet::PUBLISH)
                     .is_ok(),
                 expected,
                 "{topic:?}"

@@ -6,29 +6,29 @@ use std::time::{Duration, Instant};
 
 use super::metrics::BrokerMetrics;
 use crate::broker::client::{
-    Client, ClientState, DurabilityGate, OutputSource, RunningTurn, SessionSaveState, UnsavedTurn,
-    WaiterKind, WriteStats, delivery_time,
+    Client, ClientState, DurabilityGate, OpenDeliveryBurst, OutputSourceConnection, SessionSaveState,
+    UnsavedDeliveryBurst, WaitingSenderKind, WriteStats, delivery_time,
 };
-use crate::cluster::stream::grace_period::GraceGuard;
+use crate::cluster::stream::grace_period::PublishRoutingGuard;
 use crate::codec::packet::QoS;
 use crate::observation::trace::{Happening, TraceEvent};
-use crate::session::{Delivered, DropReason, SentPacketCounts};
+use crate::session::{DropReason, SentPacketCounts, SessionDeliveryOutcome};
 
 /// Collects the clients to flush and the metric counts during one turn: the work that the task of a connection, a link
 /// or a timer does before it yields.
 #[derive(Debug)]
-pub struct TurnBatch {
+pub struct FlushAndMetricsBatch {
     /// When the turn began.
     pub now: Instant,
     /// Held while this task may route publishes. Other tasks wait for it to know that all publishes matched with the
     /// current routes are finished.
-    reader: Option<GraceGuard>,
+    reader: Option<PublishRoutingGuard>,
     /// Clients with new output that this task has to flush.
     pub touched: Vec<Arc<Client>>,
     /// Clients to flush when other tasks that are ready have run, see [`Client::flush`].
     pub postponed: Vec<Arc<Client>>,
     /// The connection whose packets are being handled, if the output that they cause may be postponed.
-    source: OutputSource,
+    source: OutputSourceConnection,
     /// The work done since the task last yielded, in packets. Expensive packets count several times.
     work: usize,
     /// Whether to note clients that are connected and cannot take their messages at once.
@@ -56,9 +56,9 @@ pub struct TurnBatch {
     unsaved: Option<Arc<DurabilityGate>>,
     /// Whether a local publisher or an origin node waits until the following deliveries are safe. There is at most one
     /// such waiter until the task yields.
-    pub waiter: Option<WaiterKind>,
+    pub waiter: Option<WaitingSenderKind>,
     /// The deliveries to persistent sessions that the publisher or origin waits for before it gets its acknowledgement.
-    turn: Option<RunningTurn>,
+    turn: Option<OpenDeliveryBurst>,
     /// Whether to measure the delivery time of this turn's messages.
     timed: bool,
     /// The longest delivery time of messages that were written in this turn.
@@ -81,21 +81,25 @@ const DELIVERIES_A_JOB: u32 = 5;
 /// Number of sockets that one turn writes to before other tasks get a chance to run.
 const FLUSHES_A_TURN: usize = 64;
 
-impl TurnBatch {
+impl FlushAndMetricsBatch {
     /// Creates a batch for the work that a task does from `now` until it yields.
-    pub fn new(now: Instant) -> TurnBatch {
+    pub fn new(now: Instant) -> FlushAndMetricsBatch {
         let timed = delivery_time::is_due(now);
-        TurnBatch { reader: Some(GraceGuard::begin()), timed, ..TurnBatch::between_turns(now) }
+        FlushAndMetricsBatch {
+            reader: Some(PublishRoutingGuard::begin()),
+            timed,
+            ..FlushAndMetricsBatch::between_turns(now)
+        }
     }
 
     /// Creates an inactive batch for a task to reuse. The task calls `begin_turn` each time that it resumes work.
-    pub fn between_turns(now: Instant) -> TurnBatch {
-        TurnBatch {
+    pub fn between_turns(now: Instant) -> FlushAndMetricsBatch {
+        FlushAndMetricsBatch {
             now,
             reader: None,
             touched: Vec::new(),
             postponed: Vec::new(),
-            source: OutputSource::NONE,
+            source: OutputSourceConnection::NONE,
             work: 0,
             notes_crowd: false,
             crowd: Vec::new(),
@@ -124,7 +128,7 @@ impl TurnBatch {
         self.timed = delivery_time::is_due(now);
         self.unsaved = None;
         self.work = 0;
-        self.reader = Some(GraceGuard::begin());
+        self.reader = Some(PublishRoutingGuard::begin());
     }
 
     /// Takes over clients that an earlier turn has not flushed. Their messages cannot be timed any more.
@@ -154,13 +158,14 @@ impl TurnBatch {
         &mut self,
         state: &mut ClientState,
         (qos, is_shared): (QoS, bool),
-        delivered: Delivered,
+        delivered: SessionDeliveryOutcome,
         is_new: bool,
     ) {
         let Some(SessionSaveState { gate, .. }) = state.save_state_for(is_shared) else { return };
         if let Some(turn) = self.wait_at(gate) {
-            let may_wait =
-                is_new && qos == QoS::AtLeastOnce && matches!(delivered, Delivered::Sent | Delivered::Queued);
+            let may_wait = is_new
+                && qos == QoS::AtLeastOnce
+                && matches!(delivered, SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Queued);
             if may_wait && state.await_acknowledgement(&turn.shared) {
                 turn.deliveries += 1;
             } else {
@@ -171,13 +176,21 @@ impl TurnBatch {
             state.save_state.iter_mut().for_each(|saving| saving.note_with_messages());
         }
         match (delivered, qos) {
-            (Delivered::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),
+            (SessionDeliveryOutcome::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),
             // A duplicate, or a message that is not newly published, may have caused other waiting messages to be sent.
-            (Delivered::Sent | Delivered::Known, _) => state.note_sent(),
-            (Delivered::Queued | Delivered::PassedOver | Delivered::Dropped(_), _) if !is_new => {
-                state.note_sent()
-            }
-            (Delivered::Queued | Delivered::PassedOver | Delivered::Dropped(_), _) => {}
+            (SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Known, _) => state.note_sent(),
+            (
+                SessionDeliveryOutcome::Queued
+                | SessionDeliveryOutcome::PassedOver
+                | SessionDeliveryOutcome::Dropped(_),
+                _,
+            ) if !is_new => state.note_sent(),
+            (
+                SessionDeliveryOutcome::Queued
+                | SessionDeliveryOutcome::PassedOver
+                | SessionDeliveryOutcome::Dropped(_),
+                _,
+            ) => {}
         }
     }
 
@@ -195,7 +208,7 @@ impl TurnBatch {
         &mut self,
         gate: &Arc<DurabilityGate>,
         may_be_done_soon: bool,
-    ) -> Option<&Arc<UnsavedTurn>> {
+    ) -> Option<&Arc<UnsavedDeliveryBurst>> {
         let turn = self.wait_at(gate)?;
         (turn.has_jobs, turn.deliveries) = (true, turn.deliveries + DELIVERIES_A_JOB);
         turn.needs_batch |= !may_be_done_soon || gate.waits_for_disk();
@@ -205,22 +218,22 @@ impl TurnBatch {
     /// Returns the record of the deliveries that the publisher or origin waits for. If neither waits, returns `None`,
     /// and has `gate` hold back client output until the changes are saved.
     #[inline(always)]
-    fn wait_at(&mut self, gate: &Arc<DurabilityGate>) -> Option<&mut RunningTurn> {
+    fn wait_at(&mut self, gate: &Arc<DurabilityGate>) -> Option<&mut OpenDeliveryBurst> {
         let waiter = self.waiter.filter(|kind| match kind {
-            WaiterKind::Publisher => gate.is_on(),
-            WaiterKind::Origin => gate.disk_works(),
+            WaitingSenderKind::Publisher => gate.is_on(),
+            WaitingSenderKind::Origin => gate.disk_works(),
         });
         if waiter.is_none() && self.unsaved.is_none() && gate.is_on() {
             self.unsaved = Some(gate.clone());
         }
         let kind = waiter?;
-        Some(self.turn.get_or_insert_with(|| RunningTurn::new(kind, gate.clone(), self.now)))
+        Some(self.turn.get_or_insert_with(|| OpenDeliveryBurst::new(kind, gate.clone(), self.now)))
     }
 
     /// Returns the pending deliveries to persistent sessions, if no publisher or origin is registered to wait for them
     /// yet.
     #[inline]
-    pub fn turn_without_waiter(&mut self) -> Option<&mut RunningTurn> {
+    pub fn turn_without_waiter(&mut self) -> Option<&mut OpenDeliveryBurst> {
         self.turn.as_mut().filter(|turn| !turn.has_waiter())
     }
 
@@ -245,7 +258,7 @@ impl TurnBatch {
         self.touch_locked(client, &mut client.lock());
     }
 
-    /// Like [`TurnBatch::touch`], for callers that have the client's locked `state`.
+    /// Like [`FlushAndMetricsBatch::touch`], for callers that have the client's locked `state`.
     #[inline(always)]
     pub fn touch_locked(&mut self, client: &Arc<Client>, state: &mut ClientState) {
         self.withhold(client, state);
@@ -290,11 +303,13 @@ impl TurnBatch {
     }
 
     /// Counts a message that was delivered to a subscriber, or dropped.
-    pub fn count_delivered(&mut self, delivered: Delivered, qos: QoS) {
+    pub fn count_delivered(&mut self, delivered: SessionDeliveryOutcome, qos: QoS) {
         match delivered {
-            Delivered::Sent | Delivered::Queued => self.delivered[qos as usize] += 1,
-            Delivered::Known | Delivered::PassedOver => {}
-            Delivered::Dropped(reason) => {
+            SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Queued => {
+                self.delivered[qos as usize] += 1
+            }
+            SessionDeliveryOutcome::Known | SessionDeliveryOutcome::PassedOver => {}
+            SessionDeliveryOutcome::Dropped(reason) => {
                 let at = DROP_REASONS.iter().position(|&other| other == reason).unwrap_or(0);
                 self.dropped[at] += 1;
             }
@@ -308,7 +323,7 @@ impl TurnBatch {
     }
 
     /// Allows the turn to postpone output that is caused by this connection.
-    pub fn set_source(&mut self, source: OutputSource) {
+    pub fn set_source(&mut self, source: OutputSourceConnection) {
         self.source = source;
     }
 
@@ -344,7 +359,7 @@ impl TurnBatch {
 
     /// Flushes all clients with new output, including the postponed ones.
     pub fn flush(&mut self) {
-        self.source = OutputSource::NONE;
+        self.source = OutputSourceConnection::NONE;
         self.touched.append(&mut self.postponed);
         while !self.flush_some() {}
     }

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 
 use super::BrokerContext;
 use super::incidents::IncidentKind;
-use crate::broker::client::Close;
+use crate::broker::client::BrokerCloseReason;
 use crate::codec::packet::ReasonCode;
 
 /// The reason why a connection of a client has ended.
@@ -111,19 +111,19 @@ impl DisconnectReason {
     }
 
     /// Returns the reason for a connection that another task has asked to end.
-    pub fn of_close(close: Close) -> DisconnectReason {
+    pub fn of_close(close: BrokerCloseReason) -> DisconnectReason {
         match close {
-            Close::TakenOver { .. } => TakenOver,
-            Close::Kicked { .. } => Kicked,
-            Close::SubscriptionLost => ExclusiveLost,
-            Close::AckWait => AckWait,
-            Close::Forbidden => NotAuthorized,
-            Close::TokenExpired => TokenExpired,
-            Close::CertificateRevoked => CertificateRevoked,
-            Close::Banned => Banned,
-            Close::Disabled => Disabled,
-            Close::ShuttingDown | Close::Leaving => ShuttingDown,
-            Close::DiskFailed => ConnectionClosed,
+            BrokerCloseReason::TakenOver { .. } => TakenOver,
+            BrokerCloseReason::Kicked { .. } => Kicked,
+            BrokerCloseReason::SubscriptionLost => ExclusiveLost,
+            BrokerCloseReason::AckWait => AckWait,
+            BrokerCloseReason::Forbidden => NotAuthorized,
+            BrokerCloseReason::TokenExpired => TokenExpired,
+            BrokerCloseReason::CertificateRevoked => CertificateRevoked,
+            BrokerCloseReason::Banned => Banned,
+            BrokerCloseReason::Disabled => Disabled,
+            BrokerCloseReason::ShuttingDown | BrokerCloseReason::Leaving => ShuttingDown,
+            BrokerCloseReason::DiskFailed => ConnectionClosed,
         }
     }
 

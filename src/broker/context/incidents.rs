@@ -30,12 +30,12 @@ pub type Incident = (u64, IncidentKind, Cow<'static, str>);
 
 /// The incidents of a node, each with the hash of its client's identifier.
 #[derive(Debug, Default)]
-pub struct Incidents {
+pub struct ClientIncidentLog {
     hasher: RandomState,
     latest: Mutex<VecDeque<(u64, Incident)>>,
 }
 
-impl Incidents {
+impl ClientIncidentLog {
     /// Adds an incident. The oldest one makes room.
     pub fn note(&self, client: &str, kind: IncidentKind, reason: impl Into<Cow<'static, str>>) {
         let reason = match reason.into() {

@@ -1,10 +1,10 @@
 //! Keeps the messages of `local_topics` in their site when a session goes to another one.
 
 use super::BrokerContext;
-use crate::backlog::Publishes;
-use crate::broker::record::SessionHead;
-use crate::machine::clock::Clocks;
-use crate::session::image::MessageImage;
+use crate::backlog::CountedPublishIds;
+use crate::broker::record::SessionSnapshotHeader;
+use crate::machine::clock::InstantWallConverter;
+use crate::session::image::SessionProtocolSnapshot;
 use crate::topic::TopicFilter;
 
 impl BrokerContext {
@@ -18,16 +18,17 @@ impl BrokerContext {
     /// fetched.
     pub(in crate::broker) fn remove_local_topics(
         &self,
-        head: &mut SessionHead,
-        body: &mut MessageImage,
+        head: &mut SessionSnapshotHeader,
+        body: &mut SessionProtocolSnapshot,
         filters: &[TopicFilter],
-    ) -> Option<Publishes> {
+    ) -> Option<CountedPublishIds> {
         head.will.take_if(|will| self.is_local(will.topic()));
         let local = &self.cluster.get()?.context.site().local_topics;
         // Read the stored message bodies only if a subscription overlaps `local_topics`. Otherwise a match is unlikely.
         let is_subscribed = local.iter().any(|local| filters.iter().any(|filter| filter.overlaps(local)));
         let spared = if is_subscribed { Vec::new() } else { std::mem::take(&mut body.runs) };
-        let gone = body.retain_topics(|topic| !self.is_local(topic), &self.blocks, Clocks::read());
+        let gone =
+            body.retain_topics(|topic| !self.is_local(topic), &self.blocks, InstantWallConverter::read());
         body.runs.extend(spared);
         gone
     }

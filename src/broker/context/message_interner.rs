@@ -8,9 +8,9 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 
 use super::BrokerContext;
-use crate::backlog::Run;
-use crate::message::{DeliveryToken, Message, PortableToken};
-use crate::session::image::MessageAcceptor;
+use crate::backlog::MessageRun;
+use crate::message::{DeliveryToken, Message, PortableDeliveryToken};
+use crate::session::image::MovedMessageAcceptor;
 
 /// Lets sessions share equal messages. It finds them by the hash of their publish identifier, or else of their content.
 #[derive(Debug, Default)]
@@ -46,15 +46,15 @@ impl MessageInterner {
     }
 }
 
-impl MessageAcceptor for BrokerContext {
-    fn accept_token(&self, token: PortableToken) -> DeliveryToken {
+impl MovedMessageAcceptor for BrokerContext {
+    fn accept_token(&self, token: PortableDeliveryToken) -> DeliveryToken {
         match self.cluster.get() {
             Some(cluster) => cluster.shared.accept_token(token),
             None => DeliveryToken::local(Arc::new(token.share)),
         }
     }
 
-    fn accept_run(&self, run: &Run) -> Option<Run> {
+    fn accept_run(&self, run: &MessageRun) -> Option<MessageRun> {
         run.link(&self.blocks)
     }
 

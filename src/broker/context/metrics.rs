@@ -4,7 +4,7 @@ use prometheus::core::Collector;
 use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge, Opts, Registry};
 
 use super::disconnects::DisconnectReason;
-use crate::access::Denial;
+use crate::access::ConnectDenial;
 use crate::backlog::LossReason;
 
 /// The metrics of the broker. Tasks update frequent counters once before they yield, not for each message.
@@ -41,7 +41,7 @@ pub struct BrokerMetrics {
     /// Packets read from clients, by their type's number.
     pub packets_in: [IntCounter; 16],
     /// Packets written for clients.
-    pub packets_out: PacketsOut,
+    pub packets_out: SentPacketCounters,
     /// Sessions that have expired after their connection had ended.
     pub sessions_expired: IntCounter,
     /// Exclusive subscriptions that ended because a client of another node had a later claim.
@@ -54,7 +54,7 @@ pub struct BrokerMetrics {
 
 /// Packets written to connections of clients, by type.
 #[derive(Debug)]
-pub struct PacketsOut {
+pub struct SentPacketCounters {
     pub connack: IntCounter,
     pub publish: IntCounter,
     pub puback: IntCounter,
@@ -239,7 +239,7 @@ impl BrokerMetrics {
             ),
             authentications: with(
                 with(authentications, &["accepted", "accepted_again"]),
-                &Denial::ALL.map(Denial::label),
+                &ConnectDenial::ALL.map(ConnectDenial::label),
             ),
             messages_received: by_qos(&received),
             messages_delivered: by_qos(&delivered),
@@ -248,7 +248,7 @@ impl BrokerMetrics {
             bytes_in: bytes.with_label_values(&["in"]),
             bytes_out: bytes.with_label_values(&["out"]),
             packets_in: PACKETS_IN.map(|name| packets.with_label_values(&["in", name])),
-            packets_out: PacketsOut {
+            packets_out: SentPacketCounters {
                 connack: out("connack"),
                 publish: out("publish"),
                 puback: out("puback"),

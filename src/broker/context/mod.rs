@@ -1,7 +1,7 @@
 //! The limits, the cluster, the metrics and the traces, which all parts of the broker use.
 //!
 //! For example, the client `sensor` publishes to `farm/pump` on node A. Its task notes the subscribers with new output
-//! in a `TurnBatch`, flushes them, and adds its counts to A's metrics.
+//! in a `FlushAndMetricsBatch`, flushes them, and adds its counts to A's metrics.
 
 mod batch;
 mod disconnects;
@@ -19,25 +19,25 @@ use std::time::{Duration, Instant};
 use parking_lot::RwLock;
 use rumormq_gossip::{MemberState, Stamp};
 
-use crate::backlog::Blocks;
+use crate::backlog::BlockStore;
 use crate::broker::naming::is_of_edge_link;
-use crate::broker::record::RecoveryPoint;
+use crate::broker::record::SessionRecoveryPoint;
 use crate::broker::settings::Limits;
 use crate::cluster::Cluster;
-use crate::cluster::activity::Activity;
+use crate::cluster::activity::PeriodicWorkSignal;
 use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::observation::slow::SlowSubscribers;
 use crate::observation::top_topics::TopTopics;
 use crate::observation::trace::Tracer;
 pub(crate) use batch::CHANGES_A_TURN;
-pub use batch::TurnBatch;
+pub use batch::FlushAndMetricsBatch;
 pub use disconnects::{DisconnectReason, Disconnected};
-use incidents::Incidents;
+use incidents::ClientIncidentLog;
 pub use incidents::{Incident, IncidentKind};
 use message_interner::MessageInterner;
 pub use metrics::BrokerMetrics;
-use paging::LoadRequests;
+use paging::BacklogLoadRequests;
 pub(crate) use traces::TracedPublish;
 
 /// For this long after a session was restored from a replica, origins are assumed to still have the replicated node's
@@ -61,13 +61,13 @@ pub struct BrokerContext {
     /// The topics with the most messages, if they are counted.
     pub top_topics: TopTopics,
     /// The latest disconnects and refusals.
-    pub incidents: Incidents,
+    pub incidents: ClientIncidentLog,
     /// The blocks and the budgets of all backlogs.
-    pub blocks: Arc<Blocks>,
+    pub blocks: Arc<BlockStore>,
     /// Wakes the periodic tasks of the node.
-    pub activity: Arc<Activity>,
+    pub activity: Arc<PeriodicWorkSignal>,
     /// The requests to load stored backlog messages that clients are waiting for.
-    pub loads: LoadRequests,
+    pub loads: BacklogLoadRequests,
     pub(super) message_interner: MessageInterner,
 }
 
@@ -87,7 +87,7 @@ impl BrokerContext {
             incidents: Default::default(),
             blocks: Arc::default(),
             activity: Arc::default(),
-            loads: LoadRequests::default(),
+            loads: BacklogLoadRequests::default(),
             message_interner: MessageInterner::default(),
         }
     }
@@ -156,7 +156,7 @@ impl BrokerContext {
 
     /// Returns whether the origins still keep all messages that a session has received since it was restored from a
     /// disk or a replica. If so, the session's owner gets those messages from the origins.
-    pub(super) fn is_fresh(&self, fresh: &RecoveryPoint, now: Instant) -> bool {
+    pub(super) fn is_fresh(&self, fresh: &SessionRecoveryPoint, now: Instant) -> bool {
         let Some(cluster) = self.cluster.get() else { return false };
         match fresh.restored_on {
             Some(_) => cluster.streams.are_held(),

@@ -6,22 +6,22 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::BrokerContext;
-use crate::backlog::{BacklogReceiver, Exit, LoadedRun, LossReason, Run};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LoadedMessageRun, LossReason, MessageRun};
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::shared::NamedBacklogs;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::topic::SubscriptionFilter;
 
 /// The requests to load runs (stored groups of backlog messages) that clients wait for. A client has at most one.
 #[derive(Debug, Default)]
-pub struct LoadRequests {
-    requests: Mutex<Vec<(Weak<Client>, Run)>>,
+pub struct BacklogLoadRequests {
+    requests: Mutex<Vec<(Weak<Client>, MessageRun)>>,
     wake: Notify,
 }
 
-impl LoadRequests {
+impl BacklogLoadRequests {
     /// Waits for requests, and takes them. Pass each run to [`Deliverer::handle_loaded`] when it is read.
-    pub async fn next(&self) -> Vec<(Weak<Client>, Run)> {
+    pub async fn next(&self) -> Vec<(Weak<Client>, MessageRun)> {
         self.wake.notified().await;
         std::mem::take(&mut *self.requests.lock())
     }
@@ -33,11 +33,15 @@ impl BrokerContext {
     }
 
     /// Gives a group's backlog the messages that were loaded from blocks for it, and reports unreadable ones as lost.
-    pub fn handle_group_loaded(&self, share: &Arc<SubscriptionFilter>, loaded: &LoadedRun) {
+    pub fn handle_group_loaded(&self, share: &Arc<SubscriptionFilter>, loaded: &LoadedMessageRun) {
         let Some(cluster) = self.cluster.get() else { return };
-        let (entries, lost) = loaded.entries(Clocks::read());
+        let (entries, lost) = loaded.entries(InstantWallConverter::read());
         if cluster.shared.with_backlogs(|it| it.handle_loaded(share, &loaded.run, entries)) {
-            self.blocks.note_exit(Exit::Loss(LossReason::Damage), BacklogReceiver::Group(share), || lost);
+            self.blocks.note_exit(
+                BacklogRemovalReason::Loss(LossReason::Damage),
+                BacklogReceiver::Group(share),
+                || lost,
+            );
         }
         cluster.shared.note_room(share);
     }
@@ -72,7 +76,7 @@ impl BrokerContext {
         // node.
         let may_seal = state.epoch > 0;
         if may_seal {
-            state.session.seal(window, &self.blocks, state.is_stored(), Clocks::read());
+            state.session.seal(window, &self.blocks, state.is_stored(), InstantWallConverter::read());
             state.note_stored_form();
         }
         may_seal

@@ -6,13 +6,13 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use super::BrokerContext;
-use super::batch::TurnBatch;
+use super::batch::FlushAndMetricsBatch;
 use crate::broker::client::{Client, ClientState, Subscriber};
 use crate::codec::packet::{Connect, Packet, PacketId, ReasonCode};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
-use crate::observation::trace::{Happening, Tap, Trace, TraceEvent, cut, message, packet};
-use crate::router::Match;
+use crate::observation::trace::{Happening, OutgoingPacketTraceTap, Trace, TraceEvent, cut, message, packet};
+use crate::router::MatchedReceivers;
 use crate::topic::Topic;
 
 /// Most subscribers that are named for one message.
@@ -90,7 +90,7 @@ impl BrokerContext {
         if traces.is_empty() {
             return;
         }
-        let tap = Tap::new(client.id(), traces);
+        let tap = OutgoingPacketTraceTap::new(client.id(), traces);
         tap.tell(clock::cluster_ms(), |_| {
             let session = if resumed { "resumed" } else { "new" };
             state.describe(TraceEvent::of(Happening::Connected, client.id()).with("session", session))
@@ -121,7 +121,7 @@ impl BrokerContext {
         &self,
         application: &ApplicationMessage<'_>,
         from: Option<&Client>,
-        batch: &TurnBatch,
+        batch: &FlushAndMetricsBatch,
     ) -> Option<TracedPublish> {
         if self.top_topics.is_on() {
             self.top_topics.add(application.topic.as_str(), application.payload.len());
@@ -137,7 +137,7 @@ impl BrokerContext {
         &self,
         application: &ApplicationMessage<'_>,
         node: &str,
-        batch: &TurnBatch,
+        batch: &FlushAndMetricsBatch,
     ) -> TracedPublish {
         let told =
             |payload_max| message(Happening::Forwarded, None, application, payload_max).with("from", node);
@@ -148,7 +148,7 @@ impl BrokerContext {
         &self,
         topic: Topic<'_>,
         told: impl Fn(usize) -> TraceEvent,
-        batch: &TurnBatch,
+        batch: &FlushAndMetricsBatch,
     ) -> TracedPublish {
         let (traces, at_ms) = (self.tracer.of_topic(topic), clock::cluster_ms());
         traces.iter().for_each(|trace| trace.push(at_ms, &told));
@@ -160,9 +160,9 @@ impl BrokerContext {
         &self,
         traced: &TracedPublish,
         topic: Topic<'_>,
-        matches: &Match<Subscriber>,
+        matches: &MatchedReceivers<Subscriber>,
         peers: bool,
-        batch: &TurnBatch,
+        batch: &FlushAndMetricsBatch,
     ) {
         if traced.traces.is_empty() {
             return;

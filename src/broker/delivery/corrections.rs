@@ -9,18 +9,18 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 
-use super::last_publishes::LastPublishes;
+use super::last_publishes::LastRetainedPublishes;
 use super::{Deliverer, DeliveryCause, is_diverted};
 use crate::broker::client::{Client, ClientGuard, ClientState};
-use crate::broker::context::TurnBatch;
-use crate::broker::record::Correction;
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::record::RetainedCorrection;
 use crate::broker::retained::value;
 use crate::codec::packet::QoS;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::message::ApplicationMessage;
-use crate::router::{Choice, CombinedOptions, MatchOptions};
-use crate::session::Delivered;
-use crate::session::frames::Frames;
+use crate::router::{CombinedSubscriptionOptions, GroupMemberSelector, MatchOptions};
+use crate::session::SessionDeliveryOutcome;
+use crate::session::frames::PublishFrames;
 use crate::topic::Topic;
 
 /// The most corrections (resent retained messages) that a connection sends before it lets other tasks run.
@@ -30,17 +30,17 @@ const WITHHELD_MAX: usize = 1 << 20;
 
 /// What the node remembers about clients to decide which retained messages to resend to them as corrections. No other
 /// lock is taken under these locks.
-pub(super) struct CorrectionNotes {
+pub(super) struct RetainedResendState {
     /// The stamp and the publisher of each retained message that No Local has withheld. Topics and clients are hashed.
     withheld: Mutex<ExpiringMap<u64, (Stamp, u64)>>,
-    pub last: LastPublishes,
+    pub last: LastRetainedPublishes,
     sent: AtomicU64,
 }
 
-impl Default for CorrectionNotes {
-    fn default() -> CorrectionNotes {
+impl Default for RetainedResendState {
+    fn default() -> RetainedResendState {
         let withheld = Mutex::new(ExpiringMap::new(WITHHELD_MAX, WhenFull::ReplaceEarliest));
-        CorrectionNotes { withheld, last: LastPublishes::default(), sent: AtomicU64::new(0) }
+        RetainedResendState { withheld, last: LastRetainedPublishes::default(), sent: AtomicU64::new(0) }
     }
 }
 
@@ -53,7 +53,8 @@ impl Deliverer {
     /// Remembers that a client with No Local has published this retained message, so that it is not sent back later.
     #[cold]
     pub(crate) fn note_withheld(&self, client: &Client, topic: Topic<'_>, stamp: Stamp, now: Instant) {
-        let (topic, client) = (Choice::key_of(topic.as_str()), Choice::key_of(client.id()));
+        let (topic, client) =
+            (GroupMemberSelector::key_of(topic.as_str()), GroupMemberSelector::key_of(client.id()));
         self.corrections.withheld.lock().insert(topic, (stamp, client), now, now);
     }
 
@@ -68,13 +69,14 @@ impl Deliverer {
     /// while the session did not exist.
     pub(crate) fn correct_missed(&self, client: &Arc<Client>, topics: &BTreeSet<String>) {
         let filters = if topics.is_empty() { return } else { client.lock().record.unshared_filters() };
-        let (mut batch, mut missed) = (TurnBatch::new(crate::machine::clock::now()), BTreeSet::new());
+        let (mut batch, mut missed) =
+            (FlushAndMetricsBatch::new(crate::machine::clock::now()), BTreeSet::new());
         for filter in filters {
             let prefix = Vec::from_iter(filter.literal_prefix()).join("/");
             missed.extend(topics.range(prefix.clone()..).take_while(|it| it.starts_with(&prefix)));
         }
         for topic in missed {
-            let correction = Correction {
+            let correction = RetainedCorrection {
                 topic: topic.as_bytes().into(),
                 stamp: Stamp::default(),
                 qos: Some(QoS::AtLeastOnce),
@@ -91,8 +93,8 @@ impl Deliverer {
         &self,
         client: &Arc<Client>,
         granted: QoS,
-        correction: &Arc<Correction>,
-        batch: &mut TurnBatch,
+        correction: &Arc<RetainedCorrection>,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         // The session has got a publish of this topic late, perhaps this very message. `correct_late` will compare it
         // with the retained message, and correct it if necessary.
@@ -124,7 +126,12 @@ impl Deliverer {
 
     /// Sends some of the corrections (current retained messages) that wait for a client. Returns `false` if its
     /// connection has to write first.
-    pub(super) fn send_corrections(&self, client: &Arc<Client>, epoch: u64, batch: &mut TurnBatch) -> bool {
+    pub(super) fn send_corrections(
+        &self,
+        client: &Arc<Client>,
+        epoch: u64,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> bool {
         for _ in 0..A_TURN {
             let mut state = client.lock();
             if state.epoch != epoch || state.record.owed_retained.corrections.is_empty() {
@@ -145,8 +152,8 @@ impl Deliverer {
         &self,
         client: &Arc<Client>,
         state: ClientGuard<'_>,
-        correction: &Correction,
-        batch: &mut TurnBatch,
+        correction: &RetainedCorrection,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Option<()> {
         let (topic, record) = (topic_of(&correction.topic)?, &state.record);
         // The message is looked up and sent under the client's lock, so a newer one follows it.
@@ -158,8 +165,9 @@ impl Deliverer {
             && !record.identity.is_node()
             && (is_arriving || state.connected(client) > stamp || state.session.positions().is_some());
         let is_own = || {
-            let withheld = self.corrections.withheld.lock().peek(&Choice::key_of(topic.as_str())).copied();
-            is_elsewhere || withheld == Some((stamp, Choice::key_of(client.id())))
+            let withheld =
+                self.corrections.withheld.lock().peek(&GroupMemberSelector::key_of(topic.as_str())).copied();
+            is_elsewhere || withheld == Some((stamp, GroupMemberSelector::key_of(client.id())))
         };
         let matching =
             record.subscriptions.iter().filter(|(it, _)| it.share.is_none() && it.filter.matches(topic));
@@ -167,8 +175,8 @@ impl Deliverer {
         let is_meant = |it: &&MatchOptions| {
             correction.subscribed.contains(&it.corrected_after) && !(it.no_local && is_own())
         };
-        let options = CombinedOptions::of_all(matching.iter().copied().filter(is_meant))?;
-        let all = CombinedOptions::of_all(matching.into_iter())
+        let options = CombinedSubscriptionOptions::of_all(matching.iter().copied().filter(is_meant))?;
+        let all = CombinedSubscriptionOptions::of_all(matching.into_iter())
             .filter(|all| !is_diverted(client, &all.identifiers))?;
         let may_repeat = !correction.is_only_copy || is_elsewhere || stamp != correction.stamp;
         let now = batch.now;
@@ -179,7 +187,7 @@ impl Deliverer {
                 state,
                 &options,
                 DeliveryCause::Live,
-                &mut Frames::new(message, now),
+                &mut PublishFrames::new(message, now),
                 batch,
             )
             .ok()
@@ -192,9 +200,10 @@ impl Deliverer {
                 ..ApplicationMessage::plain(topic, &[], QoS::AtLeastOnce)
             }),
         };
-        self.corrections
-            .sent
-            .fetch_add(matches!(delivered?, Delivered::Sent | Delivered::Queued).into(), Ordering::Relaxed);
+        self.corrections.sent.fetch_add(
+            matches!(delivered?, SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Queued).into(),
+            Ordering::Relaxed,
+        );
         Some(())
     }
 }

@@ -2,7 +2,7 @@
 //! lapse, in which the retained message differs from the last one that subscribers have got. A fence is a wait for all
 //! publishes that another node has sent so far.
 //!
-//! | a [lapse](crate::broker::retained::Lapse) | what happens |
+//! | a [lapse](crate::broker::retained::MissedRetainedUpdate) | what happens |
 //! |---|---|
 //! | has no subscriber here | It ends. |
 //! | is of a message from a node that is reached | A fence waits for all that this node has sent. Usually the forward ends the lapse. |
@@ -20,11 +20,11 @@ use tokio::sync::oneshot::{self, error::TryRecvError};
 
 use super::Deliverer;
 use super::corrections::topic_of;
-use super::last_publishes::{LastPublish, PublishArrival};
+use super::last_publishes::{LastRetainedPublish, PublishArrival};
 use crate::broker::client::Subscriber;
-use crate::broker::context::TurnBatch;
-use crate::broker::record::Correction;
-use crate::broker::retained::{FORWARD_WITHIN, Lapse, LapseId, value};
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::record::RetainedCorrection;
+use crate::broker::retained::{FORWARD_WITHIN, LapseId, MissedRetainedUpdate, value};
 use crate::cluster::Cluster;
 use crate::cluster::sets::SILENT;
 use crate::codec::packet::QoS;
@@ -39,17 +39,17 @@ const RETRY_AFTER: Duration = Duration::from_secs(2);
 const RETAINED_LAG_MAX: Duration = Duration::from_secs(30);
 
 /// Sends subscribers a topic's retained message if it has changed and the publish has not reached them.
-pub struct Corrector {
+pub struct MissedRetainedResender {
     router: Arc<Router<Subscriber>>,
     delivery: Arc<Deliverer>,
     /// Only the broker's tick takes this lock, and before all others.
-    steps: Mutex<LapseStages>,
+    steps: Mutex<MissedRetainedStages>,
 }
 
 /// The lapses (retained messages that changed without a publish), each in exactly one of these stages. A fence waits
 /// for an origin's publishes in transit. The number beside a lapse is the change that its fence covers.
 #[derive(Default)]
-struct LapseStages {
+struct MissedRetainedStages {
     waiting: VecDeque<(Instant, LapseId)>,
     unfenced: BTreeMap<IncarnationId, LapseChanges>,
     fences: BTreeMap<IncarnationId, (oneshot::Receiver<()>, LapseChanges)>,
@@ -58,9 +58,9 @@ struct LapseStages {
 
 type LapseChanges = Vec<(LapseId, u64)>;
 
-impl Corrector {
-    pub(crate) fn new(router: Arc<Router<Subscriber>>, delivery: Arc<Deliverer>) -> Corrector {
-        Corrector { router, delivery, steps: Mutex::default() }
+impl MissedRetainedResender {
+    pub(crate) fn new(router: Arc<Router<Subscriber>>, delivery: Arc<Deliverer>) -> MissedRetainedResender {
+        MissedRetainedResender { router, delivery, steps: Mutex::default() }
     }
 
     /// Returns whether the next tick has work.
@@ -72,7 +72,7 @@ impl Corrector {
     }
 
     /// Examines a limited number of changed retained messages, and sends them to subscribers that missed the publish.
-    pub(crate) fn handle_tick(&self, batch: &mut TurnBatch) {
+    pub(crate) fn handle_tick(&self, batch: &mut FlushAndMetricsBatch) {
         let Some(cluster) = self.delivery.context.cluster() else { return };
         let (steps, now, mut work) = (&mut *self.steps.lock(), batch.now, 0);
         steps.fences.retain(|_, (fence, lapses)| {
@@ -110,10 +110,10 @@ impl Corrector {
     fn judge(
         &self,
         cluster: &Cluster,
-        steps: &mut LapseStages,
-        (id, lapse): (LapseId, &Lapse),
+        steps: &mut MissedRetainedStages,
+        (id, lapse): (LapseId, &MissedRetainedUpdate),
         is_fenced: bool,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> usize {
         let (retained, topic, now) = (&self.delivery.retained, topic_of(&id.0), batch.now);
         let locals = topic.map(|topic| self.router.matches(topic, None).locals).unwrap_or_default();
@@ -150,7 +150,7 @@ impl Corrector {
             // another node may still deliver the publish for the earlier one.
             let is_publisher =
                 origin.as_ref() == writer && writer.is_some_and(|it| it.incarnation.0 <= lapse.stamp.ms());
-            let correction = Arc::new(Correction {
+            let correction = Arc::new(RetainedCorrection {
                 topic: id.0,
                 stamp: lapse.stamp,
                 qos,
@@ -166,7 +166,7 @@ impl Corrector {
     }
 
     /// Sends the current retained messages to sessions that have got older ones out of order, once they have caught up.
-    fn correct_late(&self, cluster: &Cluster, batch: &mut TurnBatch) {
+    fn correct_late(&self, cluster: &Cluster, batch: &mut FlushAndMetricsBatch) {
         let (all, now, mut work) = (&self.delivery.corrections.last, batch.now, 0);
         let clients = all.due(|noted| noted + FORWARD_WITHIN <= now);
         if clients.is_empty() || !cluster.sets.has_converged() {
@@ -203,7 +203,7 @@ impl Corrector {
                 if self.delivery.retained.lapses().of(&key).is_some() {
                     continue;
                 }
-                let take = |topics: &mut BTreeMap<Arc<[u8]>, LastPublish>| {
+                let take = |topics: &mut BTreeMap<Arc<[u8]>, LastRetainedPublish>| {
                     topics.get(&key) == Some(&last) && topics.remove(&key).is_some()
                 };
                 let is_last = all.lock().get_mut(client.id()).is_some_and(|it| take(&mut it.topics));
@@ -225,9 +225,9 @@ impl Corrector {
         &self,
         cluster: &Cluster,
         key: &Arc<[u8]>,
-        last: LastPublish,
+        last: LastRetainedPublish,
         now: Instant,
-    ) -> Option<Correction> {
+    ) -> Option<RetainedCorrection> {
         let latest = cluster.sets.retained_or_cleared(key)?;
         let shown = self.delivery.retained.find(topic_of(key)?, now).map(|it| it.entry);
         let qos = shown.as_ref().and_then(value::summary).map(|it| it.qos);
@@ -238,12 +238,14 @@ impl Corrector {
             PublishArrival::Late | PublishArrival::PutOff => true,
         };
         let differs = crc32fast::hash(value::payload(shown.as_ref())) != last.checksum;
-        (is_owed && differs && (shown.is_some() || is_published_removal(&latest))).then(|| Correction {
-            topic: key.clone(),
-            stamp: latest.entry.stamp(),
-            qos,
-            subscribed: 0..MatchOptions::UNCORRECTED,
-            is_only_copy: false,
+        (is_owed && differs && (shown.is_some() || is_published_removal(&latest))).then(|| {
+            RetainedCorrection {
+                topic: key.clone(),
+                stamp: latest.entry.stamp(),
+                qos,
+                subscribed: 0..MatchOptions::UNCORRECTED,
+                is_only_copy: false,
+            }
         })
     }
 }

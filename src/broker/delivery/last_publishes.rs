@@ -14,27 +14,27 @@ use parking_lot::{Mutex, MutexGuard};
 use super::{Deliverer, DeliveryCause};
 use crate::broker::client::Client;
 use crate::message::{ApplicationMessage, QueuedMessage};
-use crate::session::{Delivered, Session};
+use crate::session::{Session, SessionDeliveryOutcome};
 
 /// The last retained publish of each topic that sessions have got, by client identifier. No other lock is taken under
 /// this lock.
 #[derive(Default)]
-pub(super) struct LastPublishes {
-    sessions: Mutex<BTreeMap<Box<str>, SessionLastPublishes>>,
+pub(super) struct LastRetainedPublishes {
+    sessions: Mutex<BTreeMap<Box<str>, SessionLastRetainedPublishes>>,
     /// Whether any session is tracked. If none is, live publishes skip the lock.
     has_any: AtomicBool,
 }
 
-pub(super) struct SessionLastPublishes {
+pub(super) struct SessionLastRetainedPublishes {
     client: Weak<Client>,
     noted: Instant,
     /// Whether a part of the session's queue is on disk. Its retained publishes are recorded as they are loaded.
     pub awaits_runs: bool,
-    pub topics: BTreeMap<Arc<[u8]>, LastPublish>,
+    pub topics: BTreeMap<Arc<[u8]>, LastRetainedPublish>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct LastPublish {
+pub(super) struct LastRetainedPublish {
     pub checksum: u32,
     pub arrival: PublishArrival,
     /// The number of the publish in the session.
@@ -56,8 +56,8 @@ pub(super) enum PublishArrival {
     PutOff,
 }
 
-impl LastPublishes {
-    pub fn lock(&self) -> MutexGuard<'_, BTreeMap<Box<str>, SessionLastPublishes>> {
+impl LastRetainedPublishes {
+    pub fn lock(&self) -> MutexGuard<'_, BTreeMap<Box<str>, SessionLastRetainedPublishes>> {
         self.sessions.lock()
     }
 
@@ -78,10 +78,15 @@ impl LastPublishes {
             .is_some_and(|it| it.arrival == PublishArrival::Late)
     }
 
-    fn with_notes(&self, client: &Arc<Client>, now: Instant, change: impl FnOnce(&mut SessionLastPublishes)) {
+    fn with_notes(
+        &self,
+        client: &Arc<Client>,
+        now: Instant,
+        change: impl FnOnce(&mut SessionLastRetainedPublishes),
+    ) {
         let mut all = self.lock();
         self.has_any.store(true, Ordering::Relaxed);
-        let new = SessionLastPublishes {
+        let new = SessionLastRetainedPublishes {
             client: Weak::new(),
             noted: now,
             awaits_runs: false,
@@ -97,7 +102,7 @@ impl LastPublishes {
     }
 }
 
-impl SessionLastPublishes {
+impl SessionLastRetainedPublishes {
     /// Records a retained publish if it is the session's last of its topic. `number` is its position in the session, or
     /// 0 for a new message.
     fn note(
@@ -108,7 +113,8 @@ impl SessionLastPublishes {
         arrival: PublishArrival,
     ) {
         let place = if number == 0 { session.last_number() + 1 } else { number };
-        let new = LastPublish { checksum: crc32fast::hash(payload), arrival, place, has_cleared: false };
+        let new =
+            LastRetainedPublish { checksum: crc32fast::hash(payload), arrival, place, has_cleared: false };
         let last = self.topics.entry(topic.as_bytes().into()).or_insert(new);
         let has_cleared = last.has_cleared || payload.is_empty();
         let is_last = match (last.arrival, arrival) {
@@ -119,7 +125,7 @@ impl SessionLastPublishes {
             (PublishArrival::Late, PublishArrival::Queued) if last.checksum == new.checksum => false,
             _ => last.place <= place,
         };
-        *last = LastPublish { has_cleared, ..if is_last { new } else { *last } };
+        *last = LastRetainedPublish { has_cleared, ..if is_last { new } else { *last } };
     }
 
     fn note_queued<'a>(&mut self, session: &Session, messages: impl Iterator<Item = &'a QueuedMessage>) {
@@ -168,14 +174,18 @@ impl Deliverer {
         client: &Arc<Client>,
         session: &Session,
         message: &ApplicationMessage<'_>,
-        outcome: (DeliveryCause<'_>, Delivered),
+        outcome: (DeliveryCause<'_>, SessionDeliveryOutcome),
         now: Instant,
     ) {
         let (last, publish) = (&self.corrections.last, (message.topic.as_str(), message.payload));
         let arrival = match outcome {
-            (_, Delivered::PassedOver) => PublishArrival::PutOff,
-            (DeliveryCause::Late(..), Delivered::Sent | Delivered::Queued) => PublishArrival::Late,
-            (_, Delivered::Sent | Delivered::Queued) if last.has_any.load(Ordering::Relaxed) => {
+            (_, SessionDeliveryOutcome::PassedOver) => PublishArrival::PutOff,
+            (DeliveryCause::Late(..), SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Queued) => {
+                PublishArrival::Late
+            }
+            (_, SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Queued)
+                if last.has_any.load(Ordering::Relaxed) =>
+            {
                 PublishArrival::Live
             }
             _ => return,

@@ -4,17 +4,19 @@ use std::sync::Arc;
 
 use super::{Deliverer, DeliveryCause, is_diverted};
 use crate::access::edge::edge_name;
-use crate::access::lane::EdgeLane;
-use crate::backlog::{BacklogReceiver, EndReason, Exit, LoadedRun, LossReason};
+use crate::access::lane::EdgePriorityLane;
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, LoadedMessageRun, LossReason, NoLongerOwedReason,
+};
 use crate::broker::client::{Client, ClientGuard, ClientState};
-use crate::broker::context::{BrokerContext, TurnBatch};
+use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::naming::lane_of;
-use crate::custody::{OwnStream, Pin};
-use crate::machine::clock::Clocks;
+use crate::custody::{StreamRetentionPin, StreamToCurrentOwner};
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{PublishId, QueuedMessage};
-use crate::router::CombinedOptions;
-use crate::session::frames::Frames;
-use crate::session::{Delivered, MessageSource};
+use crate::router::CombinedSubscriptionOptions;
+use crate::session::frames::PublishFrames;
+use crate::session::{MessageSource, SessionDeliveryOutcome};
 use crate::topic::Topic;
 
 impl Deliverer {
@@ -27,7 +29,7 @@ impl Deliverer {
         state: ClientGuard<'_>,
         queued: &QueuedMessage,
         source: MessageSource,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> bool {
         let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
         if queued.message.is_expired(batch.now) {
@@ -41,23 +43,30 @@ impl Deliverer {
         });
         let may_read = || self.permissions.check_read(&state.record, client.own_id(), topic).is_ok();
         let matching = matching.filter(|(_, subscription)| !subscription.restricted || may_read());
-        let Some(all) = CombinedOptions::of_all(matching.map(|(_, with)| with)) else { return false };
+        let Some(all) = CombinedSubscriptionOptions::of_all(matching.map(|(_, with)| with)) else {
+            return false;
+        };
         // Skip a message that the urgent session of a bridge or an edge carries. Messages from a merged session have
         // passed this check already.
         if source != MessageSource::StaleSession && is_diverted(client, &all.identifiers) {
             return false;
         }
         let delivered = queued.message.with_application(|application| {
-            let mut frames = Frames::new(application, batch.now);
+            let mut frames = PublishFrames::new(application, batch.now);
             frames.set_message(Some(queued.message.clone()));
             self.deliver_copy(client, state, &all, DeliveryCause::Late(source, queued), &mut frames, batch)
         });
-        matches!(delivered, Some(Ok(Delivered::Sent | Delivered::Queued | Delivered::Known)))
+        matches!(
+            delivered,
+            Some(Ok(SessionDeliveryOutcome::Sent
+                | SessionDeliveryOutcome::Queued
+                | SessionDeliveryOutcome::Known))
+        )
     }
 
     /// Gives a session the part of its backlog that was loaded into memory at its request.
-    pub fn handle_loaded(&self, client: &Arc<Client>, loaded: &LoadedRun) {
-        let clocks = Clocks::read();
+    pub fn handle_loaded(&self, client: &Arc<Client>, loaded: &LoadedMessageRun) {
+        let clocks = InstantWallConverter::read();
         let (mut messages, lost) = loaded.entries::<QueuedMessage>(clocks);
         messages
             .iter_mut()
@@ -67,13 +76,13 @@ impl Deliverer {
         } else {
             Default::default()
         };
-        let (mut batch, mut state) = (TurnBatch::new(clocks.now), client.lock());
+        let (mut batch, mut state) = (FlushAndMetricsBatch::new(clocks.now), client.lock());
         let (blocks, receiver) = (&self.context.blocks, BacklogReceiver::Client(client.id()));
         if loaded.run.is_doubtful() {
             let record = &state.record;
             let is_wanted = |topic: Topic<'_>| {
                 // The urgent session of a bridge or an edge keeps a message even if its topic is no longer urgent.
-                let is_subscribed = lane_of(client.id()) == Some(EdgeLane::Urgent)
+                let is_subscribed = lane_of(client.id()) == Some(EdgePriorityLane::Urgent)
                     || record
                         .subscriptions
                         .keys()
@@ -88,7 +97,7 @@ impl Deliverer {
         }
         self.note_run(client, &state.session, &messages, loaded.run.is_doubtful(), clocks.now);
         if state.session.handle_loaded(&loaded.run, messages, clocks.now) {
-            blocks.note_exit(Exit::Loss(LossReason::Damage), receiver, || lost);
+            blocks.note_exit(BacklogRemovalReason::Loss(LossReason::Damage), receiver, || lost);
             state.note_sent();
         }
         self.context.page_backlog(client, &mut state);
@@ -106,11 +115,11 @@ pub(super) fn note_passed(
     context: &BrokerContext,
     publish: PublishId,
     topic: Topic<'_>,
-    batch: &mut TurnBatch,
+    batch: &mut FlushAndMetricsBatch,
 ) {
     let cluster = context.cluster().expect("only a session in a cluster is behind");
     let is_own = publish.origin == cluster.streams.number();
-    let own = OwnStream {
+    let own = StreamToCurrentOwner {
         node: cluster.context.name_of_node().as_str(),
         sequence: if is_own { 0 } else { batch.sequence },
     };
@@ -118,16 +127,18 @@ pub(super) fn note_passed(
     let matching = || record.unshared_filters().into_iter().filter(|filter| filter.matches(topic)).collect();
     if let Some(claim) = session.with_positions(|it| it.note_passed(own, publish, topic, matching)).flatten()
     {
-        cluster
-            .streams
-            .floors()
-            .pin(id, Pin { claim, origin: publish.origin, position: own.sequence.saturating_sub(1) });
+        cluster.streams.floors().pin(
+            id,
+            StreamRetentionPin { claim, origin: publish.origin, position: own.sequence.saturating_sub(1) },
+        );
     }
     batch.keeps_own |= is_own;
 }
 
 /// Returns how to account for queued messages that a client may no longer read. For an edge they count as lost, because
 /// it has not chosen its subscriptions.
-pub(crate) fn exit_of_unreadable(client: &Client) -> Exit {
-    edge_name(client.id()).map_or(Exit::End(EndReason::Unwanted), |_| Exit::Loss(LossReason::Grant))
+pub(crate) fn exit_of_unreadable(client: &Client) -> BacklogRemovalReason {
+    edge_name(client.id()).map_or(BacklogRemovalReason::End(NoLongerOwedReason::Unwanted), |_| {
+        BacklogRemovalReason::Loss(LossReason::Grant)
+    })
 }

@@ -15,10 +15,12 @@ mod stored;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
-use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason, Publishes};
-use crate::broker::auth::Permissions;
-use crate::broker::client::{Client, ClientGuard, ClientState, SleeperGuard, Subscriber};
-use crate::broker::context::{BrokerContext, TurnBatch};
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
+};
+use crate::broker::auth::ClientAccessControl;
+use crate::broker::client::{Client, ClientGuard, ClientState, PackedSessionGuard, Subscriber};
+use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::naming::{DIVERTED, lane_of};
 use crate::broker::record::report_loss;
 use crate::broker::retained::RetainedMessages;
@@ -27,15 +29,15 @@ use crate::broker::rules::RuleRunner;
 use crate::broker::settings::OverlappingSubscriptions;
 use crate::codec::packet::QoS;
 use crate::message::{ApplicationMessage, DeliveryToken, Message, PublishId, QueuedMessage};
-use crate::router::{CombinedOptions, Local, Match, MatchOptions};
+use crate::router::{CombinedSubscriptionOptions, MatchOptions, MatchedLocalSubscriber, MatchedReceivers};
 use crate::rules::RuleEvent;
-use crate::session::frames::Frames;
-use crate::session::{Delivered, DeliveryOptions, DropReason, MessageSource, Session};
+use crate::session::frames::PublishFrames;
+use crate::session::{DeliveryOptions, DropReason, MessageSource, Session, SessionDeliveryOutcome};
 use crate::topic::Topic;
-pub use corrector::Corrector;
+pub use corrector::MissedRetainedResender;
 pub(super) use late::exit_of_unreadable;
 use late::note_passed;
-pub(super) use stored::{ReadRights, StoredAccess, StoredSource};
+pub(super) use stored::{CachedReadAccess, JobOrRecordAccess, QueueOrHistorySubscription};
 
 /// The reason why a client gets a message.
 #[derive(Clone, Copy)]
@@ -52,7 +54,7 @@ pub(crate) enum DeliveryCause<'a> {
 
 /// The reason why a session is not given a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Skipped {
+pub(crate) enum DeliverySkipReason {
     /// The client may not read the topic.
     Denied,
     /// The session has ended, or cannot take a message of a shared subscription now.
@@ -72,13 +74,13 @@ impl MatchedSubscription for MatchOptions {
     }
 }
 
-impl MatchedSubscription for CombinedOptions {
+impl MatchedSubscription for CombinedSubscriptionOptions {
     fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
         (self.qos, self.retain_as_published, &self.identifiers, self.restricted)
     }
 }
 
-impl MatchedSubscription for Local<Subscriber> {
+impl MatchedSubscription for MatchedLocalSubscriber<Subscriber> {
     #[inline(always)]
     fn options(&self) -> (QoS, bool, &[NonZeroU32], bool) {
         (self.qos, self.retain_as_published, &self.identifiers, self.restricted)
@@ -88,17 +90,17 @@ impl MatchedSubscription for Local<Subscriber> {
 /// Gives clients their copies of messages.
 pub struct Deliverer {
     context: Arc<BrokerContext>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     routing: Arc<Routing>,
     retained: Arc<RetainedMessages>,
     rules: Arc<RuleRunner>,
-    corrections: corrections::CorrectionNotes,
+    corrections: corrections::RetainedResendState,
 }
 
 impl Deliverer {
     pub(super) fn new(
         context: Arc<BrokerContext>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         routing: Arc<Routing>,
         retained: Arc<RetainedMessages>,
         rules: Arc<RuleRunner>,
@@ -111,13 +113,13 @@ impl Deliverer {
         &self,
         application: &ApplicationMessage<'_>,
         publish: Option<PublishId>,
-        matches: &Match<Subscriber>,
-        batch: &mut TurnBatch,
+        matches: &MatchedReceivers<Subscriber>,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Option<Arc<Message>> {
         if matches.locals.is_empty() {
             return None;
         }
-        let mut frames = Frames::new(application, batch.now);
+        let mut frames = PublishFrames::new(application, batch.now);
         if let Some(publish) = publish {
             frames.set_publish(publish);
         }
@@ -145,9 +147,9 @@ impl Deliverer {
         mut guard: ClientGuard<'_>,
         subscription: &impl MatchedSubscription,
         occasion: DeliveryCause<'_>,
-        frames: &mut Frames<'_>,
-        batch: &mut TurnBatch,
-    ) -> Result<Delivered, Skipped> {
+        frames: &mut PublishFrames<'_>,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<SessionDeliveryOutcome, DeliverySkipReason> {
         let (granted, retain_as_published, identifiers, restricted) = subscription.options();
         if restricted {
             guard = self.check_read(client, guard, frames.application().topic)?;
@@ -169,7 +171,7 @@ impl Deliverer {
                 queued.retain && (retain_as_published || source == MessageSource::StaleSession),
                 queued.token.as_ref(),
             ),
-            DeliveryCause::Live | DeliveryCause::Shared(..) => return Err(Skipped::Unfit),
+            DeliveryCause::Live | DeliveryCause::Shared(..) => return Err(DeliverySkipReason::Unfit),
         };
         let delivery = DeliveryOptions { qos: granted, retain, identifiers, token };
         let delivered = match occasion {
@@ -195,12 +197,12 @@ impl Deliverer {
         }
         let mut begins_to_lose = None;
         let (touch, crowded) = match delivered {
-            Delivered::Sent => (state.touch(), false),
+            SessionDeliveryOutcome::Sent => (state.touch(), false),
             unsent => {
                 if state.tap.is_some() {
                     state.trace_unsent(client.id(), frames, unsent);
                 }
-                if token.is_some() && matches!(unsent, Delivered::Dropped(_)) {
+                if token.is_some() && matches!(unsent, SessionDeliveryOutcome::Dropped(_)) {
                     return Ok(unsent);
                 }
                 note_unsent(&self.context, client, state, frames, unsent, batch);
@@ -221,7 +223,7 @@ impl Deliverer {
         if let Some(reason) = begins_to_lose {
             report_loss(client.id(), reason);
         }
-        if let Delivered::Dropped(reason) = delivered
+        if let SessionDeliveryOutcome::Dropped(reason) = delivered
             && self.rules.listen_to(RuleEvent::DeliveryDropped)
         {
             self.rules.run_drop_rules(client, frames.application(), reason);
@@ -243,13 +245,13 @@ impl Deliverer {
         client: &Client,
         state: ClientGuard<'a>,
         topic: Topic<'_>,
-    ) -> Result<ClientGuard<'a>, Skipped> {
+    ) -> Result<ClientGuard<'a>, DeliverySkipReason> {
         let Err(refusal) = self.permissions.check_read(&state.record, client.own_id(), topic) else {
             return Ok(state);
         };
         drop(state);
         self.permissions.report_delivery_denied(client, topic, refusal);
-        Err(Skipped::Denied)
+        Err(DeliverySkipReason::Denied)
     }
 
     /// Sets whether a session sends one PUBLISH for each overlapping subscription, as its listener is configured.
@@ -266,23 +268,23 @@ impl Deliverer {
     #[inline(never)]
     fn deliver_to_sleeper(
         &self,
-        mut guard: SleeperGuard<'_>,
-        local: &Local<Subscriber>,
-        frames: &mut Frames<'_>,
-        batch: &mut TurnBatch,
+        mut guard: PackedSessionGuard<'_>,
+        local: &MatchedLocalSubscriber<Subscriber>,
+        frames: &mut PublishFrames<'_>,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         let (client, application) = (&local.subscriber.0, frames.application());
         let (qos, retain) = (application.qos.min(local.qos), application.retain && local.retain_as_published);
         let delivery = DeliveryOptions { qos, retain, identifiers: &local.identifiers, token: None };
         match (local.restricted || local.identifiers.len() > 1, qos) {
             (false, QoS::AtMostOnce) if !self.rules.listen_to(RuleEvent::DeliveryDropped) => {
-                batch.count_delivered(Delivered::Dropped(DropReason::Offline), qos);
+                batch.count_delivered(SessionDeliveryOutcome::Dropped(DropReason::Offline), qos);
             }
             (false, QoS::AtLeastOnce | QoS::ExactlyOnce)
                 if let Some(gate) = guard.sleeper().push(client, frames, delivery) =>
             {
                 batch.note_queued(gate);
-                batch.count_delivered(Delivered::Queued, qos);
+                batch.count_delivered(SessionDeliveryOutcome::Queued, qos);
             }
             _ => _ = self.deliver_copy(client, guard.wake(), local, DeliveryCause::Live, frames, batch),
         }
@@ -301,28 +303,30 @@ fn note_unsent(
     context: &BrokerContext,
     client: &Arc<Client>,
     state: &mut ClientState,
-    frames: &Frames<'_>,
-    unsent: Delivered,
-    batch: &mut TurnBatch,
+    frames: &PublishFrames<'_>,
+    unsent: SessionDeliveryOutcome,
+    batch: &mut FlushAndMetricsBatch,
 ) {
     let note_exit = |exit| {
-        context
-            .blocks
-            .note_exit(exit, BacklogReceiver::Client(client.id()), || Publishes::one(frames.publish()))
+        context.blocks.note_exit(exit, BacklogReceiver::Client(client.id()), || {
+            CountedPublishIds::one(frames.publish())
+        })
     };
     match unsent {
-        Delivered::Queued => batch.has_sealed |= context.page_backlog(client, state),
-        Delivered::PassedOver if let Some(publish) = frames.publish() => {
+        SessionDeliveryOutcome::Queued => batch.has_sealed |= context.page_backlog(client, state),
+        SessionDeliveryOutcome::PassedOver if let Some(publish) = frames.publish() => {
             note_passed(state, client.id(), context, publish, frames.application().topic, batch);
         }
         // The loss of a retained publish is not certain, because the node may resend it as a correction.
-        Delivered::Dropped(DropReason::QueueFull) if frames.application().retain => {
-            note_exit(Exit::PossibleLoss(LossReason::Limit))
+        SessionDeliveryOutcome::Dropped(DropReason::QueueFull) if frames.application().retain => {
+            note_exit(BacklogRemovalReason::PossibleLoss(LossReason::Limit))
         }
-        Delivered::Dropped(DropReason::QueueFull) => {
+        SessionDeliveryOutcome::Dropped(DropReason::QueueFull) => {
             note_exit(state.record.loss(LossReason::Limit, context.phase()))
         }
-        Delivered::Dropped(DropReason::PacketTooLarge) => note_exit(Exit::End(EndReason::TooLarge)),
+        SessionDeliveryOutcome::Dropped(DropReason::PacketTooLarge) => {
+            note_exit(BacklogRemovalReason::End(NoLongerOwedReason::TooLarge))
+        }
         _ => {}
     }
 }

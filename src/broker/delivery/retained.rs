@@ -9,13 +9,13 @@ use std::time::Instant;
 
 use super::{Deliverer, DeliveryCause};
 use crate::broker::client::Client;
-use crate::broker::context::TurnBatch;
-use crate::broker::record::{OwedRetained, RetainedCursor};
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::record::{PendingRetainedDeliveries, RetainedCursor};
 use crate::broker::retained::value;
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::router::MatchOptions;
-use crate::session::frames::Frames;
+use crate::session::frames::PublishFrames;
 use crate::topic::{Topic, TopicFilter};
 
 /// Number of filters without a wildcard that are handled at once. Each matches one message at most.
@@ -24,7 +24,7 @@ const FILTERS_A_TURN: usize = 64;
 impl Deliverer {
     /// Sends some of the client's retained messages, as many as its connection takes now. The connection is woken to
     /// continue: at once if it could take more, otherwise when its outbox is empty or an acknowledgement arrives.
-    pub fn send_retained(&self, client: &Arc<Client>, epoch: u64, batch: &mut TurnBatch) {
+    pub fn send_retained(&self, client: &Arc<Client>, epoch: u64, batch: &mut FlushAndMetricsBatch) {
         for _ in 0..FILTERS_A_TURN {
             let mut state = client.lock();
             if state.epoch != epoch || !state.session.is_idle() {
@@ -60,7 +60,7 @@ impl Deliverer {
             return;
         }
         if state.record.owed_retained.is_empty() {
-            state.record.owed_retained = OwedRetained::default();
+            state.record.owed_retained = PendingRetainedDeliveries::default();
             state.owes_retained = false;
             state.note_record_unsaved();
         } else if state.session.is_idle() {
@@ -75,7 +75,7 @@ impl Deliverer {
         epoch: u64,
         filter: &TopicFilter,
         search: &mut RetainedCursor,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         loop {
             let state = client.lock();
@@ -89,7 +89,7 @@ impl Deliverer {
             // so the client gets it after this one.
             let Some(found) = self.retained.take_found(search, batch.now) else { return };
             value::with_application(&found.entry, found.expires_at, |application| {
-                let frames = &mut Frames::new(application, batch.now);
+                let frames = &mut PublishFrames::new(application, batch.now);
                 self.deliver_copy(client, state, &subscription, DeliveryCause::Retained, frames, batch)
             });
         }
@@ -114,7 +114,7 @@ impl Deliverer {
         if !state.session.is_idle() {
             return false;
         }
-        let mut batch = TurnBatch::new(now);
+        let mut batch = FlushAndMetricsBatch::new(now);
         let options = MatchOptions {
             qos,
             no_local: false,
@@ -125,7 +125,7 @@ impl Deliverer {
             corrected_after: 0,
         };
         let deliver = |application: &ApplicationMessage<'_>| {
-            let frames = &mut Frames::new(application, now);
+            let frames = &mut PublishFrames::new(application, now);
             let _ = self.deliver_copy(client, state, &options, DeliveryCause::Retained, frames, &mut batch);
         };
         // The message is looked up and sent under the same lock. A newer message is stored before it is delivered, so

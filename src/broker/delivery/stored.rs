@@ -7,30 +7,30 @@ use std::sync::Arc;
 
 use tokio::sync::Notify;
 
-use super::{Deliverer, DeliveryCause, Skipped};
-use crate::access::callout::reads::ServiceReads;
-use crate::broker::auth::Operation;
+use super::{Deliverer, DeliveryCause, DeliverySkipReason};
+use crate::access::callout::reads::CalloutReadAuthorizer;
+use crate::broker::auth::AclOperation;
 use crate::broker::client::{Client, ClientGuard};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::router::MatchOptions;
-use crate::session::frames::Frames;
-use crate::session::{Delivered, DropReason};
+use crate::session::frames::PublishFrames;
+use crate::session::{DropReason, SessionDeliveryOutcome};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The cached part of the access check for a subscription to a queue or a history, which holds for all its messages.
-pub(crate) struct ReadRights {
+pub(crate) struct CachedReadAccess {
     /// The change counter of the access rules when these rights were computed. They are also valid only for `filter`.
     generation: u64,
     filter: TopicFilter,
     /// Whether the access rules let the client read every topic of the queue's or history's filter.
     covers_filter: bool,
     mountpoint: Box<str>,
-    service: Option<Arc<ServiceReads>>,
+    service: Option<Arc<CalloutReadAuthorizer>>,
 }
 
-impl ReadRights {
+impl CachedReadAccess {
     /// Returns whether the service at `acl_url` decides about the client's messages.
     pub fn has_service(&self) -> bool {
         self.service.is_some()
@@ -39,7 +39,7 @@ impl ReadRights {
 
 /// A subscription to a queue or a history.
 #[derive(Clone, Copy)]
-pub(crate) struct StoredSource<'a> {
+pub(crate) struct QueueOrHistorySubscription<'a> {
     pub subscription: &'a SubscriptionFilter,
     pub qos: QoS,
     /// The present filter of the queue or history.
@@ -50,7 +50,7 @@ pub(crate) struct StoredSource<'a> {
 
 /// Whether a client may get a job or a history's record. The result of [`Deliverer::check_stored`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum StoredAccess {
+pub(crate) enum JobOrRecordAccess {
     Allowed,
     /// The access rules still have to check the message's topic. Deliver it with `restricted` set.
     ByRules,
@@ -69,13 +69,13 @@ impl Deliverer {
     pub(crate) fn check_stored(
         &self,
         client: &Client,
-        source: StoredSource<'_>,
-        known: &mut Option<ReadRights>,
+        source: QueueOrHistorySubscription<'_>,
+        known: &mut Option<CachedReadAccess>,
         topic: Topic<'_>,
-    ) -> StoredAccess {
+    ) -> JobOrRecordAccess {
         let rights = self.present_rights(client, source, known);
         let Some(own_topic) = topic.as_str().strip_prefix(&*rights.mountpoint) else {
-            return StoredAccess::Denied;
+            return JobOrRecordAccess::Denied;
         };
         let is_within = source.filter.matches(topic);
         let by_service = rights.service.as_ref().map_or(Some(true), |service| {
@@ -87,12 +87,12 @@ impl Deliverer {
         });
         match by_service {
             None if !is_within && rights.service.as_ref().is_some_and(|it| it.has_failed()) => {
-                StoredAccess::Unanswered
+                JobOrRecordAccess::Unanswered
             }
-            None => StoredAccess::Unknown,
-            Some(false) => StoredAccess::Denied,
-            Some(true) if is_within && rights.covers_filter => StoredAccess::Allowed,
-            Some(true) => StoredAccess::ByRules,
+            None => JobOrRecordAccess::Unknown,
+            Some(false) => JobOrRecordAccess::Denied,
+            Some(true) if is_within && rights.covers_filter => JobOrRecordAccess::Allowed,
+            Some(true) => JobOrRecordAccess::ByRules,
         }
     }
 
@@ -104,9 +104,9 @@ impl Deliverer {
         state: ClientGuard<'_>,
         (options, prefix): (MatchOptions, &str),
         occasion: DeliveryCause<'_>,
-        frames: &mut Frames<'_>,
-        batch: &mut TurnBatch,
-    ) -> Result<Delivered, Skipped> {
+        frames: &mut PublishFrames<'_>,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<SessionDeliveryOutcome, DeliverySkipReason> {
         let topic = frames.application().topic;
         if prefix.is_empty() {
             return self.deliver_copy(client, state, &options, occasion, frames, batch);
@@ -114,15 +114,18 @@ impl Deliverer {
         let state = if options.restricted { self.check_read(client, state, topic)? } else { state };
         let mountpoint = state.record.identity.mountpoint();
         let text =
-            [mountpoint, prefix, topic.as_str().strip_prefix(mountpoint).ok_or(Skipped::Denied)?].concat();
-        let Ok(topic) = Topic::new(&text) else { return Ok(Delivered::Dropped(DropReason::PacketTooLarge)) };
+            [mountpoint, prefix, topic.as_str().strip_prefix(mountpoint).ok_or(DeliverySkipReason::Denied)?]
+                .concat();
+        let Ok(topic) = Topic::new(&text) else {
+            return Ok(SessionDeliveryOutcome::Dropped(DropReason::PacketTooLarge));
+        };
         let renamed = ApplicationMessage { topic, ..*frames.application() };
         self.deliver_copy(
             client,
             state,
             &MatchOptions { restricted: false, ..options },
             occasion,
-            &mut Frames::new(&renamed, batch.now),
+            &mut PublishFrames::new(&renamed, batch.now),
             batch,
         )
     }
@@ -132,33 +135,33 @@ impl Deliverer {
     pub(crate) fn present_rights<'a>(
         &self,
         client: &Client,
-        source: StoredSource<'_>,
-        known: &'a mut Option<ReadRights>,
-    ) -> &'a ReadRights {
+        source: QueueOrHistorySubscription<'_>,
+        known: &'a mut Option<CachedReadAccess>,
+    ) -> &'a CachedReadAccess {
         known.take_if(|it| it.generation != self.permissions.generation() || it.filter != *source.filter);
         known.get_or_insert_with(|| self.read_rights(client, source))
     }
 
     /// Returns whether the cached rights are still valid and show that the access rules allow the topic.
     #[inline]
-    pub(crate) fn rights_cover(&self, rights: &ReadRights, topic: Topic<'_>) -> bool {
+    pub(crate) fn rights_cover(&self, rights: &CachedReadAccess, topic: Topic<'_>) -> bool {
         rights.covers_filter
             && rights.generation == self.permissions.generation()
             && rights.filter.matches(topic)
     }
 
     #[cold]
-    fn read_rights(&self, client: &Client, source: StoredSource<'_>) -> ReadRights {
+    fn read_rights(&self, client: &Client, source: QueueOrHistorySubscription<'_>) -> CachedReadAccess {
         let (generation, identity) =
             (self.permissions.generation(), self.permissions.identity_for_rules(client));
         let is_automatic = self.routing.automatic_filters(client).contains(source.subscription);
-        ReadRights {
+        CachedReadAccess {
             generation,
             filter: source.filter.clone(),
             covers_filter: is_automatic
                 || self
                     .permissions
-                    .check(&identity, client.own_id(), Operation::Subscribe(source.filter, source.qos))
+                    .check(&identity, client.own_id(), AclOperation::Subscribe(source.filter, source.qos))
                     .is_ok(),
             mountpoint: identity.mountpoint().into(),
             service: self.permissions.service_reads(client, source.answered).filter(|_| !is_automatic),

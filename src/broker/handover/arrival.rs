@@ -4,39 +4,41 @@ use std::sync::{Arc, Weak};
 
 use rumormq_gossip::Stamp;
 
-use super::Installer;
-use super::install::ImageSource;
+use super::SessionInstaller;
+use super::install::SessionSnapshotSource;
 use crate::broker::client::{Client, with_session_here};
-use crate::cluster::host::{Arriving, ClientAwareness, FinishArrival, MalformedSession};
+use crate::cluster::host::{ArrivingSessionHandle, ClientSessionAwareness, FinishArrival, MalformedSession};
 use crate::machine::clock;
 
 /// A session that is moving to this node. Its subscriptions exist already.
 struct ArrivingSession {
-    installer: Weak<Installer>,
+    installer: Weak<SessionInstaller>,
     /// The client that collects new messages during the move. `None` once the session is installed.
     client: Option<Arc<Client>>,
     routed_by: u64,
 }
 
-impl Installer {
+impl SessionInstaller {
     /// Subscribes a session that is moving here, and holds messages for it until it has arrived.
     pub(crate) fn admit(
         self: &Arc<Self>,
         id: &str,
         record: &[u8],
-    ) -> Result<Box<dyn Arriving>, MalformedSession> {
+    ) -> Result<Box<dyn ArrivingSessionHandle>, MalformedSession> {
         let (client, routed_by) = self.create_from_record(id, record, clock::now())?;
         Ok(Box::new(ArrivingSession { installer: Arc::downgrade(self), client: Some(client), routed_by }))
     }
 }
 
-impl Arriving for ArrivingSession {
+impl ArrivingSessionHandle for ArrivingSession {
     fn routed_by(&self) -> u64 {
         self.routed_by
     }
 
     fn is_unknown(&self) -> bool {
-        self.client.as_ref().is_some_and(|client| client.lock().awareness() == ClientAwareness::Unknown)
+        self.client
+            .as_ref()
+            .is_some_and(|client| client.lock().awareness() == ClientSessionAwareness::Unknown)
     }
 
     fn finish(
@@ -52,7 +54,7 @@ impl Arriving for ArrivingSession {
         let mut image = installer.read_image(state)?;
         installer.add_unknown_origins(&mut image);
         let met = installer.member_origins();
-        installer.install(&client, image, claim, ImageSource::Move(missing))?;
+        installer.install(&client, image, claim, SessionSnapshotSource::Move(missing))?;
         self.client = None;
         let (installer, client) = (self.installer.clone(), Arc::downgrade(&client));
         Ok(Box::new(move |missing| {

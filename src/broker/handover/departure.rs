@@ -7,43 +7,46 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, Stamp};
 
-use crate::backlog::{BacklogReceiver, BlockRef, EndReason, Exit, LossReason, Publishes, Run};
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, BlockRef, CountedPublishIds, LossReason, MessageRun,
+    NoLongerOwedReason,
+};
 use crate::broker::client::Client;
-use crate::broker::context::{BrokerContext, TurnBatch};
-use crate::broker::endings::SessionEndings;
-use crate::broker::publish::Publishing;
-use crate::broker::record::{PortableRecord, SessionImage, TimerKey};
+use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
+use crate::broker::endings::SessionTerminator;
+use crate::broker::publish::PublishPipeline;
+use crate::broker::record::{SessionRecordSnapshot, SessionSnapshot, TimerKey};
 use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
-use crate::cluster::host::{ClaimPurpose, Departing, SessionPortion};
+use crate::cluster::host::{ClaimPurpose, DepartingSessionHandle, SessionPortion};
 use crate::cluster::origin_of;
-use crate::custody::{SessionPart, SessionPositions};
+use crate::custody::{SessionCatchUpPositions, SessionCatchUpRange};
 use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::Session;
 use crate::topic::TopicFilter;
 
 /// Gives up sessions that other nodes claim.
-pub struct SessionDepartures {
+pub struct OutgoingHandovers {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
     routing: Arc<Routing>,
     shares: Arc<ShareGroups>,
-    publishing: Arc<Publishing>,
-    endings: Arc<SessionEndings>,
+    publishing: Arc<PublishPipeline>,
+    endings: Arc<SessionTerminator>,
 }
 
-impl SessionDepartures {
+impl OutgoingHandovers {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
         routing: Arc<Routing>,
         shares: Arc<ShareGroups>,
-        publishing: Arc<Publishing>,
-        endings: Arc<SessionEndings>,
-    ) -> SessionDepartures {
-        SessionDepartures { context, sessions, routing, shares, publishing, endings }
+        publishing: Arc<PublishPipeline>,
+        endings: Arc<SessionTerminator>,
+    ) -> OutgoingHandovers {
+        OutgoingHandovers { context, sessions, routing, shares, publishing, endings }
     }
 
     /// Gives up a session for the claim `to` of another node. Its connection ends here. See [`SessionHost::release`].
@@ -52,9 +55,9 @@ impl SessionDepartures {
         id: &str,
         to: Stamp,
         purpose: ClaimPurpose,
-    ) -> Option<Box<dyn Departing>> {
+    ) -> Option<Box<dyn DepartingSessionHandle>> {
         let client = self.sessions.find(id)?;
-        let mut batch = TurnBatch::new(clock::now());
+        let mut batch = FlushAndMetricsBatch::new(clock::now());
         let node = self
             .context
             .cluster()
@@ -75,7 +78,7 @@ impl SessionDepartures {
             // Skip the accounting for a session from a disk or a replica that the client has not used since: the client
             // may have acknowledged its messages on another node.
             if state.record.expiry.is_zero() || state.record.lineage.ancestry.is_served {
-                self.endings.note_session_end(&client, &state, EndReason::SessionEnded);
+                self.endings.note_session_end(&client, &state, NoLongerOwedReason::SessionEnded);
             }
             self.endings.end_session(&client, state, &mut batch);
             None
@@ -115,7 +118,7 @@ impl SessionDepartures {
                 epoch,
                 claim,
                 left_behind: Mutex::default(),
-            }) as Box<dyn Departing>)
+            }) as Box<dyn DepartingSessionHandle>)
         };
         batch.finish(&self.context.metrics);
         departing
@@ -124,23 +127,23 @@ impl SessionDepartures {
 
 /// A session that is kept until its new owner has it.
 struct DepartingSession {
-    departures: Weak<SessionDepartures>,
+    departures: Weak<OutgoingHandovers>,
     client: Arc<Client>,
     /// The epoch of the session. It changes when a connection opens on it.
     epoch: u64,
     /// The claim with which this node has the session.
     claim: Stamp,
     /// If the last snapshot went to another site: the messages that it left out, because their topics are site-local.
-    left_behind: Mutex<Option<Publishes>>,
+    left_behind: Mutex<Option<CountedPublishIds>>,
 }
 
-impl Departing for DepartingSession {
+impl DepartingSessionHandle for DepartingSession {
     fn record(&self) -> Vec<u8> {
-        PortableRecord::of(&self.client.lock().record).write()
+        SessionRecordSnapshot::of(&self.client.lock().record).write()
     }
 
     fn behind(&self) -> BTreeSet<u64> {
-        self.client.lock().session.positions().map(SessionPositions::behind).unwrap_or_default()
+        self.client.lock().session.positions().map(SessionCatchUpPositions::behind).unwrap_or_default()
     }
 
     fn filters(&self) -> Vec<TopicFilter> {
@@ -170,7 +173,7 @@ impl Departing for DepartingSession {
 
     fn state(
         &self,
-        own: &mut SessionPart,
+        own: &mut SessionCatchUpRange,
         reached: &[(u64, u64)],
         portion: SessionPortion,
         is_far: bool,
@@ -192,7 +195,8 @@ impl Departing for DepartingSession {
             departures.sessions.cancel_timer(timer);
         }
         state.record.timers.allocate().will_due = timer.map(TimerKey::at);
-        let SessionImage { mut head, mut body, mut ancestry } = state.export(&self.client, own, reached, now);
+        let SessionSnapshot { mut head, mut body, mut ancestry } =
+            state.export(&self.client, own, reached, now);
         head.claim = self.claim.0;
         head.will.take_if(|_| timer.is_none()); // Only a will that waits for its delay moves.
         if portion == SessionPortion::Whole && !ancestry.shares_claim {
@@ -209,14 +213,14 @@ impl Departing for DepartingSession {
         }
         if !body.runs.is_empty() {
             let blocks = &self.departures.upgrade()?.context.blocks;
-            blocks.lend(body.runs.iter().flat_map(Run::blocks).map(BlockRef::name));
+            blocks.lend(body.runs.iter().flat_map(MessageRun::blocks).map(BlockRef::name));
         }
-        SessionImage { head, body: body.into_portable(now), ancestry }.write()
+        SessionSnapshot { head, body: body.into_portable(now), ancestry }.write()
     }
 
     fn forget(&self) {
         let Some(departures) = self.departures.upgrade() else { return };
-        let mut batch = TurnBatch::new(clock::now());
+        let mut batch = FlushAndMetricsBatch::new(clock::now());
         departures.routing.hand_over_exclusive(&self.client);
         let mut state = self.client.lock();
         if !state.record.ended && state.epoch == self.epoch {
@@ -231,10 +235,10 @@ impl Departing for DepartingSession {
                 .session
                 .take_queued(|it| it.token.is_some() && (it.saved > sent || stays(it.message.topic())));
             let in_flight = state.session.sent().filter(|it| it.token.is_some() && stays(it.message.topic()));
-            let in_flight: Publishes = in_flight.map(|it| it.message.publish).collect();
+            let in_flight: CountedPublishIds = in_flight.map(|it| it.message.publish).collect();
             for lost in left_behind.into_iter().chain([in_flight]) {
                 departures.context.blocks.note_exit(
-                    Exit::Loss(LossReason::Site),
+                    BacklogRemovalReason::Loss(LossReason::Site),
                     BacklogReceiver::Client(self.client.id()),
                     || lost,
                 );

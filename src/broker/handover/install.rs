@@ -7,42 +7,44 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
-use super::Installer;
+use super::SessionInstaller;
 use crate::broker::client::{Client, ClientState, Subscriber};
-use crate::broker::context::TurnBatch;
-use crate::broker::record::{Ancestry, PortableRecord, RecoveryPoint, SessionHead, SessionImage};
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::record::{
+    SessionMergeMetadata, SessionRecordSnapshot, SessionRecoveryPoint, SessionSnapshot, SessionSnapshotHeader,
+};
 use crate::cluster::host::MalformedSession;
-use crate::custody::SessionPart;
-use crate::machine::clock::{self, Clocks};
+use crate::custody::SessionCatchUpRange;
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::session::Session;
 use crate::session::image::NUMBER_MAX;
 use crate::session::saved::SavedSessionState;
-use crate::session::version::Rank;
-use crate::thin::ThinCollect;
+use crate::session::version::SessionRecencyRank;
+use crate::thin::CollectBTree;
 use crate::topic::SubscriptionFilter;
 
 /// The least delay for the will of a session from the disk. By then the keeper has said if it has published the will.
 const RESTORED_WILL_WAITS: Duration = Duration::from_secs(3);
 
 /// Where the snapshot of a session comes from.
-pub enum ImageSource<'a> {
+pub enum SessionSnapshotSource<'a> {
     /// This node's disk, with the session's number there and the messages that are saved for it.
     Disk(u64, Box<SavedSessionState>),
     /// The session's former owner. Messages of the origins in the list may still be on their way here.
     Move(&'a [u64]),
     /// The replica of a lost node, with the positions from which the session has to read the publishes sent to that
     /// node.
-    Replica(SessionPart),
+    Replica(SessionCatchUpRange),
     Backup,
 }
 
-impl Installer {
+impl SessionInstaller {
     /// Creates and installs a session from its snapshot. This node owns it with `claim`.
     pub(in crate::broker) fn create_from_image(
         &self,
-        image: SessionImage,
+        image: SessionSnapshot,
         claim: Stamp,
-        source: ImageSource<'_>,
+        source: SessionSnapshotSource<'_>,
     ) -> Result<(), MalformedSession> {
         let (client, _) = self.create_from_record(&image.head.client, &image.head.record, clock::now())?;
         self.install(&client, image, claim, source).inspect_err(|_| self.abandon(&client))
@@ -56,7 +58,7 @@ impl Installer {
         record: &[u8],
         now: Instant,
     ) -> Result<(Arc<Client>, u64), MalformedSession> {
-        let mut portable = PortableRecord::read(record)?;
+        let mut portable = SessionRecordSnapshot::read(record)?;
         let owed_retained = std::mem::take(&mut portable.owed_retained);
         let mut record = portable.into_record()?;
         let limits = self.context.limits();
@@ -84,7 +86,7 @@ impl Installer {
     /// Ends a client that was [created from a record](Broker::create_from_record), but whose snapshot was not
     /// installed.
     pub(super) fn abandon(&self, client: &Arc<Client>) {
-        let mut batch = TurnBatch::new(clock::now());
+        let mut batch = FlushAndMetricsBatch::new(clock::now());
         self.endings.end_session(client, client.lock(), &mut batch);
         // Flush the output of the group members that have got the ended session's shared messages.
         batch.finish(&self.context.metrics);
@@ -102,31 +104,31 @@ impl Installer {
     pub(super) fn install(
         &self,
         client: &Arc<Client>,
-        image: SessionImage,
+        image: SessionSnapshot,
         claim: Stamp,
-        mut source: ImageSource<'_>,
+        mut source: SessionSnapshotSource<'_>,
     ) -> Result<(), MalformedSession> {
         self.check_newest(client.id(), claim)?;
         let (has_notes, clocks) =
-            (image.body.seen.is_some() || image.ancestry.version.is_known(), Clocks::read());
+            (image.body.seen.is_some() || image.ancestry.version.is_known(), InstantWallConverter::read());
         let (now, cluster) = (clocks.now, self.context.cluster());
-        let is_restored = matches!(source, ImageSource::Disk(..));
+        let is_restored = matches!(source, SessionSnapshotSource::Disk(..));
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
         ancestry.fresh = None;
-        if !matches!(source, ImageSource::Move(_)) {
+        if !matches!(source, SessionSnapshotSource::Move(_)) {
             ancestry.version.fork();
         }
-        if matches!(source, ImageSource::Disk(..) | ImageSource::Replica(_)) {
+        if matches!(source, SessionSnapshotSource::Disk(..) | SessionSnapshotSource::Replica(_)) {
             ancestry.shares_claim = true;
             let restored_on = cluster.filter(|_| is_restored).map(|cluster| cluster.streams.number());
-            ancestry.fresh = Some(RecoveryPoint {
+            ancestry.fresh = Some(SessionRecoveryPoint {
                 last: ancestry.version.last(),
                 restored_on,
                 since: Some(now),
                 is_merged: false,
             });
         }
-        if let ImageSource::Replica(part) = &mut source {
+        if let SessionSnapshotSource::Replica(part) = &mut source {
             ancestry.notes.had_below.extend(had_below(part));
             session.continue_from_replica(part);
         }
@@ -146,12 +148,14 @@ impl Installer {
         let ends = head.ends_ms.map_or(now + state.record.expiry, |at| clocks.to_any_instant(at));
         self.sessions.set_expiry_timer_at(client, &mut state, ends);
         match source {
-            ImageSource::Disk(number, saved) => {
+            SessionSnapshotSource::Disk(number, saved) => {
                 state.session.doubt_unreleased();
                 self.storage.track_restored(client, &mut state, number, *saved);
             }
-            ImageSource::Move(missing) => state.session.finish_arrival(missing),
-            ImageSource::Replica(_) | ImageSource::Backup => state.session.finish_arrival(&[]),
+            SessionSnapshotSource::Move(missing) => state.session.finish_arrival(missing),
+            SessionSnapshotSource::Replica(_) | SessionSnapshotSource::Backup => {
+                state.session.finish_arrival(&[])
+            }
         }
         // Mark the session as one that has had a connection, so that the next CONNACK says Session Present.
         state.detach();
@@ -193,31 +197,31 @@ impl Installer {
     pub(in crate::broker) fn merge_replica(
         &self,
         client: &Arc<Client>,
-        image: SessionImage,
-        mut part: SessionPart,
+        image: SessionSnapshot,
+        mut part: SessionCatchUpRange,
     ) -> Result<(), MalformedSession> {
         let now = clock::now();
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
         ancestry.notes.had_below.extend(had_below(&part));
-        ancestry.fresh = Some(RecoveryPoint {
+        ancestry.fresh = Some(SessionRecoveryPoint {
             last: ancestry.version.last(),
             restored_on: None,
             since: Some(now),
             is_merged: false,
         });
         session.continue_from_replica(&mut part);
-        let body = session.export(&mut SessionPart::default(), &[]);
+        let body = session.export(&mut SessionCatchUpRange::default(), &[]);
         let (fresh, before) = {
             let mut state = client.lock();
             (state.record.lineage.ancestry.fresh, state.last_message())
         };
-        self.merge_image(client, SessionImage { head, body, ancestry })?;
+        self.merge_image(client, SessionSnapshot { head, body, ancestry })?;
         // Keep the mark `fresh` unless the client has used the session here. The mark says that origins send the later
         // messages to the session's owner, too.
         let mut state = client.lock();
         let after = state.last_message();
         let own = state.record.lineage.ancestry.allocate();
-        own.fresh = fresh.filter(|_| !own.is_served).map(|fresh| RecoveryPoint {
+        own.fresh = fresh.filter(|_| !own.is_served).map(|fresh| SessionRecoveryPoint {
             last: if after == before { fresh.last } else { own.version.last() },
             is_merged: true,
             ..fresh
@@ -228,16 +232,16 @@ impl Installer {
     /// Unpacks a session's snapshot into its header, an offline session, and the version data that merges need.
     pub(super) fn open_image(
         &self,
-        image: SessionImage,
+        image: SessionSnapshot,
         now: Instant,
-    ) -> Result<(SessionHead, Session, Ancestry), MalformedSession> {
+    ) -> Result<(SessionSnapshotHeader, Session, SessionMergeMetadata), MalformedSession> {
         let rank = image.rank();
-        let SessionImage { head, body, mut ancestry } = image;
+        let SessionSnapshot { head, body, mut ancestry } = image;
         if !ancestry.version.is_known() {
-            let unsubscribed = PortableRecord::read(&head.record)?.lineage.2;
+            let unsubscribed = SessionRecordSnapshot::read(&head.record)?.lineage.2;
             let filters = unsubscribed.iter().filter_map(|text| SubscriptionFilter::parse(text).ok());
             ancestry.notes.changed =
-                filters.map(|filter| (filter, Rank { changes: u64::MAX, ..rank })).collect();
+                filters.map(|filter| (filter, SessionRecencyRank { changes: u64::MAX, ..rank })).collect();
         }
         ancestry.version.rank = rank;
         let limits = self.context.limits().session.clone();
@@ -256,9 +260,9 @@ impl Installer {
         &self,
         client: &Arc<Client>,
         state: &mut ClientState,
-        head: &SessionHead,
+        head: &SessionSnapshotHeader,
         earliest: Instant,
-        clocks: Clocks,
+        clocks: InstantWallConverter,
     ) {
         let Some(will) = head.will.clone().and_then(|will| will.into_pending(clocks.now)) else { return };
         // Wait no longer than the will's delay: the saved due time may come from a clock that was ahead.
@@ -277,6 +281,6 @@ fn is_older(former: &Client, claim: Stamp) -> bool {
 }
 
 /// Returns, for each origin, the number below which the replica of a lost node has had all publishes.
-fn had_below(part: &SessionPart) -> BTreeMap<u64, u64> {
+fn had_below(part: &SessionCatchUpRange) -> BTreeMap<u64, u64> {
     part.after.iter().map(|(origin, position)| (*origin, position.from)).collect_map()
 }

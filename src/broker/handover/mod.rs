@@ -14,48 +14,48 @@ mod stale_session;
 
 use std::sync::Arc;
 
-use crate::broker::auth::Permissions;
+use crate::broker::auth::ClientAccessControl;
 use crate::broker::context::BrokerContext;
 use crate::broker::delivery::Deliverer;
-use crate::broker::endings::SessionEndings;
+use crate::broker::endings::SessionTerminator;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
 use crate::broker::subscribe::SubscriptionManager;
 use crate::broker::system::SystemTopics;
-pub use departure::SessionDepartures;
-pub use install::ImageSource;
+pub use departure::OutgoingHandovers;
+pub use install::SessionSnapshotSource;
 
 /// Installs snapshots of sessions on this node, or merges them into the sessions that the node has.
-pub struct Installer {
+pub struct SessionInstaller {
     context: Arc<BrokerContext>,
     sessions: Arc<Sessions>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     routing: Arc<Routing>,
     storage: Arc<BrokerStorage>,
     delivery: Arc<Deliverer>,
     shares: Arc<ShareGroups>,
     system: Arc<SystemTopics>,
-    endings: Arc<SessionEndings>,
+    endings: Arc<SessionTerminator>,
     subscriptions: Arc<SubscriptionManager>,
 }
 
-impl Installer {
+impl SessionInstaller {
     #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
     pub(super) fn new(
         context: Arc<BrokerContext>,
         sessions: Arc<Sessions>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         routing: Arc<Routing>,
         storage: Arc<BrokerStorage>,
         delivery: Arc<Deliverer>,
         shares: Arc<ShareGroups>,
         system: Arc<SystemTopics>,
-        endings: Arc<SessionEndings>,
+        endings: Arc<SessionTerminator>,
         subscriptions: Arc<SubscriptionManager>,
-    ) -> Installer {
-        Installer {
+    ) -> SessionInstaller {
+        SessionInstaller {
             context,
             sessions,
             permissions,

@@ -4,28 +4,28 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::Stamp;
 
-use super::Installer;
-use super::install::ImageSource;
-use crate::backlog::{BacklogReceiver, Exit, LossReason};
+use super::SessionInstaller;
+use super::install::SessionSnapshotSource;
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason};
 use crate::broker::persistence::RestoredSession;
-use crate::broker::record::{PortableRecord, SessionHead};
+use crate::broker::record::{SessionRecordSnapshot, SessionSnapshotHeader};
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_of;
-use crate::custody::SessionPart;
-use crate::machine::clock::Clocks;
+use crate::custody::SessionCatchUpRange;
+use crate::machine::clock::InstantWallConverter;
 use crate::session::saved::SavedSessionState;
 
-impl Installer {
+impl SessionInstaller {
     pub(crate) fn restore_session(&self, restored: RestoredSession) -> Result<(), MalformedSession> {
         let RestoredSession { number, image, reserves_ids, is_damaged, now } = restored;
-        let SessionHead { claim, discard_below, .. } = image.head;
+        let SessionSnapshotHeader { claim, discard_below, .. } = image.head;
         let connected = Stamp(image.rank().connected);
         let is_changed = reserves_ids || is_damaged || !image.ancestry.version.is_known();
         let may_be_behind = image.body.progress.positions.is_some();
         let (client, source) = (
             image.head.client.clone(),
-            ImageSource::Disk(number, Box::new(SavedSessionState::of(&image.body))),
+            SessionSnapshotSource::Disk(number, Box::new(SavedSessionState::of(&image.body))),
         );
         self.create_from_image(image, Stamp(claim), source)?;
         let installed = self.sessions.find(&client);
@@ -70,18 +70,19 @@ impl Installer {
             else {
                 return Ok(false);
             };
-            let mut image =
-                replica.image(id, &*self.context, &live, Clocks::read()).ok_or(MalformedSession)?;
+            let mut image = replica
+                .image(id, &*self.context, &live, InstantWallConverter::read())
+                .ok_or(MalformedSession)?;
             // The lost node has given its own publishes to the session directly.
             image.ancestry.notes.had_below = BTreeMap::from([(origin_of(&replica.head.of), 0)]);
             let starts: Vec<u64> = replica.starts().map(|start| origin_of(&start)).collect();
             (image, replica.positions(), starts, replica.head.of.clone())
         };
         // The session has to read what other nodes sent to the lost node after the last update of the replica.
-        let part = SessionPart {
+        let part = SessionCatchUpRange {
             former: of.name.as_str().to_owned(),
             claim: image.head.claim,
-            filters: PortableRecord::read(&image.head.record)?.into_record()?.unshared_filters(),
+            filters: SessionRecordSnapshot::read(&image.head.record)?.into_record()?.unshared_filters(),
             after: cluster.sets.origins_after(&positions, &of),
         };
         if cluster.context.is_far(&of.name) {
@@ -90,7 +91,11 @@ impl Installer {
             else {
                 return Ok(false);
             };
-            self.context.blocks.note_exit(Exit::Loss(LossReason::Site), BacklogReceiver::Client(id), || lost);
+            self.context.blocks.note_exit(
+                BacklogRemovalReason::Loss(LossReason::Site),
+                BacklogReceiver::Client(id),
+                || lost,
+            );
         }
         // Origins that the lost node had not heard from may have sent to the session's earlier owners. The lost node's
         // own earlier incarnations do not count, because it knew them.
@@ -102,7 +107,7 @@ impl Installer {
             .collect();
         let continued = match self.sessions.find(id) {
             Some(client) => self.merge_replica(&client, image, part),
-            None => self.create_from_image(image, claim, ImageSource::Replica(part)),
+            None => self.create_from_image(image, claim, SessionSnapshotSource::Replica(part)),
         };
         if continued.is_err() && self.sessions.registry().contains(id) {
             return Ok(false);

@@ -13,32 +13,33 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::Installer;
-use crate::backlog::{BacklogItem, BacklogReceiver, EndReason, Exit, LossReason};
+use super::SessionInstaller;
+use crate::backlog::{BacklogItem, BacklogReceiver, BacklogRemovalReason, LossReason, NoLongerOwedReason};
 use crate::broker::client::{Client, ClientState, Subscriber};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::{
-    Ancestry, PortableRecord, RecoveryPoint, SessionImage, SessionRecord, SessionReplays,
+    SessionMergeMetadata, SessionRecord, SessionRecordSnapshot, SessionRecoveryPoint, SessionReplays,
+    SessionSnapshot,
 };
-use crate::cluster::host::{ClientAwareness, MalformedSession, Merged};
-use crate::custody::SessionPart;
-use crate::machine::clock::{self, Clocks};
+use crate::cluster::host::{ClientSessionAwareness, MalformedSession, MergedSessionPart};
+use crate::custody::SessionCatchUpRange;
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::message::{PublishId, QueuedMessage};
 use crate::router::MatchOptions;
-use crate::session::version::Rank;
+use crate::session::version::SessionRecencyRank;
 use crate::session::{MessageSource, Session};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
-impl Installer {
+impl SessionInstaller {
     /// Decodes the snapshot of a session that another node has sent.
-    pub(super) fn read_image(&self, bytes: &[u8]) -> Result<SessionImage, MalformedSession> {
-        let SessionImage { head, body, ancestry } = SessionImage::read(bytes)?;
-        Ok(SessionImage { head, body: body.accept(&*self.context, clock::now()), ancestry })
+    pub(super) fn read_image(&self, bytes: &[u8]) -> Result<SessionSnapshot, MalformedSession> {
+        let SessionSnapshot { head, body, ancestry } = SessionSnapshot::read(bytes)?;
+        Ok(SessionSnapshot { head, body: body.accept(&*self.context, clock::now()), ancestry })
     }
 
     /// If an arriving session still has to fetch missed publishes, adds the origins that only this node knows to those
     /// that it fetches from.
-    pub(super) fn add_unknown_origins(&self, image: &mut SessionImage) {
+    pub(super) fn add_unknown_origins(&self, image: &mut SessionSnapshot) {
         if let Some((cluster, positions)) = self.context.cluster().zip(image.body.progress.positions.as_mut())
         {
             positions.meet(|named| cluster.sets.later_origins(named));
@@ -46,7 +47,7 @@ impl Installer {
     }
 
     /// Merges another node's state of a client's session into the session here.
-    pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<Merged, MalformedSession> {
+    pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<MergedSessionPart, MalformedSession> {
         let mut image = self.read_image(bytes)?;
         self.add_unknown_origins(&mut image);
         self.merge_image(&self.sessions.find(id).ok_or(MalformedSession)?, image)
@@ -56,9 +57,9 @@ impl Installer {
     pub(in crate::broker) fn merge_image(
         &self,
         client: &Arc<Client>,
-        mut image: SessionImage,
-    ) -> Result<Merged, MalformedSession> {
-        let mut stale = PortableRecord::read(&image.head.record)?.into_record()?;
+        mut image: SessionSnapshot,
+    ) -> Result<MergedSessionPart, MalformedSession> {
+        let mut stale = SessionRecordSnapshot::read(&image.head.record)?.into_record()?;
         if !client.lock().record.is_here() {
             return Err(MalformedSession); // The snapshot will be offered to the session's next owner.
         }
@@ -70,13 +71,13 @@ impl Installer {
             };
             let owed = || image.body.into_undelivered(clock::now()).map(name).collect();
             self.context.blocks.note_exit(
-                Exit::PossibleLoss(LossReason::OtherUser),
+                BacklogRemovalReason::PossibleLoss(LossReason::OtherUser),
                 BacklogReceiver::Client(client.id()),
                 owed,
             );
-            return Ok(Merged::All);
+            return Ok(MergedSessionPart::All);
         }
-        let mut batch = TurnBatch::new(clock::now());
+        let mut batch = FlushAndMetricsBatch::new(clock::now());
         let has_version = image.ancestry.version.is_known();
         demote_if_unconfirmed(&stale, &mut image.ancestry);
         let (claim, now, filters) = (image.head.claim, batch.now, client.lock().record.unshared_filters());
@@ -99,7 +100,10 @@ impl Installer {
         }
         batch.touch(client);
         batch.finish(&self.context.metrics);
-        merged.map(|()| routed_by.map_or(Merged::All, |routed_by| Merged::Subscriptions { routed_by }))
+        merged.map(|()| {
+            routed_by
+                .map_or(MergedSessionPart::All, |routed_by| MergedSessionPart::Subscriptions { routed_by })
+        })
     }
 
     /// Merges `former`, this node's older session of a client, into the session that has just arrived, and ends it. If
@@ -111,12 +115,14 @@ impl Installer {
         has_notes: bool,
         now: Instant,
     ) {
-        let mut batch = TurnBatch::new(now);
+        let mut batch = FlushAndMetricsBatch::new(now);
         let identity = client.lock().record.identity.clone();
         let (blocks, receiver, mut state) =
             (&self.context.blocks, BacklogReceiver::Client(client.id()), former.lock());
         if state.record.identity != identity && !state.record.expiry.is_zero() {
-            blocks.note_exit(Exit::PossibleLoss(LossReason::OtherUser), receiver, || state.session.owed());
+            blocks.note_exit(BacklogRemovalReason::PossibleLoss(LossReason::OtherUser), receiver, || {
+                state.session.owed()
+            });
         }
         if state.record.was_shipped && !has_notes || state.record.identity != identity {
             state.record.will = None;
@@ -139,7 +145,7 @@ impl Installer {
             merge_readings(client, readings);
             self.routing.adopt_exclusive(client, now);
             let mut state = former.lock();
-            let mut image = state.export(former, &mut SessionPart::default(), &[], now);
+            let mut image = state.export(former, &mut SessionCatchUpRange::default(), &[], now);
             demote_if_unconfirmed(&state.record, &mut image.ancestry);
             image.ancestry.fresh = fresh;
             let owed = state.session.owed();
@@ -149,9 +155,9 @@ impl Installer {
             if self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch).is_err() {
                 let has_ended = client.lock().record.ended;
                 let exit = if has_ended {
-                    Exit::End(EndReason::SessionEnded)
+                    BacklogRemovalReason::End(NoLongerOwedReason::SessionEnded)
                 } else {
-                    Exit::PossibleLoss(LossReason::Damage)
+                    BacklogRemovalReason::PossibleLoss(LossReason::Damage)
                 };
                 blocks.note_exit(exit, receiver, || owed);
             }
@@ -165,9 +171,9 @@ impl Installer {
     fn merge_messages(
         &self,
         client: &Arc<Client>,
-        mut other: SessionImage,
+        mut other: SessionSnapshot,
         mut former_filters: Option<Vec<TopicFilter>>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), MalformedSession> {
         let (now, cluster) = (batch.now, self.context.cluster());
         cluster.inspect(|it| it.handovers.note_possible_stale_session(client.id(), now));
@@ -196,7 +202,7 @@ impl Installer {
             // Origins resend to a restarted node what its disk lacks. `had_below` identifies those duplicates.
             had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();
         }
-        let SessionImage { head, mut body, ancestry } = other;
+        let SessionSnapshot { head, mut body, ancestry } = other;
         if ancestry.notes.will_of >= state.connected(client).0 {
             self.sessions.end_will(client, &mut state);
         }
@@ -232,7 +238,7 @@ impl Installer {
         };
         let is_known = |number: u64, publish: Option<PublishId>, topic: Option<&str>| {
             let is_sent_here = |publish: PublishId| {
-                let is_later = |fresh: RecoveryPoint| {
+                let is_later = |fresh: SessionRecoveryPoint| {
                     !(1..=fresh.last).contains(&number) && fresh.restored_on != Some(publish.origin)
                 };
                 let is_earlier = had_below.get(&publish.origin).is_some_and(|below| publish.number < *below);
@@ -273,7 +279,7 @@ impl Installer {
         &self,
         client: &Arc<Client>,
         items: impl Iterator<Item = BacklogItem<QueuedMessage>>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), MalformedSession> {
         let mut items = items.peekable();
         while let Some(item) = items.next() {
@@ -304,13 +310,13 @@ impl Installer {
         &self,
         client: &Arc<Client>,
         state: &mut ClientState,
-        newer: SessionImage,
-    ) -> Result<SessionImage, MalformedSession> {
-        let clocks = Clocks::read();
-        let record = PortableRecord::read(&newer.head.record)?.into_record()?;
+        newer: SessionSnapshot,
+    ) -> Result<SessionSnapshot, MalformedSession> {
+        let clocks = InstantWallConverter::read();
+        let record = SessionRecordSnapshot::read(&newer.head.record)?.into_record()?;
         let (head, mut session, mut ancestry) = self.open_image(newer, clocks.now)?;
         session.spread_ids(getrandom::u64().unwrap_or_default());
-        let older = state.export(client, &mut SessionPart::default(), &[], clocks.now);
+        let older = state.export(client, &mut SessionCatchUpRange::default(), &[], clocks.now);
         let had_below = std::mem::take(&mut ancestry.notes.had_below);
         // Keep the existing notes about changes of subscriptions, because those are merged already.
         ancestry.notes = older.ancestry.notes.clone();
@@ -338,7 +344,7 @@ impl Installer {
         &self,
         client: &Arc<Client>,
         (claim, began): (u64, Option<u64>),
-        other: &Ancestry,
+        other: &SessionMergeMetadata,
         subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
         now: Instant,
     ) -> Option<u64> {
@@ -346,8 +352,8 @@ impl Installer {
         let has_version = other.version.is_known();
         let (own, own_began, ended) = {
             let mut state = client.lock();
-            let mut own = Ancestry::clone(&state.record.lineage.ancestry);
-            if state.awareness() == ClientAwareness::Unknown {
+            let mut own = SessionMergeMetadata::clone(&state.record.lineage.ancestry);
+            if state.awareness() == ClientSessionAwareness::Unknown {
                 demote_if_unconfirmed(&state.record, &mut own);
                 state.record.lineage.ancestry.allocate().notes = own.notes.clone();
             }
@@ -369,7 +375,7 @@ impl Installer {
         let mut added = Vec::new();
         let refuses = self.permissions.access().refuses_wide_subscriptions();
         for (filter, subscription) in subscriptions {
-            let unknown = Rank { connected: claim, changes: u64::MAX };
+            let unknown = SessionRecencyRank { connected: claim, changes: u64::MAX };
             let is_older =
                 (if has_version { other.rank_of(&filter) } else { unknown }) <= own.rank_of(&filter);
             let is_unknown = began.is_some() && own_began > began && !own.notes.changed.contains_key(&filter);
@@ -416,9 +422,9 @@ impl Installer {
 }
 
 /// Gives a session the lowest priority in a merge if its client may never have learned of it, and has not subscribed.
-fn demote_if_unconfirmed(record: &SessionRecord, ancestry: &mut Ancestry) {
+fn demote_if_unconfirmed(record: &SessionRecord, ancestry: &mut SessionMergeMetadata) {
     if record.is_unconfirmed() && record.subscriptions.is_empty() {
-        let lowest = Rank { connected: 1, changes: 0 };
+        let lowest = SessionRecencyRank { connected: 1, changes: 0 };
         (ancestry.version.rank, ancestry.notes.since) = (lowest, Some(lowest));
     }
 }

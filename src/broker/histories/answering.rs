@@ -1,13 +1,15 @@
 //! Answers the queries of readers from the records on this node.
 
 use super::Histories;
-use crate::cluster::shared::StoredPage;
-use crate::history::{HistoryPage, HistoryPart, LOST, NextPage, Query, ScanAnswer, scan};
+use crate::cluster::shared::StoredHistoryPage;
+use crate::history::{
+    HistoryPage, HistoryScanAnswer, HistoryScanQuery, HistoryTrackPages, LOST, NextPage, scan,
+};
 
 impl Histories {
     /// Answers a query from this node's history records. `is_far` means that the reader is in another site, so
     /// `local_topics` are withheld. Blocks the thread to read the disk.
-    pub fn answer(&self, query: &Query, is_far: bool) -> ScanAnswer {
+    pub fn answer(&self, query: &HistoryScanQuery, is_far: bool) -> HistoryScanAnswer {
         let now = self.now();
         let keys: Vec<_> = self.context.with_groups(|backlogs| {
             backlogs.close_pages();
@@ -19,24 +21,26 @@ impl Histories {
             .history(&query.history)
             .map_or(0, |it| self.max_age_us(&it.config))
             .max(query.max_age);
-        let query = &Query { max_age, ..query.clone() };
+        let query = &HistoryScanQuery { max_age, ..query.clone() };
         let page_after = |at: usize, stamp| self.read_page_after(&keys[at], stamp);
         let stays = |topic: &str| self.context.cluster().is_some_and(|it| it.context.site().is_local(topic));
         scan(query, &keys, now, page_after, is_far.then_some(&stays as &dyn Fn(&str) -> bool))
     }
 
     /// Reads the first page (group of history records) in `part` that ends after this timestamp. Blocks the thread.
-    pub(super) fn read_page_after(&self, part: &HistoryPart, stamp: u64) -> NextPage {
+    pub(super) fn read_page_after(&self, part: &HistoryTrackPages, stamp: u64) -> NextPage {
         match self.context.with_groups(|it| it.page_after(part, stamp)) {
             None => NextPage::End,
-            Some(StoredPage { last, content: Ok(page), .. }) => NextPage::Page(page, last),
-            Some(StoredPage { last, content: Err(run), .. }) => match self.context.blocks.load_now(&run) {
-                None => NextPage::Missing,
-                Some(loaded) => NextPage::Page(
-                    loaded.first_payload().map_or_else(|| HistoryPage::tombstone(LOST), HistoryPage),
-                    last,
-                ),
-            },
+            Some(StoredHistoryPage { last, content: Ok(page), .. }) => NextPage::Page(page, last),
+            Some(StoredHistoryPage { last, content: Err(run), .. }) => {
+                match self.context.blocks.load_now(&run) {
+                    None => NextPage::Missing,
+                    Some(loaded) => NextPage::Page(
+                        loaded.first_payload().map_or_else(|| HistoryPage::tombstone(LOST), HistoryPage),
+                        last,
+                    ),
+                }
+            }
         }
     }
 }

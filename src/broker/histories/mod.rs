@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::{BrokerContext, TurnBatch};
+use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::BrokerStorage;
 use crate::codec::packet::QoS;
@@ -45,9 +45,9 @@ pub struct Histories {
     declared: Notify,
     /// The damaged blocks whose loss was already reported.
     announced: Mutex<BTreeSet<u64>>,
-    redating: Mutex<Option<redating::Redating>>,
+    redating: Mutex<Option<redating::HistoryTimestampRepair>>,
     reprieves: Mutex<retention::RetentionExtensions>,
-    room: room::RecordRoom,
+    room: room::HistoryStorageUsage,
 }
 
 impl Histories {
@@ -69,7 +69,7 @@ impl Histories {
             announced: Mutex::default(),
             redating: Mutex::default(),
             reprieves: Mutex::default(),
-            room: room::RecordRoom::default(),
+            room: room::HistoryStorageUsage::default(),
         }
     }
 
@@ -105,7 +105,7 @@ impl Histories {
         message: &ApplicationMessage<'_>,
         histories: &[Arc<History>],
         from: Option<&Client>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         if message.qos == QoS::AtMostOnce && self.is_flooded.load(Relaxed) {
             return self.context.metrics.messages_dropped.with_label_values(&["backlog_full"]).inc();

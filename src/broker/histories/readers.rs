@@ -9,21 +9,21 @@ use tokio::sync::Notify;
 
 use super::Histories;
 use crate::broker::client::{Client, ClientGuard, ClientState};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::DeliveryCause;
-use crate::broker::delivery::{ReadRights, StoredAccess, StoredSource};
+use crate::broker::delivery::{CachedReadAccess, JobOrRecordAccess, QueueOrHistorySubscription};
 use crate::broker::record::ReplayProgress;
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::history::POSSIBLY_LOST;
 use crate::history::{
-    AFTERLIFE, FoundSpan, History, HistoryPosition, HistoryRecord, ReplayRequest, ReplayStart, SpanContent,
-    gap_topic,
+    AFTERLIFE, FoundHistorySpan, History, HistoryPosition, HistoryRecord, ReplayRequest, ReplayStart,
+    SpanContent, gap_topic,
 };
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::MatchOptions;
-use crate::session::frames::Frames;
-use crate::session::{Delivered, DropReason};
+use crate::session::frames::PublishFrames;
+use crate::session::{DropReason, SessionDeliveryOutcome};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// With this many readers, a node refuses new subscriptions to histories. Existing subscriptions are always served.
@@ -48,7 +48,7 @@ pub struct HistoryReader {
     reads_all: bool,
     /// See [`ReplayRequest::prefix`].
     prefix: String,
-    rights: Option<ReadRights>,
+    rights: Option<CachedReadAccess>,
     /// Whether the client was told of a gap, and has got no record since.
     is_in_gap: bool,
     /// Whether the client has got any record.
@@ -174,8 +174,13 @@ impl Histories {
 
     /// Empties a record that the service at `acl_url` denies to a reader. Returns `false` until the service has answered, which
     /// notifies [`HistoryReader::room`]. The access rules are applied later, in [`Histories::deliver`].
-    pub fn screen(&self, reader: &mut HistoryReader, history: &History, found: &mut FoundSpan) -> bool {
-        let source = StoredSource {
+    pub fn screen(
+        &self,
+        reader: &mut HistoryReader,
+        history: &History,
+        found: &mut FoundHistorySpan,
+    ) -> bool {
+        let source = QueueOrHistorySubscription {
             subscription: &reader.subscription,
             qos: QoS::AtLeastOnce,
             filter: if reader.reads_all { &history.config.filter } else { &reader.filter },
@@ -186,10 +191,10 @@ impl Histories {
         let Some(record) = HistoryRecord::read(body) else { return true };
         let access = self.delivery.check_stored(&reader.client, source, &mut reader.rights, record.topic);
         drop(record);
-        if access == StoredAccess::Denied {
+        if access == JobOrRecordAccess::Denied {
             found.content = SpanContent::Nothing;
         }
-        !matches!(access, StoredAccess::Unknown | StoredAccess::Unanswered)
+        !matches!(access, JobOrRecordAccess::Unknown | JobOrRecordAccess::Unanswered)
     }
 
     /// Delivers a limited number of records from `next` to the reader's session. Returns why it stopped.
@@ -197,10 +202,10 @@ impl Histories {
         &self,
         reader: &mut HistoryReader,
         history: &History,
-        mut next: impl FnMut() -> Option<FoundSpan>,
+        mut next: impl FnMut() -> Option<FoundHistorySpan>,
     ) -> ReplayOutcome {
         let (mut batch, mut text, client) =
-            (TurnBatch::new(clock::now()), String::new(), reader.client.clone());
+            (FlushAndMetricsBatch::new(clock::now()), String::new(), reader.client.clone());
         let Some(options) = client.lock().record.subscriptions.get(&reader.subscription).copied() else {
             return ReplayOutcome::Ended;
         };
@@ -220,7 +225,7 @@ impl Histories {
                 break;
             }
             let Some(found) = has_room.then(&mut next) else { break };
-            let Some(FoundSpan { track, after, stamp, content }) = found else {
+            let Some(FoundHistorySpan { track, after, stamp, content }) = found else {
                 turn = ReplayOutcome::Done;
                 break;
             };
@@ -263,7 +268,7 @@ impl Histories {
                         reader.rights.as_ref().is_some_and(|it| self.delivery.rights_cover(it, record.topic));
                     let options = MatchOptions { restricted: options.restricted || !is_covered, ..options };
                     let sent = self.send(&client, state, (options, &reader.prefix), &message, &mut batch);
-                    if let Some(Delivered::Dropped(DropReason::PacketTooLarge)) = sent {
+                    if let Some(SessionDeliveryOutcome::Dropped(DropReason::PacketTooLarge)) = sent {
                         self.tell_of_gap(
                             &client,
                             client.lock(),
@@ -304,7 +309,7 @@ impl Histories {
         state: ClientGuard<'_>,
         history: &History,
         (options, until, is_possible): (MatchOptions, u64, bool),
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         let name = &history.config.name;
         let topic = format!("{}{}", state.record.identity.mountpoint(), gap_topic(name));
@@ -337,8 +342,8 @@ impl Histories {
         mut state: ClientGuard<'_>,
         options: (MatchOptions, &str),
         message: &ApplicationMessage<'_>,
-        batch: &mut TurnBatch,
-    ) -> Option<Delivered> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Option<SessionDeliveryOutcome> {
         state.note_record_unsaved();
         // `deliver_stored` itself reports a record that the client may not read.
         self.delivery
@@ -347,7 +352,7 @@ impl Histories {
                 state,
                 options,
                 DeliveryCause::Live,
-                &mut Frames::new(message, batch.now),
+                &mut PublishFrames::new(message, batch.now),
                 batch,
             )
             .ok()

@@ -7,16 +7,16 @@
 use std::sync::Arc;
 
 use super::Histories;
-use crate::history::{HistoryPart, NextPage};
+use crate::history::{HistoryTrackPages, NextPage};
 
 /// The most pages (groups of history records) that get corrected timestamps in one call. Other periodic work waits
 /// meanwhile.
 const PAGES_A_TURN: usize = 16;
 
 /// The progress of moving history records with timestamps in the future to a new sequence with corrected timestamps.
-pub(super) struct Redating {
-    from: Arc<HistoryPart>,
-    to: HistoryPart,
+pub(super) struct HistoryTimestampRepair {
+    from: Arc<HistoryTrackPages>,
+    to: HistoryTrackPages,
     /// The timestamp up to which the records in `from` have been moved.
     reached: u64,
 }
@@ -27,7 +27,7 @@ impl Histories {
         let mut redating = self.redating.lock();
         for _ in 0..PAGES_A_TURN {
             *redating = redating.take().or_else(|| self.begin_redating());
-            let Some(Redating { from, to, reached }) = &mut *redating else { return };
+            let Some(HistoryTimestampRepair { from, to, reached }) = &mut *redating else { return };
             let (shift, now) = (from.born - to.born, self.now());
             match self.read_page_after(from, *reached) {
                 NextPage::Missing => return,
@@ -50,7 +50,7 @@ impl Histories {
         }
     }
 
-    fn begin_redating(&self) -> Option<Redating> {
+    fn begin_redating(&self) -> Option<HistoryTimestampRepair> {
         let (earliest, now) = (self.context.cluster()?.context.clock.earliest_us(), self.now());
         let (from, shift) = self.context.with_groups(|backlogs| backlogs.take_misdated(earliest, now))?;
         tracing::info!(
@@ -58,8 +58,8 @@ impl Histories {
             seconds = shift / 1_000_000,
             "records that were made while the time was ahead get earlier timestamps"
         );
-        Some(Redating {
-            to: HistoryPart::begin(&from.history, from.recorder, from.born - shift),
+        Some(HistoryTimestampRepair {
+            to: HistoryTrackPages::begin(&from.history, from.recorder, from.born - shift),
             reached: from.born,
             from,
         })

@@ -5,10 +5,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Histories;
-use crate::backlog::{BacklogReceiver, Exit, KeptBy, LossReason, Publishes, Retention};
-use crate::history::{AFTERLIFE, HistoryConfig, HistoryPage, HistoryPart, LOST, POSSIBLY_LOST};
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, Retention, RetentionConfigTable,
+};
+use crate::history::{AFTERLIFE, HistoryConfig, HistoryPage, HistoryTrackPages, LOST, POSSIBLY_LOST};
 use crate::machine::clock;
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The most pages (groups of history records) that one call deletes. Other periodic work waits meanwhile.
 pub(super) const PAGES_A_TURN: usize = 2000;
@@ -22,8 +24,8 @@ pub struct HistorySize {
 }
 
 /// The current size and time range of a part: the records that this node holds of one process's recording of a history.
-pub(super) struct SizedPart {
-    pub key: Arc<HistoryPart>,
+pub(super) struct HistoryPartSize {
+    pub key: Arc<HistoryTrackPages>,
     pub bytes: usize,
     /// The last timestamp in the oldest page of records. `None` if only a marker for deleted records is left.
     pub oldest: Option<u64>,
@@ -46,8 +48,11 @@ impl Histories {
     /// downtime.
     fn retention(&self, history: &HistoryConfig) -> Retention {
         let (blocks, now) = (&self.context.blocks, clock::now());
-        let limits =
-            blocks.former_limits.relax((KeptBy::History, &history.name), Retention::of_history(history), now);
+        let limits = blocks.former_limits.relax(
+            (RetentionConfigTable::History, &history.name),
+            Retention::of_history(history),
+            now,
+        );
         let skipped_ms =
             blocks.clock.steps().skipped_within(limits.max_age.as_millis() as u64, clock::cluster_ms());
         let downtime =
@@ -73,7 +78,7 @@ impl Histories {
     /// Deletes all records that a history has on this node, and returns their number. This may take a while.
     pub fn purge(&self, history: &str) -> u64 {
         let (now, mut records) = (self.now(), 0);
-        for SizedPart { key, mut oldest, stamps, .. } in
+        for HistoryPartSize { key, mut oldest, stamps, .. } in
             self.parts().into_iter().filter(|it| &*it.key.history == history)
         {
             records += self.context.with_groups(|it| it.count_records(&key, |_| true));
@@ -92,7 +97,7 @@ impl Histories {
     pub(in crate::broker) fn mark_gap(&self, lacks_replica: bool) {
         let ended = if lacks_replica { LOST } else { POSSIBLY_LOST };
         for history in self.router.histories().iter() {
-            let (part, now) = (HistoryPart::begin(&history.config.name, 0, 0), self.now());
+            let (part, now) = (HistoryTrackPages::begin(&history.config.name, 0, 0), self.now());
             self.context.with_groups(|it| it.import_page(&part, HistoryPage::tombstone(ended), now));
         }
     }
@@ -159,7 +164,7 @@ impl Histories {
     /// Returns the sizes of the histories that have records on this node, by name.
     pub fn sizes(&self) -> BTreeMap<String, HistorySize> {
         let mut sizes: BTreeMap<String, HistorySize> = BTreeMap::new();
-        for SizedPart { key, bytes, stamps: (from, to), .. } in
+        for HistoryPartSize { key, bytes, stamps: (from, to), .. } in
             self.parts().into_iter().filter(|it| it.oldest.is_some())
         {
             let size = sizes.entry(key.history.to_string()).or_default();
@@ -169,20 +174,20 @@ impl Histories {
         sizes
     }
 
-    pub(super) fn parts(&self) -> Vec<SizedPart> {
+    pub(super) fn parts(&self) -> Vec<HistoryPartSize> {
         self.context.with_groups(|backlogs| {
             backlogs.close_pages();
             let sized = backlogs.parts().filter_map(|(key, backlog)| {
                 let (oldest, stamps) =
                     (backlogs.oldest_page(key).map(|it| it.last), backlogs.stamps_of(key)?);
-                Some(SizedPart { key: key.clone(), bytes: backlog.bytes(), oldest, stamps })
+                Some(HistoryPartSize { key: key.clone(), bytes: backlog.bytes(), oldest, stamps })
             });
             sized.collect()
         })
     }
 
     /// Deletes the oldest page of records in `key`. Returns the bytes freed, and the last timestamp of the next page.
-    pub(super) fn end_oldest_page(&self, key: &Arc<HistoryPart>, ended: u64) -> (usize, Option<u64>) {
+    pub(super) fn end_oldest_page(&self, key: &Arc<HistoryTrackPages>, ended: u64) -> (usize, Option<u64>) {
         self.context
             .with_groups(|it| (it.end_oldest_page(key, ended), it.oldest_page(key).map(|page| page.last)))
     }
@@ -199,9 +204,9 @@ impl Histories {
             let is_new =
                 |block: Option<u64>| block.is_some_and(|it| lost.contains(&it) && !announced.contains(&it));
             for (part, _) in backlogs.parts() {
-                let records = || Publishes::unnamed(backlogs.count_records(part, is_new));
+                let records = || CountedPublishIds::unnamed(backlogs.count_records(part, is_new));
                 self.context.blocks.note_exit(
-                    Exit::Loss(LossReason::Damage),
+                    BacklogRemovalReason::Loss(LossReason::Damage),
                     BacklogReceiver::History(&part.history),
                     records,
                 );

@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use super::Histories;
-use super::retention::{PAGES_A_TURN, SizedPart};
-use crate::backlog::Usage;
+use super::retention::{HistoryPartSize, PAGES_A_TURN};
+use crate::backlog::BacklogUsage;
 
 /// The percentage of a budget from which history records are deleted to make room. That is before the log warns, or
 /// publishes are refused.
@@ -24,7 +24,7 @@ const AGES_EVERY: Duration = Duration::from_secs(30);
 
 /// The bytes of the records on this node, as last measured.
 #[derive(Default)]
-pub(super) struct RecordRoom {
+pub(super) struct HistoryStorageUsage {
     own: AtomicUsize,
     replicated: AtomicUsize,
     /// The bytes of old records that may be deleted to fit the keeper's space. It grows by twice the bytes newly
@@ -96,10 +96,10 @@ impl Histories {
 
     /// Notes whether records fill the memory on their way to the disk. No publisher waits for those with QoS 0, so they
     /// are dropped meanwhile.
-    pub(in crate::broker) fn watch_flood(&self, usage: Usage) {
+    pub(in crate::broker) fn watch_flood(&self, usage: BacklogUsage) {
         let budget = self.context.blocks.budget();
         self.is_flooded.store(
-            budget.disk.is_some() && budget.excess(Usage { disk: 0, ..usage }, EVICT_AT_PERCENT) > 0,
+            budget.disk.is_some() && budget.excess(BacklogUsage { disk: 0, ..usage }, EVICT_AT_PERCENT) > 0,
             Relaxed,
         );
     }
@@ -114,7 +114,7 @@ impl Histories {
         let mut sizes = BTreeMap::<_, usize>::new();
         parts.iter().for_each(|part| *sizes.entry(part.key.history.clone()).or_default() += part.bytes);
         for _ in 0..PAGES_A_TURN {
-            let rank = |part: &&mut SizedPart| {
+            let rank = |part: &&mut HistoryPartSize| {
                 let is_over = self
                     .router
                     .history(&part.key.history)

@@ -13,16 +13,17 @@ use rumormq_gossip::{Entry, IncarnationId, Stamp};
 
 use crate::broker::Broker;
 use crate::broker::client::Handled;
-use crate::broker::context::TurnBatch;
-use crate::broker::publish::LinkInbound;
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::publish::ForwardedPublishReceiver;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::host::{
-    Arriving, ClaimPurpose, ClientAwareness, Departing, ForwardHost, HybridTime, Inbound, MalformedSession,
-    Merged, RetainedSource, RouteHost, SessionHost, SharedDataHost, WhenStored,
+    ArrivingSessionHandle, ClaimPurpose, ClientSessionAwareness, DepartingSessionHandle, ForwardHost,
+    HybridTime, InboundForwardHandler, MalformedSession, MergedSessionPart, ReplicatedDataHost,
+    RetainedSource, RouteHost, SessionHost, WhenStored,
 };
-use crate::cluster::wire::Rebalance;
-use crate::message::{LeaseId, ShareOutcome, TokenOrigin};
-use crate::router::{MemberCount, PeerIndex, PeerMembers};
+use crate::cluster::wire::GroupRebalanceMessage;
+use crate::message::{DeliveryTokenOrigin, JobLeaseId, SharedDeliveryOutcome};
+use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The cluster's handle to the broker. The reference is weak, so that the cluster does not keep the broker alive.
@@ -41,7 +42,7 @@ impl RouteHost for ClusterHost {
         }
     }
 
-    fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers) {
+    fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerGroupMembers) {
         if let Some(broker) = self.0.upgrade() {
             broker.shares.set_peer_members(share, members);
             broker.context.cluster().inspect(|cluster| cluster.streams.meet_group(share));
@@ -65,13 +66,13 @@ impl RouteHost for ClusterHost {
         matched.is_none_or(|matched| matched.peers.iter().any(|other| other == peer))
     }
 
-    fn own_members(&self, share: &SubscriptionFilter) -> MemberCount {
+    fn own_members(&self, share: &SubscriptionFilter) -> GroupMemberCount {
         let group = self.0.upgrade().and_then(|broker| broker.shares.group(share));
         group.map(|group| group.members()).unwrap_or_default()
     }
 }
 
-impl SharedDataHost for ClusterHost {
+impl ReplicatedDataHost for ClusterHost {
     fn show_retained(&self, entry: &Entry, source: RetainedSource, time: HybridTime) {
         if let Some(broker) = self.0.upgrade() {
             broker.retained.show(entry, source, time);
@@ -114,8 +115,8 @@ impl SharedDataHost for ClusterHost {
 }
 
 impl ForwardHost for ClusterHost {
-    fn open_inbound(&self, origin: Arc<dyn TokenOrigin>) -> Box<dyn Inbound> {
-        Box::new(LinkInbound::new(
+    fn open_inbound(&self, origin: Arc<dyn DeliveryTokenOrigin>) -> Box<dyn InboundForwardHandler> {
+        Box::new(ForwardedPublishReceiver::new(
             self.0.upgrade().map_or_else(Weak::new, |it| Arc::downgrade(&it.publishing)),
             origin,
         ))
@@ -123,20 +124,20 @@ impl ForwardHost for ClusterHost {
 
     fn share_again(&self, kept: Vec<SharedMessage>, except: Option<&IncarnationId>, now: Instant) {
         let Some(broker) = self.0.upgrade() else { return };
-        let mut batch = TurnBatch::new(now);
+        let mut batch = FlushAndMetricsBatch::new(now);
         for kept in kept {
             broker.shares.share(kept, except, &mut batch);
         }
         batch.finish(&broker.context.metrics);
     }
 
-    fn handle_lease_reports(&self, from: &IncarnationId, reports: Vec<(LeaseId, ShareOutcome)>) {
+    fn handle_lease_reports(&self, from: &IncarnationId, reports: Vec<(JobLeaseId, SharedDeliveryOutcome)>) {
         if let Some(broker) = self.0.upgrade() {
             broker.queues.handle_reports(from, reports);
         }
     }
 
-    fn handle_rebalance(&self, from: &IncarnationId, rebalance: Rebalance, now: Instant) {
+    fn handle_rebalance(&self, from: &IncarnationId, rebalance: GroupRebalanceMessage, now: Instant) {
         let Some(broker) = self.0.upgrade() else { return };
         match rebalance.share.queue() {
             Some(_) => broker.queues.handle_rebalance(from, rebalance),
@@ -178,17 +179,17 @@ impl SessionHost for ClusterHost {
         self.0.upgrade()?.sessions.finish_received(id)
     }
 
-    fn release(&self, id: &str, to: Stamp, purpose: ClaimPurpose) -> Option<Box<dyn Departing>> {
+    fn release(&self, id: &str, to: Stamp, purpose: ClaimPurpose) -> Option<Box<dyn DepartingSessionHandle>> {
         self.0.upgrade()?.departures.release(id, to, purpose)
     }
 
-    fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn Arriving>, MalformedSession> {
+    fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn ArrivingSessionHandle>, MalformedSession> {
         self.0.upgrade().ok_or(MalformedSession)?.installer.admit(id, record)
     }
 
-    fn client_awareness(&self, id: &str) -> ClientAwareness {
+    fn client_awareness(&self, id: &str) -> ClientSessionAwareness {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.find(id));
-        client.map_or(ClientAwareness::Known, |client| client.lock().awareness())
+        client.map_or(ClientSessionAwareness::Known, |client| client.lock().awareness())
     }
 
     fn has_begun_without(&self, id: &str, claim: Stamp) -> bool {
@@ -199,7 +200,7 @@ impl SessionHost for ClusterHost {
         })
     }
 
-    fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession> {
+    fn merge(&self, id: &str, state: &[u8]) -> Result<MergedSessionPart, MalformedSession> {
         self.0.upgrade().ok_or(MalformedSession)?.installer.merge(id, state)
     }
 

@@ -4,10 +4,13 @@ use std::sync::Arc;
 
 use super::ClusterHost;
 use crate::broker::client::{Client, ClientState, with_session_here};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::Deliverer;
-use crate::cluster::host::{ReaderHost, StepReply};
-use crate::custody::{OwnStream, ReadStream, ReleasedPart, ReplyEffect, SessionPart, SessionPositions};
+use crate::cluster::host::{CatchUpHost, CatchUpReply};
+use crate::custody::{
+    CatchUpReplyEffect, CatchUpStreamSelection, FinishedCatchUpRange, SessionCatchUpPositions,
+    SessionCatchUpRange, StreamToCurrentOwner,
+};
 use crate::machine::clock;
 use crate::message::QueuedMessage;
 use crate::session::MessageSource;
@@ -19,7 +22,7 @@ impl ClusterHost {
     }
 }
 
-impl ReaderHost for ClusterHost {
+impl CatchUpHost for ClusterHost {
     fn origins(&self, id: &str) -> Option<(Vec<u64>, bool)> {
         let Some(client) = self.client(id) else { return Some(Default::default()) };
         let state = client.lock();
@@ -28,7 +31,12 @@ impl ReaderHost for ClusterHost {
         state.record.is_here().then(|| origins.unwrap_or_default())
     }
 
-    fn wants(&self, id: &str, origin: u64, own: OwnStream<'_>) -> Option<Vec<ReadStream>> {
+    fn wants(
+        &self,
+        id: &str,
+        origin: u64,
+        own: StreamToCurrentOwner<'_>,
+    ) -> Option<Vec<CatchUpStreamSelection>> {
         let client = self.client(id)?;
         let state = client.lock();
         let positions = state.session.positions().filter(|it| it.is_behind(origin));
@@ -37,9 +45,13 @@ impl ReaderHost for ClusterHost {
         (state.record.is_here() && (wanted.is_empty() || !state.is_crowded())).then_some(wanted)
     }
 
-    fn take_reply(&self, id: &str, step: &StepReply<'_>) -> (ReplyEffect, Vec<ReleasedPart>) {
+    fn take_reply(
+        &self,
+        id: &str,
+        step: &CatchUpReply<'_>,
+    ) -> (CatchUpReplyEffect, Vec<FinishedCatchUpRange>) {
         let taken = self.0.upgrade().zip(self.client(id)).and_then(|(broker, client)| {
-            let mut batch = TurnBatch::new(clock::now());
+            let mut batch = FlushAndMetricsBatch::new(clock::now());
             let has_all = take_entries(&broker.delivery, &client, step, &mut batch).is_some();
             batch.finish(&broker.context.metrics);
             with_session_here(&client, |state| {
@@ -49,10 +61,10 @@ impl ReaderHost for ClusterHost {
                 ended
             })?
         });
-        taken.unwrap_or((ReplyEffect::Interrupted, Vec::new()))
+        taken.unwrap_or((CatchUpReplyEffect::Interrupted, Vec::new()))
     }
 
-    fn rejoin(&self, id: &str, origin: u64, gives_up: bool) -> Vec<ReleasedPart> {
+    fn rejoin(&self, id: &str, origin: u64, gives_up: bool) -> Vec<FinishedCatchUpRange> {
         let rejoin = |state: &mut ClientState| {
             let not_needed = if gives_up { state.session.catch_up(origin, clock::now()) } else { Vec::new() };
             state.session.with_positions(|positions| positions.rejoin(origin));
@@ -76,7 +88,7 @@ impl ReaderHost for ClusterHost {
     fn needed_origins(&self, id: &str, former: &str) -> Vec<u64> {
         let Some(client) = self.client(id) else { return Vec::new() };
         let state = client.lock();
-        let parts = state.session.positions().into_iter().flat_map(SessionPositions::parts);
+        let parts = state.session.positions().into_iter().flat_map(SessionCatchUpPositions::parts);
         parts.filter(|part| part.former == former).flat_map(|part| part.after.keys().copied()).collect()
     }
 
@@ -85,9 +97,9 @@ impl ReaderHost for ClusterHost {
         let state = client.lock();
         // An older version of the session, which is not merged yet, may still need the messages kept under this claim.
         let is_undecided = state.session.expects_stale_session()
-            && !SessionPart::is_passed_over(claim)
+            && !SessionCatchUpRange::is_passed_over(claim)
             && !state.record.lineage.ancestry.version.has_moved_from(claim);
-        let mut parts = state.session.positions().into_iter().flat_map(SessionPositions::parts);
+        let mut parts = state.session.positions().into_iter().flat_map(SessionCatchUpPositions::parts);
         let is_needed = parts.any(|it| {
             (&*it.former, it.claim) == (former, claim)
                 && origin.is_none_or(|origin| it.after.contains_key(&origin))
@@ -101,10 +113,10 @@ impl ReaderHost for ClusterHost {
 fn take_entries(
     delivery: &Deliverer,
     client: &Arc<Client>,
-    step: &StepReply<'_>,
-    batch: &mut TurnBatch,
+    step: &CatchUpReply<'_>,
+    batch: &mut FlushAndMetricsBatch,
 ) -> Option<()> {
-    let (StepReply { read, own, reply, .. }, mut state) = (step, client.lock());
+    let (CatchUpReply { read, own, reply, .. }, mut state) = (step, client.lock());
     if state.session.positions().is_none_or(|positions| !positions.is_behind(read.origin)) {
         state.session.with_positions(|positions| positions.begin(read, *own, Vec::new()));
         return Some(());
@@ -115,7 +127,7 @@ fn take_entries(
         let topic = Topic::new(entry.message.topic()).ok()?;
         let goes_on = state.record.is_here()
             && !(state.attachment.is_some() && state.session.lacks_room_for(entry.message.size()));
-        let pass = |it: &mut SessionPositions| {
+        let pass = |it: &mut SessionCatchUpPositions| {
             (goes_on && it.is_reading(read.origin)).then(|| it.pass(read, *own, entry, topic))
         };
         if state.session.with_positions(pass)?? {
@@ -130,7 +142,10 @@ fn take_entries(
 
 /// Advances a session to the end of a reply whose missed messages it has taken, and decides whether it has caught up.
 /// Returns `None` if the reply is no longer valid for the session.
-fn end_step(state: &mut ClientState, step: &StepReply<'_>) -> Option<(ReplyEffect, Vec<ReleasedPart>)> {
+fn end_step(
+    state: &mut ClientState,
+    step: &CatchUpReply<'_>,
+) -> Option<(CatchUpReplyEffect, Vec<FinishedCatchUpRange>)> {
     let (origin, reply) = (step.read.origin, step.reply);
     let is_last = reply.is_end && step.is_last_source;
     let catches_up = state.session.with_positions(|positions| {
@@ -142,7 +157,7 @@ fn end_step(state: &mut ClientState, step: &StepReply<'_>) -> Option<(ReplyEffec
         })
     });
     Some(match catches_up.unwrap_or(Some(reply.is_end))? {
-        true => (ReplyEffect::CaughtUp, state.session.catch_up(origin, clock::now())),
-        false => (ReplyEffect::Advanced, Vec::new()),
+        true => (CatchUpReplyEffect::CaughtUp, state.session.catch_up(origin, clock::now())),
+        false => (CatchUpReplyEffect::Advanced, Vec::new()),
     })
 }

@@ -8,14 +8,14 @@ use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::ClusterHost;
 use crate::broker::Broker;
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::persistence::HeldReplicas;
 use crate::broker::retained::value;
-use crate::cluster::activity::Activity;
+use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::{ReplicaHost, ReplicatedSession};
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{Outdated, ReplicaHead, ReplicaId, ReplicaSummary, SessionStreamPosition};
+use crate::custody::{ReplicaId, ReplicaMetadata, ReplicaSummary, SessionStreamPosition, SupersededDiskData};
 use crate::machine::clock;
 use crate::topic::Topic;
 
@@ -49,7 +49,7 @@ impl ReplicaHost for ClusterHost {
         self.with_replicas(|kept| kept.list())
     }
 
-    fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaHead)) {
+    fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaMetadata)) {
         self.with_replicas(|kept| kept.change_head(replica, change));
     }
 
@@ -104,7 +104,11 @@ impl ReplicaHost for ClusterHost {
         self.with_replicas(|kept| kept.remove_session(replica, client));
     }
 
-    fn outdates(&self, replica: ReplicaId, last: Option<&(IncarnationId, u64)>) -> Option<Outdated> {
+    fn outdates(
+        &self,
+        replica: ReplicaId,
+        last: Option<&(IncarnationId, u64)>,
+    ) -> Option<SupersededDiskData> {
         self.with_replicas(|kept| kept.get(replica).map(|replica| replica.outdates(last)))
     }
 
@@ -132,7 +136,7 @@ impl ReplicaHost for ClusterHost {
         self.with_broker(|broker| broker.storage.restored_batches())
     }
 
-    fn activity(&self) -> Arc<Activity> {
+    fn activity(&self) -> Arc<PeriodicWorkSignal> {
         self.with_broker(|broker| broker.context.activity.clone())
     }
 
@@ -187,7 +191,7 @@ impl ReplicaHost for ClusterHost {
     }
 
     fn publish_wills(&self, replica: ReplicaId, after: Duration) -> Option<Duration> {
-        let (broker, mut batch) = (self.0.upgrade()?, TurnBatch::new(clock::now()));
+        let (broker, mut batch) = (self.0.upgrade()?, FlushAndMetricsBatch::new(clock::now()));
         let mut last = None;
         let next = broker.storage.publish_replicated_wills(replica, after, batch.now, |id, claim, will| {
             let is_published = broker.publishing.publish_orphaned_will(id, claim, will, &mut batch);

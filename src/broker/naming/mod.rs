@@ -12,6 +12,6 @@ pub use reserved::{
     BRIDGE_CLIENTS, DIVERTED, EDGE_CONTROL, JOBS, ROOT, UPLINK_CLIENTS, bridge_state_name, edge_topic,
     is_of_edge_link, is_own_bridge_state, is_own_edge_state, is_system, lane_of,
 };
-pub use rewrite::{Rewrite, RewriteCache, RewriteRule, RewrittenTopic};
-pub use template::{ClientNames, Template};
-pub(crate) use topic_memo::{MemoValue, TopicMemo};
+pub use rewrite::{RewriteCache, RewriteRule, RewrittenTopic, TopicRewriteRules};
+pub use template::{ClientIdAndUsername, TopicTemplate};
+pub(crate) use topic_memo::{PerTopicCache, TopicCacheValue};

@@ -3,7 +3,7 @@
 use std::num::NonZeroU32;
 
 use crate::access::edge::edge_name;
-use crate::access::lane::EdgeLane;
+use crate::access::lane::EdgePriorityLane;
 use crate::topic::TopicFilter;
 
 /// The first level of the broker's own topics.
@@ -27,9 +27,9 @@ pub const EDGE_CONTROL: &str = "$SYS/edge";
 pub const DIVERTED: NonZeroU32 = NonZeroU32::new(0x0fff_ffff).unwrap();
 
 /// Returns whether this is the ordinary or the urgent session of a bridge or an edge. `None` for other clients.
-pub fn lane_of(client_id: &str) -> Option<EdgeLane> {
+pub fn lane_of(client_id: &str) -> Option<EdgePriorityLane> {
     (edge_name(client_id).is_some() || client_id.starts_with(BRIDGE_CLIENTS))
-        .then(|| EdgeLane::of_session(client_id).0)
+        .then(|| EdgePriorityLane::of_session(client_id).0)
 }
 
 /// Returns the topic of a retained message about an edge: its `state`, which is 1 or 0, or its last `report`.

@@ -9,24 +9,24 @@ use regex_lite::Regex;
 use serde::Deserialize;
 use smallvec::SmallVec;
 
-use super::template::{ClientNames, Template};
-use super::topic_memo::{MemoValue, TopicMemo};
+use super::template::{ClientIdAndUsername, TopicTemplate};
+use super::topic_memo::{PerTopicCache, TopicCacheValue};
 use crate::topic::{FilterIndex, Level, NodeId, Topic, TopicFilter};
 
 /// A rule that renames topics.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(try_from = "RewriteRuleFields")]
+#[serde(try_from = "RawRewriteRuleConfig")]
 pub struct RewriteRule {
-    action: RewriteAction,
+    action: RewritePacketScope,
     source: TopicFilter,
     regex: Regex,
-    destination: Template,
+    destination: TopicTemplate,
 }
 
 /// The packets that a rule applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
-enum RewriteAction {
+enum RewritePacketScope {
     Publish,
     Subscribe,
     All,
@@ -35,15 +35,15 @@ enum RewriteAction {
 /// A rule as it is written in the configuration file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct RewriteRuleFields {
-    action: RewriteAction,
+struct RawRewriteRuleConfig {
+    action: RewritePacketScope,
     source: String,
     regex: String,
     destination: String,
 }
 
 /// All rules, by the packets that they apply to.
-pub struct Rewrite {
+pub struct TopicRewriteRules {
     publish: RewriteRuleIndex,
     subscribe: RewriteRuleIndex,
 }
@@ -63,34 +63,38 @@ pub enum RewrittenTopic {
     Same,
     /// A rule renames the topic to this text, which may not be a valid topic or filter.
     To(Arc<str>),
-    /// A rule matches, but cannot be applied for this client; see [`Template::fill`].
+    /// A rule matches, but cannot be applied for this client; see [`TopicTemplate::fill`].
     Unfit,
 }
 
-impl TryFrom<RewriteRuleFields> for RewriteRule {
+impl TryFrom<RawRewriteRuleConfig> for RewriteRule {
     type Error = String;
 
-    fn try_from(fields: RewriteRuleFields) -> Result<RewriteRule, String> {
+    fn try_from(fields: RawRewriteRuleConfig) -> Result<RewriteRule, String> {
         let source = TopicFilter::parse(&fields.source)
             .map_err(|error| format!("source {:?}: {error}", fields.source))?;
         let regex =
             Regex::new(&fields.regex).map_err(|error| format!("regex {:?}: {error}", fields.regex))?;
         let groups = regex.captures_len() - 1;
-        let destination = Template::parse(&fields.destination, groups).map_err(|group| {
+        let destination = TopicTemplate::parse(&fields.destination, groups).map_err(|group| {
             format!("destination {:?} names group {group}, and regex has {groups}", fields.destination)
         })?;
         Ok(RewriteRule { action: fields.action, source, regex, destination })
     }
 }
 
-impl Rewrite {
+impl TopicRewriteRules {
     /// Creates the table from rules in the order in which they are tried.
-    pub fn new(rules: Vec<RewriteRule>) -> Rewrite {
-        let of = |other: RewriteAction| {
-            let concerns = |rule: &&RewriteRule| rule.action == RewriteAction::All || rule.action == other;
+    pub fn new(rules: Vec<RewriteRule>) -> TopicRewriteRules {
+        let of = |other: RewritePacketScope| {
+            let concerns =
+                |rule: &&RewriteRule| rule.action == RewritePacketScope::All || rule.action == other;
             RewriteRuleIndex::new(rules.iter().filter(concerns).cloned().collect())
         };
-        Rewrite { publish: of(RewriteAction::Publish), subscribe: of(RewriteAction::Subscribe) }
+        TopicRewriteRules {
+            publish: of(RewritePacketScope::Publish),
+            subscribe: of(RewritePacketScope::Subscribe),
+        }
     }
 
     /// Returns whether any rule applies to publishes.
@@ -105,12 +109,12 @@ impl Rewrite {
     }
 
     /// Renames the topic of a publish.
-    pub fn topic(&self, topic: Topic<'_>, names: ClientNames<'_>) -> RewrittenTopic {
+    pub fn topic(&self, topic: Topic<'_>, names: ClientIdAndUsername<'_>) -> RewrittenTopic {
         self.publish.follow(topic.as_str(), topic.levels().map(Level::Literal), names)
     }
 
     /// Renames the filter of a subscription.
-    pub fn filter(&self, filter: &TopicFilter, names: ClientNames<'_>) -> RewrittenTopic {
+    pub fn filter(&self, filter: &TopicFilter, names: ClientIdAndUsername<'_>) -> RewrittenTopic {
         self.subscribe.follow(filter.as_str(), filter.levels(), names)
     }
 }
@@ -130,7 +134,7 @@ impl RewriteRuleIndex {
         &self,
         text: &str,
         levels: impl Iterator<Item = Level<'a>>,
-        names: ClientNames<'_>,
+        names: ClientIdAndUsername<'_>,
     ) -> RewrittenTopic {
         let mut positions: SmallVec<[u32; 8]> = SmallVec::new();
         self.by_source.find_covering(&[self.root], levels, &|_| None, |of_source| {
@@ -151,9 +155,9 @@ impl RewriteRuleIndex {
 }
 
 /// The cached results of the rewrite rules for the topics to which a connection has recently published.
-pub type RewriteCache = TopicMemo<RewrittenTopic, { 128 << 10 }>;
+pub type RewriteCache = PerTopicCache<RewrittenTopic, { 128 << 10 }>;
 
-impl MemoValue for RewrittenTopic {
+impl TopicCacheValue for RewrittenTopic {
     fn heap_size(&self) -> usize {
         if let RewrittenTopic::To(text) = self { text.len() } else { 0 }
     }
@@ -163,24 +167,24 @@ impl MemoValue for RewrittenTopic {
 mod tests {
     use super::*;
 
-    const NAMES: ClientNames<'_> = ClientNames { client_id: "c1", user_name: None };
+    const NAMES: ClientIdAndUsername<'_> = ClientIdAndUsername { client_id: "c1", user_name: None };
 
     fn rule(
-        action: RewriteAction,
+        action: RewritePacketScope,
         source: &str,
         regex: &str,
         destination: &str,
     ) -> Result<RewriteRule, String> {
         let (source, regex, destination) = (source.to_owned(), regex.to_owned(), destination.to_owned());
-        RewriteRule::try_from(RewriteRuleFields { action, source, regex, destination })
+        RewriteRule::try_from(RawRewriteRuleConfig { action, source, regex, destination })
     }
 
-    fn rules() -> Rewrite {
-        Rewrite::new(vec![
-            rule(RewriteAction::All, "x/#", "^x/y/(.+)$", "z/y/$1").unwrap(),
-            rule(RewriteAction::All, "x/#", "^x/z/(.+)$", "y/$1/%c").unwrap(),
-            rule(RewriteAction::Publish, "p/#", "^p/(.*)$", "%u/$1").unwrap(),
-            rule(RewriteAction::Subscribe, "s/+", "s", "t").unwrap(),
+    fn rules() -> TopicRewriteRules {
+        TopicRewriteRules::new(vec![
+            rule(RewritePacketScope::All, "x/#", "^x/y/(.+)$", "z/y/$1").unwrap(),
+            rule(RewritePacketScope::All, "x/#", "^x/z/(.+)$", "y/$1/%c").unwrap(),
+            rule(RewritePacketScope::Publish, "p/#", "^p/(.*)$", "%u/$1").unwrap(),
+            rule(RewritePacketScope::Subscribe, "s/+", "s", "t").unwrap(),
         ])
     }
 
@@ -215,10 +219,10 @@ mod tests {
     fn a_topic_costs_as_much_among_10000_rules_as_among_ten() {
         let looks = |count: usize| {
             let rules = (0..count).map(|i| {
-                rule(RewriteAction::Publish, &format!("site/{i}/#"), "^site/([^/]+)/(.*)$", "$2/$1")
+                rule(RewritePacketScope::Publish, &format!("site/{i}/#"), "^site/([^/]+)/(.*)$", "$2/$1")
                     .expect("a rule")
             });
-            let rewrite = Rewrite::new(rules.collect());
+            let rewrite = TopicRewriteRules::new(rules.collect());
             let renamed = rewrite.topic(Topic::new("site/7/a/b").expect("a topic"), NAMES);
             assert_eq!(renamed, RewrittenTopic::To("a/b/7".into()));
             let same = rewrite.topic(Topic::new("elsewhere/7/a").expect("a topic"), NAMES);
@@ -232,8 +236,9 @@ mod tests {
 
     #[test]
     fn invalid_rules_are_explained() {
-        let why =
-            |source, regex, destination| rule(RewriteAction::All, source, regex, destination).unwrap_err();
+        let why = |source, regex, destination| {
+            rule(RewritePacketScope::All, source, regex, destination).unwrap_err()
+        };
         assert!(why("a/#/b", "a", "b").starts_with("source \"a/#/b\": "));
         assert!(why("a", "(", "b").starts_with("regex \"(\": "));
         assert_eq!(why("a", "(a)", "$2"), "destination \"$2\" names group 2, and regex has 1");

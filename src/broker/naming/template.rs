@@ -5,7 +5,7 @@ use regex_lite::Captures;
 /// A topic or filter with placeholders for the client identifier (`%c`), the user name (`%u`), and groups of a regular
 /// expression (`$1` to `$9`). All other text is literal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Template {
+pub struct TopicTemplate {
     parts: Vec<TopicTemplatePart>,
 }
 
@@ -19,18 +19,18 @@ enum TopicTemplatePart {
 
 /// The names of the client for which a template is filled in.
 #[derive(Clone, Copy, Debug)]
-pub struct ClientNames<'a> {
+pub struct ClientIdAndUsername<'a> {
     pub client_id: &'a str,
     /// The user name, if the client has one.
     pub user_name: Option<&'a str>,
 }
 
-impl Template {
+impl TopicTemplate {
     /// Parses a template. Its regular expression has this number of groups.
     ///
     /// # Errors
     /// Returns the number of a group that does not exist.
-    pub fn parse(text: &str, groups: usize) -> Result<Template, usize> {
+    pub fn parse(text: &str, groups: usize) -> Result<TopicTemplate, usize> {
         let mut parts = Vec::new();
         let mut plain = String::new();
         let mut chars = text.chars().peekable();
@@ -60,13 +60,13 @@ impl Template {
         if !plain.is_empty() {
             parts.push(TopicTemplatePart::Text(plain));
         }
-        Ok(Template { parts })
+        Ok(TopicTemplate { parts })
     }
 
     /// Fills in the placeholders. Returns `None` if the client has no such name, or if the name would not be exactly
     /// one level. So a client called `#` does not get all topics, and one called `$SYS` does not get those of the
     /// broker.
-    pub fn fill(&self, names: ClientNames<'_>, captures: Option<&Captures<'_>>) -> Option<String> {
+    pub fn fill(&self, names: ClientIdAndUsername<'_>, captures: Option<&Captures<'_>>) -> Option<String> {
         let level = |name: &str| !name.is_empty() && !name.contains(['/', '+', '#', '\0']);
         let mut filled = String::new();
         for part in &self.parts {
@@ -87,7 +87,7 @@ impl Template {
 mod tests {
     use super::*;
 
-    const NAMES: ClientNames<'_> = ClientNames { client_id: "c1", user_name: Some("u1") };
+    const NAMES: ClientIdAndUsername<'_> = ClientIdAndUsername { client_id: "c1", user_name: Some("u1") };
 
     #[test]
     fn placeholders_are_replaced_and_other_text_stays() {
@@ -100,7 +100,7 @@ mod tests {
             ("", ""),
         ] {
             assert_eq!(
-                Template::parse(text, 0).unwrap().fill(NAMES, None).as_deref(),
+                TopicTemplate::parse(text, 0).unwrap().fill(NAMES, None).as_deref(),
                 Some(filled),
                 "{text}"
             );
@@ -108,21 +108,21 @@ mod tests {
         let pattern = regex_lite::Regex::new("^a/(.*)/b(x)?$").unwrap();
         let captures = pattern.captures("a/1/2/b").unwrap();
         assert_eq!(
-            Template::parse("$1-$2-%c", 2).unwrap().fill(NAMES, Some(&captures)).as_deref(),
+            TopicTemplate::parse("$1-$2-%c", 2).unwrap().fill(NAMES, Some(&captures)).as_deref(),
             Some("1/2--c1")
         );
     }
 
     #[test]
     fn missing_groups_are_refused() {
-        assert_eq!(Template::parse("$1", 0), Err(1));
-        assert_eq!(Template::parse("$0", 3), Err(0));
-        assert_eq!(Template::parse("a/$2", 1), Err(2));
+        assert_eq!(TopicTemplate::parse("$1", 0), Err(1));
+        assert_eq!(TopicTemplate::parse("$0", 3), Err(0));
+        assert_eq!(TopicTemplate::parse("a/$2", 1), Err(2));
     }
 
     #[test]
     fn names_that_are_no_topic_level_are_refused() {
-        let template = Template::parse("a/%c/%u", 0).unwrap();
+        let template = TopicTemplate::parse("a/%c/%u", 0).unwrap();
         for (client_id, user_name) in [
             ("#", Some("u")),
             ("+", Some("u")),
@@ -132,13 +132,13 @@ mod tests {
             ("c", None),
         ] {
             assert_eq!(
-                template.fill(ClientNames { client_id, user_name }, None),
+                template.fill(ClientIdAndUsername { client_id, user_name }, None),
                 None,
                 "{client_id} {user_name:?}"
             );
         }
-        let names = ClientNames { client_id: "$SYS", user_name: None };
-        assert_eq!(Template::parse("%c/#", 0).unwrap().fill(names, None), None);
-        assert_eq!(Template::parse("a/%c", 0).unwrap().fill(names, None).as_deref(), Some("a/$SYS"));
+        let names = ClientIdAndUsername { client_id: "$SYS", user_name: None };
+        assert_eq!(TopicTemplate::parse("%c/#", 0).unwrap().fill(names, None), None);
+        assert_eq!(TopicTemplate::parse("a/%c", 0).unwrap().fill(names, None).as_deref(), Some("a/$SYS"));
     }
 }

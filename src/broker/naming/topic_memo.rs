@@ -7,8 +7,8 @@ use crate::topic::Topic;
 /// Memory for an entry in addition to its topic and the heap memory of its value.
 const OVERHEAD: usize = 96;
 
-/// A value that a `TopicMemo` can cache.
-pub(crate) trait MemoValue: Clone {
+/// A value that a `PerTopicCache` can cache.
+pub(crate) trait TopicCacheValue: Clone {
     /// Returns the heap memory of the value in bytes.
     fn heap_size(&self) -> usize {
         0
@@ -17,19 +17,19 @@ pub(crate) trait MemoValue: Clone {
 
 /// A cache by topic. It is cleared when it would exceed `MAX_BYTES`.
 #[derive(Debug)]
-pub(crate) struct TopicMemo<V, const MAX_BYTES: usize> {
+pub(crate) struct PerTopicCache<V, const MAX_BYTES: usize> {
     known: HashMap<Box<str>, V>,
     /// Memory of the entries.
     bytes: usize,
 }
 
-impl<V, const MAX_BYTES: usize> Default for TopicMemo<V, MAX_BYTES> {
+impl<V, const MAX_BYTES: usize> Default for PerTopicCache<V, MAX_BYTES> {
     fn default() -> Self {
-        TopicMemo { known: HashMap::new(), bytes: 0 }
+        PerTopicCache { known: HashMap::new(), bytes: 0 }
     }
 }
 
-impl<V: MemoValue, const MAX_BYTES: usize> TopicMemo<V, MAX_BYTES> {
+impl<V: TopicCacheValue, const MAX_BYTES: usize> PerTopicCache<V, MAX_BYTES> {
     /// Returns the cached value for the topic, or caches the one that `find` returns.
     pub fn look_up(&mut self, topic: Topic<'_>, find: impl FnOnce() -> V) -> V {
         if let Some(known) = self.known.get(topic.as_str()) {
@@ -50,11 +50,11 @@ impl<V: MemoValue, const MAX_BYTES: usize> TopicMemo<V, MAX_BYTES> {
 
     /// Clears the cache and releases its memory.
     pub fn clear(&mut self) {
-        *self = TopicMemo::default();
+        *self = PerTopicCache::default();
     }
 }
 
-fn entry_size(topic: &str, found: &impl MemoValue) -> usize {
+fn entry_size(topic: &str, found: &impl TopicCacheValue) -> usize {
     OVERHEAD + topic.len() + found.heap_size()
 }
 
@@ -62,7 +62,7 @@ fn entry_size(topic: &str, found: &impl MemoValue) -> usize {
 mod tests {
     use super::*;
 
-    impl MemoValue for Box<str> {
+    impl TopicCacheValue for Box<str> {
         fn heap_size(&self) -> usize {
             self.len()
         }
@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn remembered_results_are_limited() {
-        let mut memo = TopicMemo::<Box<str>, MAX_BYTES>::default();
+        let mut memo = PerTopicCache::<Box<str>, MAX_BYTES>::default();
         for (len, count) in [(1, 2000), (60_000, 20), (65_529, 3)] {
             for n in 0..count {
                 let (name, found) = (format!("x/y/{n:0len$}"), format!("z/y/{n:0len$}"));

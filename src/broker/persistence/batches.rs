@@ -16,10 +16,10 @@ const STARTS_MAX: usize = 16;
 
 /// The numbers of this node's batches.
 #[derive(Debug, Default)]
-pub(super) struct Batches(Mutex<Numbers>);
+pub(super) struct SaveBatchNumbers(Mutex<SaveBatchNumbersState>);
 
 #[derive(Debug, Default)]
-struct Numbers {
+struct SaveBatchNumbersState {
     /// The number of the last batch that each earlier incarnation has saved on the disk.
     restored: BTreeMap<IncarnationId, u64>,
     last: u64,
@@ -30,14 +30,14 @@ struct Numbers {
     resends: bool,
 }
 
-impl Batches {
+impl SaveBatchNumbers {
     /// Reads the last batch number of each earlier incarnation from the disk. Returns the latest of these incarnations.
     pub fn restore(
         &self,
         state: &StateFile,
         unreadable: &mut usize,
     ) -> Result<Option<IncarnationId>, StoreError> {
-        let Numbers { restored, resends, .. } = &mut *self.0.lock();
+        let SaveBatchNumbersState { restored, resends, .. } = &mut *self.0.lock();
         // A damaged disk may lack any batch. Its batch numbers are reset to 0, so that every replica counts as newer.
         *resends = !state.damage().is_empty();
         for_each(state, BATCHES, unreadable, |start, last: u64| {

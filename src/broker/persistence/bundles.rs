@@ -14,7 +14,7 @@ use super::sessions::{PROGRESS, QUEUED, queued_key};
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of bundles, each with the new messages of several offline sessions. The key is the bundle's
-/// [number](bundle_of), and the value is its [`BundledMessage`]s, one after the other.
+/// [number](bundle_of), and the value is its [`BundledOfflineMessage`]s, one after the other.
 pub(super) const BUNDLES: StoreTable = StoreTable("bundles");
 /// The most sessions whose new messages share one store entry (a bundle). The entry is rewritten whenever one of them
 /// changes.
@@ -24,7 +24,7 @@ const TURN_BYTES: usize = 12 << 10;
 
 /// A new message of an offline session, as saved in a store entry that several sessions share (a bundle).
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(super) struct BundledMessage<'a> {
+pub(super) struct BundledOfflineMessage<'a> {
     pub session: u64,
     /// The message's number in the session.
     pub number: u64,
@@ -38,7 +38,7 @@ pub(super) struct BundledMessage<'a> {
 
 /// This node's bundles: store entries that each hold the new messages of several offline sessions.
 #[derive(Debug, Default)]
-pub(super) struct Bundles {
+pub(super) struct OfflineMessageBundles {
     stored: BTreeMap<u64, Vec<u8>>,
     /// The encoded messages that the batch being collected adds to each bundle, by bundle number.
     new: BTreeMap<u64, Vec<u8>>,
@@ -50,7 +50,7 @@ pub(super) fn bundle_of(session: u64) -> u64 {
 }
 
 /// Decodes the messages in a bundle, the store entry that several offline sessions share. The oldest comes first.
-pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = BundledMessage<'_>> {
+pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = BundledOfflineMessage<'_>> {
     std::iter::from_fn(move || {
         let addition;
         (addition, bundle) = postcard::take_from_bytes(bundle).ok()?;
@@ -58,7 +58,7 @@ pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = BundledMessag
     })
 }
 
-impl Bundles {
+impl OfflineMessageBundles {
     /// Reads the bundles from the disk that an earlier incarnation had not yet split into an entry for each message.
     pub fn restore(&mut self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         for_each_raw(state, BUNDLES, unreadable, |key, bundle| {
@@ -71,12 +71,12 @@ impl Bundles {
     }
 
     /// Returns the messages of all saved bundles, each with the number of its session.
-    pub fn additions(&self) -> impl Iterator<Item = BundledMessage<'_>> {
+    pub fn additions(&self) -> impl Iterator<Item = BundledOfflineMessage<'_>> {
         self.stored.values().flat_map(|bundle| additions(bundle))
     }
 
     /// Adds a session's new message to the session's bundle, which is written with the current batch.
-    pub fn add(&mut self, addition: BundledMessage<'_>) {
+    pub fn add(&mut self, addition: BundledOfflineMessage<'_>) {
         let bundle = self.new.entry(bundle_of(addition.session)).or_default();
         *bundle = write_after(std::mem::take(bundle), &addition);
     }
@@ -116,7 +116,7 @@ impl Bundles {
     }
 }
 
-impl BundledMessage<'_> {
+impl BundledOfflineMessage<'_> {
     fn put(&self, changes: &mut StoreChanges) {
         changes.put(QUEUED, &queued_key(self.session, self.number), self.queued.to_vec());
         self.progress
@@ -152,7 +152,8 @@ mod tests {
     fn each_batch_leaves_the_state_that_single_entries_would() {
         for seed in 1..=3_u64 {
             println!("seed {seed}");
-            let (mut bundles, mut disk, mut model) = <(Bundles, StoreChanges, StoreChanges)>::default();
+            let (mut bundles, mut disk, mut model) =
+                <(OfflineMessageBundles, StoreChanges, StoreChanges)>::default();
             let (mut state, mut numbers) = (seed, [0; 500]);
             let mut random = |below: u64| {
                 state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
@@ -172,7 +173,8 @@ mod tests {
                     }
                     *number += 1;
                     let progress = (random(3) == 0).then_some(&value[..]);
-                    let addition = BundledMessage { session, number: *number, queued: &value, progress };
+                    let addition =
+                        BundledOfflineMessage { session, number: *number, queued: &value, progress };
                     bundles.add(addition);
                     addition.put(&mut model);
                 }
@@ -186,9 +188,9 @@ mod tests {
 
     #[test]
     fn a_publish_to_all_gives_no_batch_many_entries() {
-        let mut bundles = Bundles::default();
+        let mut bundles = OfflineMessageBundles::default();
         (0..20_000).for_each(|session| {
-            bundles.add(BundledMessage { session, number: 1, queued: &[0; 6], progress: None })
+            bundles.add(BundledOfflineMessage { session, number: 1, queued: &[0; 6], progress: None })
         });
         for _ in 0..30 {
             let mut changes = StoreChanges::default();

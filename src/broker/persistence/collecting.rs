@@ -2,17 +2,17 @@
 
 use std::sync::atomic::Ordering;
 
-use super::durability_gate::BatchWaiters;
+use super::durability_gate::SaveBatchWaiters;
 use super::entries::write;
-use super::full_sync::FullSync;
+use super::full_sync::ReplicaFullSync;
 use super::replicas::{are_replicated, write_changes};
-use super::saved_message::{SavedDelayed, SavedMessage};
-use super::{BatchCompletion, BrokerStorage, CollectedBatch, DELAYED};
-use crate::broker::client::WaiterKind;
-use crate::cluster::SavedStreams;
-use crate::cluster::forward::StreamKey;
+use super::saved_message::{SavedDelayedMessage, SavedMessage};
+use super::{AfterSaveActions, BrokerStorage, CollectedSaveBatch, DELAYED};
+use crate::broker::client::WaitingSenderKind;
+use crate::cluster::SavedForwardPositions;
+use crate::cluster::forward::StoredForwardStreamKey;
 use crate::cluster::replicas::ReplicaScope;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::store::StoreChanges;
 
 impl BrokerStorage {
@@ -32,7 +32,11 @@ impl BrokerStorage {
     }
 
     /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`.
-    pub fn take_unsaved(&self, full_sync: &mut FullSync, changes: &mut StoreChanges) -> CollectedBatch {
+    pub fn take_unsaved(
+        &self,
+        full_sync: &mut ReplicaFullSync,
+        changes: &mut StoreChanges,
+    ) -> CollectedSaveBatch {
         let number = self.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
         let awaited = std::mem::take(&mut *self.unsaved.awaited.lock());
         if !awaited.is_empty() || full_sync.sessions() > 0 {
@@ -40,7 +44,7 @@ impl BrokerStorage {
         }
         let job_turns = self.gate.take_job_turns();
         let clients = self.assign_gated_to_batch(number);
-        let clocks = Clocks::read();
+        let clocks = InstantWallConverter::read();
         self.sweep_tombstones(clocks.now);
         self.context.blocks.take_removed(changes);
         // Collect the replicas first. Anything taken over from a replica by now is in this node's own state, which is
@@ -51,17 +55,18 @@ impl BrokerStorage {
         self.unsaved.take_access(changes);
         self.delayed.take_unsaved(|number, message| {
             self.unsaved.begin(1);
-            let saved = message.map(|(due, message)| SavedDelayed {
+            let saved = message.map(|(due, message)| SavedDelayedMessage {
                 due_ms: clocks.to_wall_ms(due),
                 message: SavedMessage::of(message, clocks),
             });
             changes.set(DELAYED, &number.to_be_bytes(), saved.map(|saved| write(&saved)));
         });
-        let mut streams = SavedStreams::default();
+        let mut streams = SavedForwardPositions::default();
         if let Some(cluster) = self.context.cluster() {
             self.take_floors(cluster, changes);
-            let mut put =
-                |stream: StreamKey<'_>, change| self.put_stream_change(changes, stream, change, clocks);
+            let mut put = |stream: StoredForwardStreamKey<'_>, change| {
+                self.put_stream_change(changes, stream, change, clocks)
+            };
             streams = cluster.streams.save_forwards(&mut put);
             full_sync.resend_forwards(|| cluster.streams.resend(&mut put));
             cluster.shared.store_copies(&streams.copies);
@@ -90,12 +95,12 @@ impl BrokerStorage {
         let (of_origins, turns) = turns
             .into_iter()
             .chain(job_turns.into_iter().flatten())
-            .partition(|turn| turn.kind == WaiterKind::Origin);
-        CollectedBatch {
+            .partition(|turn| turn.kind == WaitingSenderKind::Origin);
+        CollectedSaveBatch {
             number,
-            origins: BatchWaiters { turns: of_origins, ..BatchWaiters::default() },
-            waiting: BatchWaiters { batch: number, clients, turns, streams },
-            stored: BatchCompletion { positions, count, awaited },
+            origins: SaveBatchWaiters { turns: of_origins, ..SaveBatchWaiters::default() },
+            waiting: SaveBatchWaiters { batch: number, clients, turns, streams },
+            stored: AfterSaveActions { positions, count, awaited },
             passed_on,
             is_passing,
             blocks: std::mem::take(&mut *self.unsaved.for_keeper.lock()),

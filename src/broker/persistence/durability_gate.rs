@@ -3,7 +3,7 @@
 //!
 //! 1. A task that changes stored state [holds back](crate::broker::client::ClientState::withhold) the output of every client
 //!    that it tells about the change: SUBACK, and each packet of QoS 2. A PUBACK waits for its
-//!    [turn](crate::broker::client::UnsavedTurn) instead, and a QoS 1 message does not wait.
+//!    [turn](crate::broker::client::UnsavedDeliveryBurst) instead, and a QoS 1 message does not wait.
 //! 2. The saver first sets that output aside, then collects the changes. So the batch has at least the changes that
 //!    the output follows from.
 //! 3. When the batch is safe, the output is sent.
@@ -14,8 +14,8 @@
 use std::sync::Arc;
 
 use super::BrokerStorage;
-use crate::broker::client::{Client, Close, UnsavedTurn};
-use crate::cluster::SavedStreams;
+use crate::broker::client::{BrokerCloseReason, Client, UnsavedDeliveryBurst};
+use crate::cluster::SavedForwardPositions;
 use crate::machine::clock;
 
 /// The most waiting clients and publishers that one task answers after a batch is saved.
@@ -25,16 +25,16 @@ const RELEASES_PER_TASK: usize = 64;
 /// saved.
 #[must_use]
 #[derive(Default)]
-pub struct BatchWaiters {
+pub struct SaveBatchWaiters {
     pub(super) batch: u64,
     pub(super) clients: Vec<Arc<Client>>,
-    pub(super) turns: Vec<Arc<UnsavedTurn>>,
-    pub(super) streams: SavedStreams,
+    pub(super) turns: Vec<Arc<UnsavedDeliveryBurst>>,
+    pub(super) streams: SavedForwardPositions,
 }
 
-impl BatchWaiters {
+impl SaveBatchWaiters {
     /// Adds the waiters of a later batch. All waiters then wait for that later batch.
-    pub fn append(&mut self, mut later: BatchWaiters) {
+    pub fn append(&mut self, mut later: SaveBatchWaiters) {
         self.clients.append(&mut later.clients);
         self.turns.append(&mut later.turns);
         (self.batch, self.streams) = (later.batch, later.streams);
@@ -42,11 +42,11 @@ impl BatchWaiters {
 
     /// Splits off some of the waiters for another task to release. Returns `None` if one task can release all that are
     /// left.
-    pub fn split_off(&mut self) -> Option<BatchWaiters> {
+    pub fn split_off(&mut self) -> Option<SaveBatchWaiters> {
         (self.clients.len() + self.turns.len() > RELEASES_PER_TASK).then(|| {
             let clients = self.clients.split_off(self.clients.len().saturating_sub(RELEASES_PER_TASK));
             let turns = self.turns.split_off(self.turns.len() - (RELEASES_PER_TASK - clients.len()));
-            BatchWaiters { batch: self.batch, clients, turns, ..BatchWaiters::default() }
+            SaveBatchWaiters { batch: self.batch, clients, turns, ..SaveBatchWaiters::default() }
         })
     }
 }
@@ -63,7 +63,7 @@ impl BrokerStorage {
     }
 
     /// Sends the output that has waited for a batch.
-    pub fn release_waiting(&self, BatchWaiters { batch, clients, turns, streams }: BatchWaiters) {
+    pub fn release_waiting(&self, SaveBatchWaiters { batch, clients, turns, streams }: SaveBatchWaiters) {
         let now = clock::now();
         turns.iter().for_each(|turn| turn.confirm(now));
         for client in clients {
@@ -78,12 +78,12 @@ impl BrokerStorage {
 
     /// Disconnects the clients whose output waits, because the disk has failed. They have not been told that anything
     /// succeeded, so they ask again on their next connection.
-    pub fn give_up_waiting(&self, BatchWaiters { clients, turns, .. }: BatchWaiters) {
+    pub fn give_up_waiting(&self, SaveBatchWaiters { clients, turns, .. }: SaveBatchWaiters) {
         turns.iter().for_each(|turn| turn.give_up());
         for client in clients {
             let state = client.lock();
             if let (Some(_), Some(attachment)) = (&state.gated, &state.attachment) {
-                attachment.signal.close(Close::DiskFailed);
+                attachment.signal.close(BrokerCloseReason::DiskFailed);
             }
         }
     }

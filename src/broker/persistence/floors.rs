@@ -1,4 +1,4 @@
-//! Saves and restores the pins of this node's [floors](crate::custody::Floors). A pin marks the position from which an
+//! Saves and restores the pins of this node's [floors](crate::custody::StreamRetentionPins). A pin marks the position from which an
 //! origin has to keep its forwarded messages for a session.
 
 use rumormq_gossip::IncarnationId;
@@ -6,7 +6,7 @@ use rumormq_gossip::IncarnationId;
 use super::BrokerStorage;
 use super::entries::{for_each_raw, read_both, write};
 use crate::cluster::Cluster;
-use crate::custody::Pin;
+use crate::custody::StreamRetentionPin;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use crate::topic::TopicFilter;
 
@@ -50,12 +50,13 @@ impl BrokerStorage {
     }
 }
 
-fn read_pins(bytes: &[u8]) -> Option<(Vec<Pin>, Vec<TopicFilter>)> {
+fn read_pins(bytes: &[u8]) -> Option<(Vec<StreamRetentionPin>, Vec<TopicFilter>)> {
     if let [0, pins @ ..] = bytes {
         return read_both(pins);
     }
     let pins: Vec<(u64, u64, IncarnationId, u64)> = postcard::from_bytes(bytes).ok()?;
-    let pins = pins.into_iter().map(|(claim, origin, _, position)| Pin { claim, origin, position });
+    let pins =
+        pins.into_iter().map(|(claim, origin, _, position)| StreamRetentionPin { claim, origin, position });
     Some((pins.collect(), Vec::new()))
 }
 
@@ -69,7 +70,7 @@ mod tests {
     fn pins_are_read_in_both_forms() {
         let incarnation_id =
             IncarnationId { name: NodeName::parse("a@b").expect("a name"), incarnation: Incarnation(5) };
-        let pins = vec![Pin { claim: 1, origin: 2, position: 3 }];
+        let pins = vec![StreamRetentionPin { claim: 1, origin: 2, position: 3 }];
         assert_eq!(
             read_pins(&write(&vec![(1u64, 2u64, incarnation_id, 3u64)])),
             Some((pins.clone(), Vec::new()))

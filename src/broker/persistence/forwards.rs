@@ -8,18 +8,18 @@ use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
 use super::entries::{for_each_raw, read_both, write};
-use crate::cluster::forward::{StreamChange, StreamKey, StreamName};
+use crate::cluster::forward::{ForwardStreamId, StoredForwardChange, StoredForwardStreamKey};
 use crate::cluster::stream::SavedForward;
-use crate::cluster::wire::forward::Publication;
-use crate::machine::clock::Clocks;
+use crate::cluster::wire::forward::PublishNumberAndStamp;
+use crate::machine::clock::InstantWallConverter;
 use crate::message::Message;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
-/// The table of messages that this node has to forward: a [`SavedBuffered`] by the destination's name and the position
+/// The table of messages that this node has to forward: a [`PendingForwardEntry`] by the destination's name and the position
 /// in the stream.
 pub(super) const BUFFERED: StoreTable = StoreTable("buffered");
-/// The table of messages that this node forwards on behalf of an unreachable or ended origin: a [`SavedBuffered`] by
-/// the [`StreamName`] and the position in the stream.
+/// The table of messages that this node forwards on behalf of an unreachable or ended origin: a [`PendingForwardEntry`] by
+/// the [`ForwardStreamId`] and the position in the stream.
 pub(super) const INHERITED: StoreTable = StoreTable("inherited");
 
 /// The table of the paged-out parts (runs) of this node's streams to other nodes, with keys like those of [`BUFFERED`].
@@ -30,7 +30,7 @@ pub(super) const INHERITED_RUNS: StoreTable = StoreTable("inherited_runs");
 
 /// The saved entry of a message that waits to be forwarded to another node.
 #[derive(Serialize, Deserialize)]
-pub(super) struct SavedBuffered {
+pub(super) struct PendingForwardEntry {
     /// The number of the message in [`MESSAGES`](super::sessions::MESSAGES).
     pub message: u64,
     /// The stamp of the message if it was retained.
@@ -42,14 +42,16 @@ pub(super) struct SavedBuffered {
     number: Option<u64>,
 }
 
-impl SavedBuffered {
-    pub fn read(bytes: &[u8]) -> Option<SavedBuffered> {
-        read_both(bytes).map(|(saved, number)| SavedBuffered { number, ..saved })
+impl PendingForwardEntry {
+    pub fn read(bytes: &[u8]) -> Option<PendingForwardEntry> {
+        read_both(bytes).map(|(saved, number)| PendingForwardEntry { number, ..saved })
     }
 
-    pub fn into_forward(self, message: Arc<Message>, clocks: Clocks) -> SavedForward {
-        let publication =
-            Publication { number: self.number.unwrap_or_default(), retained: self.retained.map(Stamp) };
+    pub fn into_forward(self, message: Arc<Message>, clocks: InstantWallConverter) -> SavedForward {
+        let publication = PublishNumberAndStamp {
+            number: self.number.unwrap_or_default(),
+            retained: self.retained.map(Stamp),
+        };
         SavedForward { publication, message, since: clocks.to_past_instant(self.since_ms) }
     }
 }
@@ -59,25 +61,25 @@ impl BrokerStorage {
     pub(super) fn put_stream_change(
         &self,
         changes: &mut StoreChanges,
-        stream: StreamKey<'_>,
-        change: StreamChange,
-        clocks: Clocks,
+        stream: StoredForwardStreamKey<'_>,
+        change: StoredForwardChange,
+        clocks: InstantWallConverter,
     ) {
         let name = || match stream {
-            StreamKey::Own(to) => (BUFFERED, BUFFERED_RUNS, to.as_str().as_bytes().to_vec()),
-            StreamKey::Inherited(name) => (INHERITED, INHERITED_RUNS, write(name)),
+            StoredForwardStreamKey::Own(to) => (BUFFERED, BUFFERED_RUNS, to.as_str().as_bytes().to_vec()),
+            StoredForwardStreamKey::Inherited(name) => (INHERITED, INHERITED_RUNS, write(name)),
         };
         let (sequence, forward) = match change {
-            StreamChange::Single(sequence, forward) => (sequence, forward),
-            StreamChange::Runs(runs) if runs.added.is_empty() && runs.removed.is_empty() => return,
-            StreamChange::Runs(runs) => {
+            StoredForwardChange::Single(sequence, forward) => (sequence, forward),
+            StoredForwardChange::Runs(runs) if runs.added.is_empty() && runs.removed.is_empty() => return,
+            StoredForwardChange::Runs(runs) => {
                 let (_, table, name) = name();
                 self.unsaved.begin(1);
                 return self.put_runs(changes, (table, &name), runs);
             }
         };
         self.unsaved.begin(1);
-        let saved = forward.map(|SavedForward { publication, message, since }| SavedBuffered {
+        let saved = forward.map(|SavedForward { publication, message, since }| PendingForwardEntry {
             message: self.unsaved.sessions.put_message(changes, &message, clocks),
             retained: publication.retained.map(|stamp| stamp.0),
             since_ms: clocks.to_past_wall_ms(since),
@@ -97,13 +99,15 @@ impl BrokerStorage {
         messages: &HashMap<u64, Arc<Message>>,
         unreadable: &mut usize,
     ) -> Result<(), StoreError> {
-        let (Some(cluster), clocks) = (self.context.cluster(), Clocks::read()) else { return Ok(()) };
+        let (Some(cluster), clocks) = (self.context.cluster(), InstantWallConverter::read()) else {
+            return Ok(());
+        };
         // A message is deleted from the disk before the entries that refer to it, so it may be missing.
-        let forward = |saved: SavedBuffered| {
+        let forward = |saved: PendingForwardEntry| {
             Some(messages.get(&saved.message)?.clone()).map(|it| saved.into_forward(it, clocks))
         };
         for_each_raw(state, BUFFERED, unreadable, |key, value| {
-            let ((to, sequence), saved) = (read_buffered_key(key)?, SavedBuffered::read(value)?);
+            let ((to, sequence), saved) = (read_buffered_key(key)?, PendingForwardEntry::read(value)?);
             cluster.streams.restore_forward(
                 last_start.filter(|_| saved.number.is_some()),
                 to,
@@ -122,7 +126,7 @@ impl BrokerStorage {
         })?;
         for_each_raw(state, INHERITED, unreadable, |key, value| {
             let (name, sequence) = read_inherited_key(key)?;
-            cluster.streams.inherit(&name, sequence, forward(SavedBuffered::read(value)?), true);
+            cluster.streams.inherit(&name, sequence, forward(PendingForwardEntry::read(value)?), true);
             Some(())
         })
     }
@@ -135,7 +139,7 @@ pub(super) fn read_buffered_key(key: &[u8]) -> Option<(NodeName, u64)> {
 }
 
 /// Returns the stream and the position of a key in [`INHERITED`].
-pub(super) fn read_inherited_key(key: &[u8]) -> Option<(StreamName, u64)> {
+pub(super) fn read_inherited_key(key: &[u8]) -> Option<(ForwardStreamId, u64)> {
     let (name, sequence) = key.split_last_chunk()?;
     Some((postcard::from_bytes(name).ok()?, u64::from_be_bytes(*sequence)))
 }

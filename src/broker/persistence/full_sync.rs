@@ -14,7 +14,7 @@ const SESSIONS_MAX: usize = 1000;
 /// The part of this node's state that a new keeper has still to get. A session that changes meanwhile is sent at once,
 /// as a whole.
 #[derive(Default)]
-pub struct FullSync {
+pub struct ReplicaFullSync {
     left: Vec<Arc<Client>>,
     /// Whether the keeper has still to get some of the messages that wait here for other nodes.
     has_forwards: bool,
@@ -24,7 +24,7 @@ pub struct FullSync {
     rewrites: bool,
 }
 
-impl FullSync {
+impl ReplicaFullSync {
     /// Returns whether the batches so far have all of this node's own state.
     pub fn is_complete(&self) -> bool {
         self.left.is_empty() && !self.has_forwards
@@ -36,8 +36,8 @@ impl FullSync {
     }
 
     /// Makes the full sync also rewrite the sessions that the disk has already.
-    pub fn with_disk(self) -> FullSync {
-        FullSync { rewrites: true, ..self }
+    pub fn with_disk(self) -> ReplicaFullSync {
+        ReplicaFullSync { rewrites: true, ..self }
     }
 
     pub(super) fn rewrites(&self) -> bool {
@@ -63,7 +63,7 @@ impl FullSync {
 impl BrokerStorage {
     /// Begins to send all state within `scope` to a new keeper, spread over the next batches. Turns on change tracking
     /// for that scope if it was off.
-    pub fn begin_full_sync(&self, scope: ReplicaScope) -> FullSync {
+    pub fn begin_full_sync(&self, scope: ReplicaScope) -> ReplicaFullSync {
         if scope == ReplicaScope::Wills {
             self.unsaved.notes_wills.store(true, Ordering::Relaxed);
         } else if !self.unsaved.is_on() {
@@ -88,6 +88,11 @@ impl BrokerStorage {
                 cluster.shared.begin_resend();
             }
         }
-        FullSync { left, has_forwards: scope == ReplicaScope::Sessions, passes_on: true, rewrites: false }
+        ReplicaFullSync {
+            left,
+            has_forwards: scope == ReplicaScope::Sessions,
+            passes_on: true,
+            rewrites: false,
+        }
     }
 }

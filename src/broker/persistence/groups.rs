@@ -18,7 +18,7 @@ const GROUPS: StoreTable = StoreTable("groups");
 /// The groups that the disk lists as having members on other nodes, and the groups to check again. No other lock is
 /// taken while either lock is held.
 #[derive(Default)]
-pub(super) struct SavedGroups {
+pub(super) struct SavedGroupsWithRemoteMembers {
     saved: Mutex<BTreeSet<SubscriptionFilter>>,
     changed: Mutex<BTreeSet<SubscriptionFilter>>,
 }
@@ -48,7 +48,7 @@ impl BrokerStorage {
         if self.context.phase() < NodePhase::Serving {
             return;
         }
-        let SavedGroups { saved, changed } = &self.unsaved.groups;
+        let SavedGroupsWithRemoteMembers { saved, changed } = &self.unsaved.groups;
         let changed = std::mem::take(&mut *changed.lock());
         for group in changed {
             let has_peers = group

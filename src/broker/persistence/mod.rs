@@ -42,32 +42,32 @@ use bytes::Bytes;
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 use rumormq_gossip::{Entry, IncarnationId};
 
-use crate::broker::client::{DurabilityGate, Sleepers, Subscriber};
+use crate::broker::client::{DurabilityGate, PackedOfflineSessions, Subscriber};
 use crate::broker::context::BrokerContext;
-use crate::broker::delayed::Delayed;
+use crate::broker::delayed::DelayedMessages;
 use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::cluster::host::WhenStored;
 use crate::custody::SessionStreamPosition;
-use crate::router::{Match, Router, ShareGroup};
+use crate::router::{MatchedReceivers, Router, ShareGroup};
 use crate::store::{StoreChanges, StoreTable};
-use batches::Batches;
-pub use durability_gate::BatchWaiters;
+use batches::SaveBatchNumbers;
+pub use durability_gate::SaveBatchWaiters;
 pub use entries::{read_both, write};
-pub use full_sync::FullSync;
-use positions::SavedPositions;
-use replicas::ReplicatedStates;
+pub use full_sync::ReplicaFullSync;
+use positions::SavedStreamPositions;
+use replicas::HeldReplicasLock;
 pub use replicas::{HeldReplicas, write_blocks, write_changes};
-pub use restore::{Restored, RestoredSession};
+pub use restore::{RestoredEntryCounts, RestoredSession};
 pub(crate) use saved_message::SavedMessage;
 use sessions::UnsavedSessions;
-use shares::{ReplicatedJobs, RestoredShare};
+use shares::{GroupMessagesHeldByOrigins, RestoredGroupMessages};
 use wills::OrphanedWills;
 
 /// The table of operators' access entries, such as bans. The value is the entry's timestamp (8 bytes, little endian),
 /// followed by its value in the replicated set.
 const ACCESS: StoreTable = StoreTable("access");
-/// Delayed messages: a [`SavedDelayed`] by number.
+/// Delayed messages: a [`SavedDelayedMessage`] by number.
 const DELAYED: StoreTable = StoreTable("delayed");
 
 /// Collects this node's changes for its disk and its keeper, and holds the replicas of other nodes.
@@ -76,15 +76,15 @@ pub struct BrokerStorage {
     router: Arc<Router<Subscriber>>,
     sessions: Arc<Sessions>,
     routing: Arc<Routing>,
-    delayed: Arc<Delayed>,
+    delayed: Arc<DelayedMessages>,
     /// Changes that are not stored yet.
     unsaved: UnsavedChanges,
     /// Clients whose output waits until a change is stored.
     pub gate: Arc<DurabilityGate>,
     /// Bookkeeping for the persistent sessions of offline clients that are packed to save memory.
-    pub sleepers: Arc<Sleepers>,
+    pub sleepers: Arc<PackedOfflineSessions>,
     /// The replicas that this node holds as the keeper of other nodes.
-    replicas: ReplicatedStates,
+    replicas: HeldReplicasLock,
     orphaned_wills: OrphanedWills,
 }
 
@@ -94,12 +94,12 @@ impl BrokerStorage {
         router: Arc<Router<Subscriber>>,
         sessions: Arc<Sessions>,
         routing: Arc<Routing>,
-        delayed: Arc<Delayed>,
+        delayed: Arc<DelayedMessages>,
     ) -> BrokerStorage {
         let (unsaved, gate) =
             (UnsavedChanges::default(), Arc::new(DurabilityGate::new(context.activity.clone())));
         BrokerStorage {
-            sleepers: Arc::new(Sleepers::new(
+            sleepers: Arc::new(PackedOfflineSessions::new(
                 context.blocks.clone(),
                 sessions.registry(),
                 &unsaved.sessions.changed,
@@ -107,7 +107,7 @@ impl BrokerStorage {
             )),
             unsaved,
             gate,
-            replicas: ReplicatedStates::new(context.blocks.clone()),
+            replicas: HeldReplicasLock::new(context.blocks.clone()),
             orphaned_wills: OrphanedWills::default(),
             context,
             router,
@@ -135,19 +135,19 @@ struct UnsavedChanges {
     notes_wills: AtomicBool,
     /// Whether the node has a disk. Retained messages are tracked only for a disk, because the keeper has them anyway.
     has_disk: AtomicBool,
-    retained: retained::SavedRetained,
+    retained: retained::UnsavedRetainedLock,
     /// The access entries, such as bans, that have changed since the last write. `None` stands for a removed key.
     access: Mutex<HashMap<Box<[u8]>, Option<Entry>>>,
     sessions: UnsavedSessions,
-    positions: SavedPositions,
-    batches: Batches,
-    groups: groups::SavedGroups,
+    positions: SavedStreamPositions,
+    batches: SaveBatchNumbers,
+    groups: groups::SavedGroupsWithRemoteMembers,
     /// The new blocks of message bodies, by name, that go to the keeper with the batch that is being collected.
     for_keeper: Mutex<Vec<(u64, Bytes)>>,
     /// Messages of shared subscriptions in restored sessions that their origins also held, and may have given to other
     /// members since.
-    restored_shares: Mutex<Vec<RestoredShare>>,
-    restored_jobs: Mutex<ReplicatedJobs>,
+    restored_shares: Mutex<Vec<RestoredGroupMessages>>,
+    restored_jobs: Mutex<GroupMessagesHeldByOrigins>,
     /// The callbacks to run when all changes so far are stored.
     awaited: Mutex<Vec<WhenStored>>,
     /// Read-locked during changes that go into one batch, write-locked while a batch is collected.
@@ -165,16 +165,16 @@ struct UnsavedChanges {
 }
 
 /// A batch of changes that was collected and is not stored yet, with the clients and nodes that wait for it.
-pub struct CollectedBatch {
+pub struct CollectedSaveBatch {
     /// The number of the batch, counted from 1.
     pub number: u64,
     /// The other nodes that wait until the batch is written. Pass them to [`BrokerStorage::release_waiting`].
-    pub origins: BatchWaiters,
+    pub origins: SaveBatchWaiters,
     /// The clients that wait until the disk and the keeper have the batch. Pass them to [`BrokerStorage::release_waiting`] or
     /// [`BrokerStorage::give_up_waiting`].
-    pub waiting: BatchWaiters,
+    pub waiting: SaveBatchWaiters,
     /// The value for [`BrokerStorage::handle_stored`], once the batch is stored.
-    pub stored: BatchCompletion,
+    pub stored: AfterSaveActions,
     /// Encoded changes for the keeper only: other nodes' replicas that this node passes on, and sessions that the disk
     /// has already.
     pub passed_on: Vec<u8>,
@@ -187,7 +187,7 @@ pub struct CollectedBatch {
 
 /// The bookkeeping to do once a batch of changes is stored: positions to confirm to other nodes, and callbacks to run.
 #[derive(Default)]
-pub struct BatchCompletion {
+pub struct AfterSaveActions {
     /// For each origin, the position in its stream of forwarded messages that the saved sessions have reached.
     positions: BTreeMap<IncarnationId, SessionStreamPosition>,
     /// The number of changes in the batch.
@@ -196,9 +196,9 @@ pub struct BatchCompletion {
     awaited: Vec<WhenStored>,
 }
 
-impl BatchCompletion {
+impl AfterSaveActions {
     /// Adds the next batch, which is stored together with this one.
-    pub fn append(&mut self, next: BatchCompletion) {
+    pub fn append(&mut self, next: AfterSaveActions) {
         self.positions = next.positions;
         self.count += next.count;
         self.awaited.extend(next.awaited);
@@ -267,7 +267,7 @@ impl BrokerStorage {
 
     /// Handles a batch that is now stored: lets the origins drop the forwarded messages that it covers, and runs the
     /// waiting callbacks.
-    pub fn handle_stored(&self, stored: BatchCompletion) {
+    pub fn handle_stored(&self, stored: AfterSaveActions) {
         self.unsaved.under_way.fetch_sub(stored.count, Ordering::AcqRel);
         // If this node does not save sessions, it has no saved stream positions to confirm.
         if let Some(cluster) = self.context.cluster().filter(|_| self.unsaved.is_on()) {
@@ -347,7 +347,7 @@ impl BrokerStorage {
     /// message has to be saved: it is retained, or is for a persistent session, a group's backlog, a queue, an SQL rule
     /// or a history.
     #[cold]
-    pub(super) fn refuses_unsavable(&self, retain: bool, matches: &Match<Subscriber>) -> bool {
+    pub(super) fn refuses_unsavable(&self, retain: bool, matches: &MatchedReceivers<Subscriber>) -> bool {
         let is_stored = |subscriber: &Subscriber| subscriber.lock().is_stored();
         let members = |group: &Arc<ShareGroup<Subscriber>>| {
             group.is_queue()

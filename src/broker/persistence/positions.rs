@@ -16,9 +16,9 @@ pub(super) const POSITIONS: StoreTable = StoreTable("positions");
 
 /// The positions that are on disk or about to be written. `None` stands for a position that must be written again.
 #[derive(Debug, Default)]
-pub(super) struct SavedPositions(Mutex<BTreeMap<IncarnationId, Option<SessionStreamPosition>>>);
+pub(super) struct SavedStreamPositions(Mutex<BTreeMap<IncarnationId, Option<SessionStreamPosition>>>);
 
-impl SavedPositions {
+impl SavedStreamPositions {
     /// Adds to `changes` the positions that have changed since the last call.
     pub(super) fn take(
         &self,
@@ -37,7 +37,7 @@ impl SavedPositions {
         *saved = with_some(positions);
     }
 
-    /// Makes the next call of [`SavedPositions::take`] add all positions.
+    /// Makes the next call of [`SavedStreamPositions::take`] add all positions.
     pub(super) fn note_all_unsaved(&self) {
         self.0.lock().values_mut().for_each(|position| *position = None);
     }

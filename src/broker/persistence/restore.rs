@@ -8,15 +8,15 @@ use std::time::Instant;
 use rumormq_gossip::Stamp;
 
 use super::entries::{for_each, for_each_raw, read_number};
-use super::saved_message::{SavedDelayed, SavedMessage};
+use super::saved_message::{SavedDelayedMessage, SavedMessage};
 use super::sessions::{MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_queued_key};
-use super::shares::RestoredShare;
-use super::stored_session::{StoredQueued, StoredSession};
+use super::shares::RestoredGroupMessages;
+use super::stored_session::{StoredSession, StoredSessionQueueEntry};
 use super::{ACCESS, BrokerStorage, DELAYED};
-use crate::backlog::Run;
-use crate::broker::record::SessionImage;
+use crate::backlog::MessageRun;
+use crate::broker::record::SessionSnapshot;
 use crate::cluster::host::MalformedSession;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, QueuedMessage};
 use crate::store::{PackedMap, StateFile, StoreError, StoreTable};
 
@@ -25,7 +25,7 @@ pub struct RestoredSession {
     /// The number that identifies the session in the keys of its store entries.
     pub number: u64,
     /// The session's state and messages.
-    pub image: SessionImage,
+    pub image: SessionSnapshot,
     /// Whether the session may have sent messages with packet identifiers that were not saved, and so has to skip some.
     pub reserves_ids: bool,
     /// Whether any part of the disk's state is damaged.
@@ -39,7 +39,7 @@ type Install<'a> = &'a dyn Fn(RestoredSession) -> Result<(), MalformedSession>;
 
 /// The number of restored entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Restored {
+pub struct RestoredEntryCounts {
     /// The number of restored sessions.
     pub sessions: usize,
     /// The number of restored retained messages.
@@ -68,13 +68,13 @@ impl BrokerStorage {
         state: &Arc<StateFile>,
         configure: impl FnOnce(),
         install: Install<'_>,
-    ) -> Result<Restored, StoreError> {
+    ) -> Result<RestoredEntryCounts, StoreError> {
         self.context.blocks.restore(state);
-        let (clocks, mut restored) = (Clocks::read(), Restored::default());
+        let (clocks, mut restored) = (InstantWallConverter::read(), RestoredEntryCounts::default());
         self.restore_access(state, &mut restored, clocks)?;
         configure();
         self.restore_retained(state, &mut restored, clocks.now)?;
-        for_each(state, DELAYED, &mut restored.unreadable, |number, saved: SavedDelayed| {
+        for_each(state, DELAYED, &mut restored.unreadable, |number, saved: SavedDelayedMessage| {
             let due = clocks.to_instant(clocks.wall_ms.saturating_add(saved.left_ms(clocks)));
             self.delayed.restore(read_number(number)?, due, saved.message.into_message(clocks)?);
             restored.delayed += 1;
@@ -98,8 +98,8 @@ impl BrokerStorage {
     fn restore_access(
         &self,
         state: &StateFile,
-        restored: &mut Restored,
-        clocks: Clocks,
+        restored: &mut RestoredEntryCounts,
+        clocks: InstantWallConverter,
     ) -> Result<(), StoreError> {
         let access = entries(state, ACCESS, &mut restored.unreadable)?;
         if let Some(cluster) = self.context.cluster() {
@@ -112,8 +112,8 @@ impl BrokerStorage {
         &self,
         install: Install<'_>,
         state: &StateFile,
-        restored: &mut Restored,
-        clocks: Clocks,
+        restored: &mut RestoredEntryCounts,
+        clocks: InstantWallConverter,
     ) -> Result<(), StoreError> {
         let unsaved = &self.unsaved.sessions;
         let unreadable = &mut restored.unreadable;
@@ -130,7 +130,7 @@ impl BrokerStorage {
         let mut queued: HashMap<u64, MessagesByNumber> = HashMap::new();
         let mut shares: HashMap<u64, Vec<(u64, u64)>> = HashMap::new();
         let mut add = |(session, number), value: &[u8]| {
-            let stored = StoredQueued::decode(value)?;
+            let stored = StoredSessionQueueEntry::decode(value)?;
             stored.origin.inspect(|origin| shares.entry(session).or_default().push((number, *origin)));
             if let Some(message) = messages.get(&stored.message) {
                 let message = stored.into_queued(number, message.clone())?;
@@ -164,7 +164,7 @@ impl BrokerStorage {
         for number in sessions.into_iter().rev() {
             let key = number.to_be_bytes();
             let own = runs.from(&key).take_while(|run| run.key.starts_with(&key));
-            let runs: Vec<Option<Run>> = own.map(|run| self.read_run(run.value)).collect();
+            let runs: Vec<Option<MessageRun>> = own.map(|run| self.read_run(run.value)).collect();
             restored.unreadable += runs.iter().filter(|run| run.is_none()).count();
             let (messages, runs) =
                 (queued.remove(&number).unwrap_or_default(), runs.into_iter().flatten().collect());
@@ -177,8 +177,9 @@ impl BrokerStorage {
                 continue;
             };
             let client = &image.head.client;
-            let shares =
-                shares.remove(&number).map(|messages| RestoredShare { client: client.clone(), messages });
+            let shares = shares
+                .remove(&number)
+                .map(|messages| RestoredGroupMessages { client: client.clone(), messages });
             self.unsaved.restored_shares.lock().extend(shares);
             let is_newest = !self.sessions.registry().contains(client);
             if is_damaged {

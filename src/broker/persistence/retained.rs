@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Entry, Stamp};
 
 use super::BrokerStorage;
-use super::restore::{Restored, entries};
+use super::restore::{RestoredEntryCounts, entries};
 use crate::broker::retained::summary;
 use crate::codec::packet::QoS;
 use crate::machine::clock;
@@ -23,7 +23,7 @@ const SWEEP_EVERY: Duration = Duration::from_secs(600);
 
 /// The changes of retained messages that are not on disk yet. No other lock is taken under this one.
 #[derive(Default)]
-pub(super) struct SavedRetained(Mutex<UnsavedRetained>);
+pub(super) struct UnsavedRetainedLock(Mutex<UnsavedRetained>);
 
 #[derive(Default)]
 struct UnsavedRetained {
@@ -43,7 +43,7 @@ enum UnsavedRetainedValue {
     Cleared(Stamp),
 }
 
-impl SavedRetained {
+impl UnsavedRetainedLock {
     /// Returns the number of changes.
     pub fn len(&self) -> usize {
         self.0.lock().changed.len()
@@ -124,7 +124,7 @@ impl BrokerStorage {
     pub(super) fn restore_retained(
         &self,
         state: &StateFile,
-        restored: &mut Restored,
+        restored: &mut RestoredEntryCounts,
         now: Instant,
     ) -> Result<(), StoreError> {
         let stored = entries(state, RETAINED, &mut restored.unreadable)?;

@@ -4,11 +4,11 @@ use std::sync::atomic::Ordering;
 
 use super::BrokerStorage;
 use super::entries::{for_each_raw, write};
-use crate::backlog::{Run, RunChanges, UnseenLosses};
-use crate::broker::context::TurnBatch;
+use crate::backlog::{MessageRun, MessageRunChanges, UnclearedLosses};
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
-/// The table of message losses that no operator has seen yet: one [`UnseenLosses`] under an empty key.
+/// The table of message losses that no operator has seen yet: one [`UnclearedLosses`] under an empty key.
 const LOSSES: StoreTable = StoreTable("losses");
 
 /// The table of the wall clock's jumps: one [`ClockSteps`](crate::backlog::ClockSteps) under an empty key.
@@ -21,9 +21,9 @@ impl BrokerStorage {
         &self,
         changes: &mut StoreChanges,
         (table, name): (StoreTable, &[u8]),
-        runs: RunChanges,
+        runs: MessageRunChanges,
     ) {
-        let key = |run: &Run| [name, &run.first().to_be_bytes()].concat();
+        let key = |run: &MessageRun| [name, &run.first().to_be_bytes()].concat();
         runs.removed.iter().for_each(|run| changes.remove(table, &key(run)));
         for run in &runs.added {
             changes.put(table, &key(run), write(run));
@@ -36,13 +36,13 @@ impl BrokerStorage {
     }
 
     /// Decodes a run (a paged-out range of messages), and links it to the blocks that hold the message bodies.
-    pub(super) fn read_run(&self, bytes: &[u8]) -> Option<Run> {
-        postcard::from_bytes::<Run>(bytes).ok()?.link(&self.context.blocks)
+    pub(super) fn read_run(&self, bytes: &[u8]) -> Option<MessageRun> {
+        postcard::from_bytes::<MessageRun>(bytes).ok()?.link(&self.context.blocks)
     }
 
     /// Applies backpressure: if the disk is congested, the current publisher is acknowledged only after the next save.
     #[cold]
-    pub(in crate::broker) fn wait_if_congested(&self, batch: &mut TurnBatch) {
+    pub(in crate::broker) fn wait_if_congested(&self, batch: &mut FlushAndMetricsBatch) {
         if self.context.blocks.is_congested() {
             batch.note_change(&self.gate, true);
         }
@@ -80,7 +80,7 @@ impl BrokerStorage {
 
     pub(super) fn restore_losses(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         for_each_raw(state, LOSSES, unreadable, |_, value| {
-            self.context.blocks.losses.inherit(postcard::from_bytes::<UnseenLosses>(value).ok()?);
+            self.context.blocks.losses.inherit(postcard::from_bytes::<UnclearedLosses>(value).ok()?);
             Some(())
         })
     }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::entries::write_after;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, PortableMessage};
 
 /// A message in a form that outlives the process.
@@ -15,33 +15,33 @@ pub(crate) struct SavedMessage {
 }
 
 #[derive(Serialize, Deserialize)]
-pub(super) struct SavedDelayed {
+pub(super) struct SavedDelayedMessage {
     pub due_ms: u64,
     pub message: SavedMessage,
 }
 
 impl SavedMessage {
     /// Returns the encoding of what [`SavedMessage::of`] would return, but copies the payload only once.
-    pub(super) fn write(message: &Message, clocks: Clocks) -> Vec<u8> {
+    pub(super) fn write(message: &Message, clocks: InstantWallConverter) -> Vec<u8> {
         let bytes = Vec::with_capacity(message.topic().len() + message.payload().len() + 48);
         write_after(bytes, &(clocks.wall_ms, PortableMessage::borrowed(message, clocks.now)))
     }
 
-    pub(crate) fn of(message: &Message, clocks: Clocks) -> SavedMessage {
+    pub(crate) fn of(message: &Message, clocks: InstantWallConverter) -> SavedMessage {
         SavedMessage { saved_ms: clocks.wall_ms, message: PortableMessage::of(message, clocks.now) }
     }
 
-    pub(crate) fn into_message(self, clocks: Clocks) -> Option<Message> {
+    pub(crate) fn into_message(self, clocks: InstantWallConverter) -> Option<Message> {
         let mut message = self.message.into_message(clocks.to_past_instant(self.saved_ms))?;
         message.taken_at = Some(clocks.now);
         Some(message)
     }
 }
 
-impl SavedDelayed {
+impl SavedDelayedMessage {
     /// Returns the remaining delay in milliseconds. It never exceeds what remained at saving, even if the clock has
     /// been set back since.
-    pub(super) fn left_ms(&self, clocks: Clocks) -> u64 {
+    pub(super) fn left_ms(&self, clocks: InstantWallConverter) -> u64 {
         self.due_ms.saturating_sub(clocks.wall_ms.max(self.message.saved_ms))
     }
 }

@@ -1,7 +1,7 @@
 //! Saves persistent sessions.
 //!
-//! Each saved session has a number, which is part of the keys of its entries: its [`SessionHead`], its
-//! [progress](crate::session::image::MessageProgress), and a reference to each of its messages. Each message itself is
+//! Each saved session has a number, which is part of the keys of its entries: its [`SessionSnapshotHeader`], its
+//! [progress](crate::session::image::SessionDeliveryProgress), and a reference to each of its messages. Each message itself is
 //! stored once. A session is marked as changed under its client's lock. It is compared with its saved state when a
 //! batch is collected. So a change that is marked late is written late, but not lost.
 
@@ -13,36 +13,37 @@ use parking_lot::{Mutex, RwLockWriteGuard};
 use rumormq_gossip::IncarnationId;
 
 use super::BrokerStorage;
-use super::bundles::{BundledMessage, Bundles};
+use super::bundles::{BundledOfflineMessage, OfflineMessageBundles};
 use super::entries::{read_both, write};
-use super::full_sync::FullSync;
+use super::full_sync::ReplicaFullSync;
 use super::saved_message::SavedMessage;
-use super::shares::{MemberMessage, take_jobs};
+use super::shares::{NonPersistentMemberMessage, take_jobs};
 use super::wills::{SavedWill, put_will};
 use crate::broker::client::{
-    Client, ClientState, NewMessages, SessionSaveState, Sleepers, StoredParts, UnsavedTurn,
+    Client, ClientState, PackedOfflineSessions, SessionSaveState, StoredSessionParts, UnsavedDeliveryBurst,
+    UnsavedOfflineMessages,
 };
 use crate::broker::context::BrokerContext;
-use crate::broker::record::{ForkNotes, SessionHead};
+use crate::broker::record::{SessionMergeLog, SessionSnapshotHeader};
 use crate::cluster::origin_of;
 use crate::custody::SessionStreamPosition;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{DeletableMessages, Message, QueuedMessage};
-use crate::session::image::MessageProgress;
-use crate::session::saved::{SavedQueued, SavedSessionState, SessionDiff};
+use crate::session::image::SessionDeliveryProgress;
+use crate::session::saved::{SavedQueueEntry, SavedSessionState, SessionDiff};
 use crate::session::version::SessionVersion;
 use crate::store::{StoreChanges, StoreTable};
 
-/// The table of sessions without their messages: a [`SessionHead`] and its [`ForkNotes`] by session number.
+/// The table of sessions without their messages: a [`SessionSnapshotHeader`] and its [`SessionMergeLog`] by session number.
 pub(super) const SESSIONS: StoreTable = StoreTable("sessions");
-/// The progress of sessions with their messages, by number: a [`MessageProgress`], the [`SessionVersion`], and whether the
+/// The progress of sessions with their messages, by number: a [`SessionDeliveryProgress`], the [`SessionVersion`], and whether the
 /// next packet identifiers are [reserved](crate::custody::id_reserve).
 pub(super) const PROGRESS: StoreTable = StoreTable("progress");
 /// The table that says which session has which message queued. The key is the session's number and the message's number
-/// in the session. The value is the number of the message in [`MESSAGES`] and a [`SavedQueued`]. For a message of a
+/// in the session. The value is the number of the message in [`MESSAGES`] and a [`SavedQueueEntry`]. For a message of a
 /// shared subscription, the origin that also holds the message follows.
 pub(super) const QUEUED: StoreTable = StoreTable("queued");
-/// The table of sessions' paged-out messages: a [run](crate::backlog::Run) by the session's number and the number of
+/// The table of sessions' paged-out messages: a [run](crate::backlog::MessageRun) by the session's number and the number of
 /// the run's first message.
 pub(super) const RUNS: StoreTable = StoreTable("runs");
 /// The messages of sessions: a [`SavedMessage`] by number.
@@ -63,7 +64,7 @@ pub(in crate::broker) struct UnsavedSessions {
     series: AtomicU64,
     /// The positions in other nodes' streams as of the last batch that included the sessions' new messages.
     positions: Mutex<PositionsByOrigin>,
-    pub(super) bundles: Mutex<Bundles>,
+    pub(super) bundles: Mutex<OfflineMessageBundles>,
 }
 
 /// For each origin, how far its stream of forwarded messages has been applied to this node's sessions.
@@ -71,13 +72,13 @@ type PositionsByOrigin = BTreeMap<IncarnationId, SessionStreamPosition>;
 
 /// The parameters of the batch for which the changes of sessions are being collected.
 #[derive(Clone, Copy)]
-struct BatchParameters {
+struct SaveBatchParameters {
     batch: u64,
     /// The number of this node's current replica. A session last sent to another replica is written in full.
     series: u64,
     /// Whether the batch includes the sessions' new messages.
     has_messages: bool,
-    clocks: Clocks,
+    clocks: InstantWallConverter,
 }
 
 impl UnsavedSessions {
@@ -86,7 +87,7 @@ impl UnsavedSessions {
     pub(super) fn tie(
         &self,
         client: &Arc<Client>,
-        sleepers: &Arc<Sleepers>,
+        sleepers: &Arc<PackedOfflineSessions>,
         known: Option<(u64, SavedSessionState)>,
     ) -> Box<SessionSaveState> {
         let (number, messages) = match known {
@@ -128,8 +129,13 @@ impl UnsavedSessions {
 
     /// Encodes a session's reference to a queued message, as a value in [`QUEUED`]. Adds the message itself to
     /// `changes` if it is not saved yet.
-    fn write_queued(&self, changes: &mut StoreChanges, queued: &QueuedMessage, clocks: Clocks) -> Vec<u8> {
-        let how = (self.put_message(changes, &queued.message, clocks), SavedQueued::of(queued));
+    fn write_queued(
+        &self,
+        changes: &mut StoreChanges,
+        queued: &QueuedMessage,
+        clocks: InstantWallConverter,
+    ) -> Vec<u8> {
+        let how = (self.put_message(changes, &queued.message, clocks), SavedQueueEntry::of(queued));
         match queued.token.as_ref().and_then(|token| token.origin()) {
             None => write(&how),
             Some(origin) => write(&(how, Some(origin_of(origin)))),
@@ -140,13 +146,13 @@ impl UnsavedSessions {
         &self,
         changes: &mut StoreChanges,
         session: u64,
-        new: NewMessages,
-        clocks: Clocks,
+        new: UnsavedOfflineMessages,
+        clocks: InstantWallConverter,
     ) {
         let mut progress = new.progress.map(|progress| write(&progress));
         for message in &new.messages {
             let (queued, progress) = (&self.write_queued(changes, message, clocks), progress.take());
-            self.bundles.lock().add(BundledMessage {
+            self.bundles.lock().add(BundledOfflineMessage {
                 session,
                 number: message.saved,
                 queued,
@@ -156,7 +162,12 @@ impl UnsavedSessions {
     }
 
     /// Writes a message if the disk or the keeper does not have it yet. Returns its number there.
-    pub(super) fn put_message(&self, changes: &mut StoreChanges, message: &Message, clocks: Clocks) -> u64 {
+    pub(super) fn put_message(
+        &self,
+        changes: &mut StoreChanges,
+        message: &Message,
+        clocks: InstantWallConverter,
+    ) -> u64 {
         let known = message.on_disk.number();
         let number = known.unwrap_or_else(|| {
             let number = self.messages.fetch_add(1, Ordering::Relaxed) + 1;
@@ -195,7 +206,7 @@ impl BrokerStorage {
         // Switch from saving parts of the session to saving all of it. It may have become persistent, or have got a
         // group's message while it was still moving here.
         if let Some(former) =
-            state.save_state.take_if(|saving| !is_will_only && saving.parts != StoredParts::All)
+            state.save_state.take_if(|saving| !is_will_only && saving.parts != StoredSessionParts::All)
         {
             self.unsaved.sessions.note_will_obsolete(former.number);
         }
@@ -204,7 +215,7 @@ impl BrokerStorage {
             && (!is_will_only || state.record.will.is_some())
         {
             let saving = self.unsaved.sessions.tie(client, &self.sleepers, None);
-            let parts = if is_will_only { StoredParts::Will } else { StoredParts::All };
+            let parts = if is_will_only { StoredSessionParts::Will } else { StoredSessionParts::All };
             state.save_state = Some(Box::new(SessionSaveState { parts, ..*saving }));
         }
     }
@@ -215,7 +226,7 @@ impl BrokerStorage {
     pub(in crate::broker) fn track_group_member(&self, client: &Arc<Client>, state: &mut ClientState) {
         if self.unsaved.is_on() && state.save_state_for(true).is_none() {
             let tie = || self.unsaved.sessions.tie(client, &self.sleepers, None);
-            state.save_state.get_or_insert_with(tie).parts = StoredParts::Jobs;
+            state.save_state.get_or_insert_with(tie).parts = StoredSessionParts::Jobs;
         }
     }
 
@@ -225,11 +236,11 @@ impl BrokerStorage {
     pub(super) fn take_unsaved_sessions(
         &self,
         batch: u64,
-        full_sync: &mut FullSync,
+        full_sync: &mut ReplicaFullSync,
         (changes, for_keeper): (&mut StoreChanges, &mut StoreChanges),
-        clocks: Clocks,
+        clocks: InstantWallConverter,
         atomic: RwLockWriteGuard<'_, ()>,
-    ) -> (PositionsByOrigin, Vec<Arc<UnsavedTurn>>) {
+    ) -> (PositionsByOrigin, Vec<Arc<UnsavedDeliveryBurst>>) {
         let unsaved = &self.unsaved.sessions;
         // Unneeded messages are removed first. The sessions that had them have been noted as changed since, or will be.
         // Until then, an entry in [`QUEUED`] without its message is ignored.
@@ -250,7 +261,7 @@ impl BrokerStorage {
                 self.unsaved.begin(changed.len());
                 std::mem::take(&mut *changed)
             };
-            let how = BatchParameters { batch, series: unsaved.series(), has_messages, clocks };
+            let how = SaveBatchParameters { batch, series: unsaved.series(), has_messages, clocks };
             let all = changed.into_iter().chain(full_sync.take_next());
             let compared = all.filter_map(|client| Some((compare(&client, how, &self.context)?, client)));
             (turns, compared.collect::<Vec<_>>())
@@ -297,7 +308,7 @@ impl BrokerStorage {
         session: u64,
         change: SessionChange,
         changes: &mut StoreChanges,
-        clocks: Clocks,
+        clocks: InstantWallConverter,
     ) {
         let (SessionDiff { progress, added, removed, runs }, record, version, reserves_ids) = match change {
             SessionChange::Asleep(new) => {
@@ -342,15 +353,15 @@ impl BrokerStorage {
 /// The change of a session since it was last written.
 enum SessionChange {
     /// The session is offline and packed, and has only got new messages.
-    Asleep(NewMessages),
+    Asleep(UnsavedOfflineMessages),
     /// The session is not persistent. Only its will, if changed, and its new messages of shared subscriptions are
     /// saved.
-    Unstored { will: Option<Option<SavedWill>>, jobs: Vec<MemberMessage> },
+    Unstored { will: Option<Option<SavedWill>>, jobs: Vec<NonPersistentMemberMessage> },
     /// The session has ended, or ends with its present connection.
-    Ended(SavedSessionState, Vec<MemberMessage>),
+    Ended(SavedSessionState, Vec<NonPersistentMemberMessage>),
     Changed {
         difference: SessionDiff,
-        record: Option<Box<(SessionHead, ForkNotes)>>,
+        record: Option<Box<(SessionSnapshotHeader, SessionMergeLog)>>,
         /// The session's version for merges. It is set only if the delivery progress is written, too.
         version: SessionVersion,
         /// Whether the session has to skip the next packet identifiers if it is restored.
@@ -365,10 +376,10 @@ enum SessionChange {
 /// contains the whole session.
 fn compare(
     client: &Arc<Client>,
-    how: BatchParameters,
+    how: SaveBatchParameters,
     context: &BrokerContext,
 ) -> Option<(u64, SessionChange)> {
-    let BatchParameters { batch, series, has_messages, clocks } = how;
+    let SaveBatchParameters { batch, series, has_messages, clocks } = how;
     let mut state = match client.lock_without_waking() {
         Ok(state) => state,
         Err(mut guard) => match has_messages.then(|| guard.sleeper().save_new(series)).flatten() {
@@ -390,7 +401,7 @@ fn compare(
     let mut saving = state.save_state.take()?;
     saving.is_noted = false;
     let session = saving.number;
-    if saving.parts != StoredParts::All {
+    if saving.parts != StoredSessionParts::All {
         return Some((session, compare_unstored(client, (&mut state, saving), how, context)));
     }
     let needs_messages = std::mem::take(&mut saving.needs_messages);
@@ -406,7 +417,7 @@ fn compare(
         let mut jobs = Vec::new();
         if !state.record.ended {
             jobs = take_jobs(&mut state.session, &mut saving.messages, context);
-            (saving.parts, saving.is_record_changed) = (StoredParts::Jobs, true);
+            (saving.parts, saving.is_record_changed) = (StoredSessionParts::Jobs, true);
             saving.note();
             state.save_state = Some(saving);
         }
@@ -424,7 +435,7 @@ fn compare(
         true => messages.save(&mut saving.messages),
         false => messages.save_numbered(&mut saving.messages),
     };
-    match saving.messages.progress().filter(|_| sends_unsaved).map(MessageProgress::next_id) {
+    match saving.messages.progress().filter(|_| sends_unsaved).map(SessionDeliveryProgress::next_id) {
         Some(next) => {
             saving.ahead.get_or_insert_default().ids.handle_collected(batch, next, saving.gate.safe())
         }
@@ -445,7 +456,7 @@ fn compare(
     }
     let version = if difference.progress.is_some() { ancestry.version.clone() } else { SessionVersion::NONE };
     let record = is_record_changed.then(|| {
-        let head = SessionHead {
+        let head = SessionSnapshotHeader {
             ends_ms: state.record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
             will_due_ms: state.will_due().map(|due| clocks.to_wall_ms(due)),
             ..state.head(client, clocks.now)
@@ -460,7 +471,7 @@ fn compare(
 fn compare_unstored(
     client: &Arc<Client>,
     (state, mut saving): (&mut ClientState, Box<SessionSaveState>),
-    BatchParameters { series, has_messages, clocks, .. }: BatchParameters,
+    SaveBatchParameters { series, has_messages, clocks, .. }: SaveBatchParameters,
     context: &BrokerContext,
 ) -> SessionChange {
     let mut jobs = Vec::new();
@@ -472,22 +483,22 @@ fn compare_unstored(
     if is_complete {
         saving.messages.begin_anew();
     }
-    if saving.parts == StoredParts::Jobs {
+    if saving.parts == StoredSessionParts::Jobs {
         if std::mem::take(&mut saving.needs_messages) || has_messages || is_complete {
             jobs = take_jobs(&mut state.session, &mut saving.messages, context);
         } else if state.session.has_unnumbered() {
             saving.note();
         }
     }
-    let will =
-        (is_changed || saving.parts == StoredParts::Will).then(|| SavedWill::of(client, state, clocks.now));
+    let will = (is_changed || saving.parts == StoredSessionParts::Will)
+        .then(|| SavedWill::of(client, state, clocks.now));
     saving.needs_messages = false;
     state.save_state = Some(saving);
     SessionChange::Unstored { will, jobs }
 }
 
 /// Returns the three parts of a value in [`PROGRESS`]. Earlier releases have written only the first one or two.
-pub(super) fn read_progress(value: &[u8]) -> Option<(MessageProgress, SessionVersion, bool)> {
+pub(super) fn read_progress(value: &[u8]) -> Option<(SessionDeliveryProgress, SessionVersion, bool)> {
     let (progress, rest) = postcard::take_from_bytes(value).ok()?;
     let (version, reserves_ids) = if rest.is_empty() { Default::default() } else { read_both(rest)? };
     Some((progress, version, reserves_ids))

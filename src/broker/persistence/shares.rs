@@ -9,29 +9,29 @@ use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
 use super::entries::{for_each_raw, read_both, read_number, write};
-use crate::backlog::Run;
+use crate::backlog::MessageRun;
 use crate::broker::context::BrokerContext;
-use crate::cluster::host::{GroupEntry, SharedMessage};
+use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
 use crate::cluster::shared::BacklogKey;
-use crate::cluster::shared::{BacklogChange, NamedBacklogs, StoredGroup};
+use crate::cluster::shared::{BacklogChange, NamedBacklogs, StoredGroupBacklog};
 use crate::cluster::{Cluster, origin_of};
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::message::Message;
-use crate::router::Choice;
+use crate::router::GroupMemberSelector;
 use crate::session::Session;
 use crate::session::saved::SavedSessionState;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use crate::topic::SubscriptionFilter;
 
-/// The table of messages that wait for groups: a [`SavedShare`] and its position in the backlog, by entry number. For a
-/// [`MemberMessage`], the origin that also holds the message follows.
+/// The table of messages that wait for groups: a [`SavedGroupMessage`] and its position in the backlog, by entry number. For a
+/// [`NonPersistentMemberMessage`], the origin that also holds the message follows.
 pub(super) const SHARES: StoreTable = StoreTable("shares");
 /// The table of the paged-out parts (runs) of groups' backlogs, by the shared subscription and the position of the
 /// run's first message.
 pub(super) const SHARED_RUNS: StoreTable = StoreTable("shared_runs");
 
 #[derive(Serialize, Deserialize)]
-struct SavedShare {
+struct SavedGroupMessage {
     /// The number of the message in [`MESSAGES`](super::sessions::MESSAGES).
     message: u64,
     share: String,
@@ -40,7 +40,7 @@ struct SavedShare {
 }
 
 /// The messages of a restored session that came through shared subscriptions from other nodes.
-pub(super) struct RestoredShare {
+pub(super) struct RestoredGroupMessages {
     pub client: String,
     /// The number of each message in the session, with its origin.
     pub messages: Vec<(u64, u64)>,
@@ -48,22 +48,25 @@ pub(super) struct RestoredShare {
 
 /// A group's message that was given to a member without a persistent session. It is saved as if it were still in the
 /// group's backlog.
-pub(super) struct MemberMessage {
+pub(super) struct NonPersistentMemberMessage {
     number: u64,
     kept: SharedMessage,
     origin: Option<u64>,
 }
 
-/// The saved [`MemberMessage`]s (group messages given to members) that their origins also held, as pairs of backlog position and
+/// The saved [`NonPersistentMemberMessage`]s (group messages given to members) that their origins also held, as pairs of backlog position and
 /// origin.
 #[derive(Default)]
-pub(super) struct ReplicatedJobs(Vec<(u64, u64)>);
+pub(super) struct GroupMessagesHeldByOrigins(Vec<(u64, u64)>);
 
 /// The stored backlogs of all shared subscriptions.
 #[derive(Default)]
-pub(super) struct StoredGroups(BTreeMap<SubscriptionFilter, StoredGroup>, ReplicatedJobs);
+pub(super) struct StoredGroupBacklogs(
+    BTreeMap<SubscriptionFilter, StoredGroupBacklog>,
+    GroupMessagesHeldByOrigins,
+);
 
-impl ReplicatedJobs {
+impl GroupMessagesHeldByOrigins {
     /// Returns the sorted backlog positions of the messages from `origins`, which have given them to other members.
     fn of(&self, origins: &[u64]) -> Vec<RangeInclusive<u64>> {
         let theirs = self.0.iter().filter(|(_, origin)| origins.contains(origin));
@@ -78,20 +81,20 @@ pub(super) fn take_jobs(
     session: &mut Session,
     saved: &mut SavedSessionState,
     context: &BrokerContext,
-) -> Vec<MemberMessage> {
+) -> Vec<NonPersistentMemberMessage> {
     let Some(cluster) = context.cluster() else { return Vec::new() };
     let jobs = session.new_shared(saved).filter_map(|queued| {
         let token = queued.token.as_mut()?;
         let job = token.job(|share| cluster.shared.with_backlogs(|it| it.reserve(share)));
-        let (number, key) = (job.on_disk.number()?, Choice::key_of(queued.message.topic()));
-        let entry = GroupEntry::new(queued.message.clone(), key, job.place);
+        let (number, key) = (job.on_disk.number()?, GroupMemberSelector::key_of(queued.message.topic()));
+        let entry = GroupBacklogEntry::new(queued.message.clone(), key, job.place);
         let kept = SharedMessage { share: token.share().clone(), entry };
-        Some(MemberMessage { number, kept, origin: token.origin().map(origin_of) })
+        Some(NonPersistentMemberMessage { number, kept, origin: token.origin().map(origin_of) })
     });
     jobs.collect()
 }
 
-impl StoredGroups {
+impl StoredGroupBacklogs {
     /// Decodes and adds an entry of [`SHARES`]. Returns `None` if it is unreadable. Otherwise returns the number of an
     /// entry to delete, if any: a duplicate, or one whose message is gone.
     pub fn add_message(
@@ -100,26 +103,26 @@ impl StoredGroups {
         value: &[u8],
         message: impl FnOnce(u64) -> Option<Arc<Message>>,
     ) -> Option<Option<u64>> {
-        let (number, (saved, rest)): (_, (SavedShare, _)) =
+        let (number, (saved, rest)): (_, (SavedGroupMessage, _)) =
             (read_number(key)?, postcard::take_from_bytes(value).ok()?);
         let (place, origin): (u64, Option<u64>) = if rest.is_empty() { (0, None) } else { read_both(rest)? };
         self.1.0.extend(origin.map(|origin| (place, origin)));
         // A message is deleted from the disk before the entries that refer to it, so it may be missing.
         let Some(message) = message(saved.message) else { return Some(Some(number)) };
-        let entry = GroupEntry::new(message, saved.key, if place > 0 { place } else { number });
+        let entry = GroupBacklogEntry::new(message, saved.key, if place > 0 { place } else { number });
         let group = self.0.entry(SubscriptionFilter::parse(&saved.share).ok()?).or_default();
         Some(group.loose.insert(entry.place, (number, entry)).map(|(twin, _)| twin))
     }
 
     /// Adds an entry of [`SHARED_RUNS`]. Returns `None` if it cannot be read.
-    pub fn add_run(&mut self, key: &[u8], run: Run) -> Option<()> {
+    pub fn add_run(&mut self, key: &[u8], run: MessageRun) -> Option<()> {
         self.0.entry(postcard::from_bytes(key).ok()?).or_default().runs.push(run);
         Some(())
     }
 
     /// Returns the backlog positions of all messages of all groups, as sorted ranges.
     pub fn places(&self) -> Vec<RangeInclusive<u64>> {
-        let of_run = |run: &Run| match run.last() - run.first() < run.count() as u64 {
+        let of_run = |run: &MessageRun| match run.last() - run.first() < run.count() as u64 {
             true => vec![run.first()..=run.last()],
             false => run.stubs().iter().map(|stub| stub.number..=stub.number).collect(),
         };
@@ -146,7 +149,7 @@ impl StoredGroups {
     pub fn install(
         self,
         cluster: &Cluster,
-        add: fn(&mut NamedBacklogs, &BacklogKey, StoredGroup),
+        add: fn(&mut NamedBacklogs, &BacklogKey, StoredGroupBacklog),
         now: Instant,
     ) {
         for (share, group) in self.0 {
@@ -165,7 +168,9 @@ impl BrokerStorage {
     pub(crate) fn drop_restored_shares(&self, origins: &[u64]) {
         let jobs = std::mem::take(&mut *self.unsaved.restored_jobs.lock()).of(origins);
         self.context.cluster().inspect(|it| it.shared.with_backlogs(|it| it.remove_places(&jobs, |_| false)));
-        for RestoredShare { client, messages } in std::mem::take(&mut *self.unsaved.restored_shares.lock()) {
+        for RestoredGroupMessages { client, messages } in
+            std::mem::take(&mut *self.unsaved.restored_shares.lock())
+        {
             let Some(client) = self.sessions.find(&client) else { continue };
             let numbers =
                 messages.iter().filter(|(_, origin)| origins.contains(origin)).map(|(number, _)| *number);
@@ -184,7 +189,7 @@ impl BrokerStorage {
         cluster: &Cluster,
         with_awaited_jobs: bool,
         changes: &mut StoreChanges,
-        clocks: Clocks,
+        clocks: InstantWallConverter,
     ) {
         let save = |change: BacklogChange<'_>| {
             self.unsaved.begin(1);
@@ -204,7 +209,12 @@ impl BrokerStorage {
         });
     }
 
-    pub(super) fn put_jobs(&self, jobs: Vec<MemberMessage>, changes: &mut StoreChanges, clocks: Clocks) {
+    pub(super) fn put_jobs(
+        &self,
+        jobs: Vec<NonPersistentMemberMessage>,
+        changes: &mut StoreChanges,
+        clocks: InstantWallConverter,
+    ) {
         jobs.iter().for_each(|job| self.put_share((job.number, &job.kept, job.origin), changes, clocks));
     }
 
@@ -212,10 +222,10 @@ impl BrokerStorage {
         &self,
         (number, SharedMessage { share, entry }, origin): (u64, &SharedMessage, Option<u64>),
         changes: &mut StoreChanges,
-        clocks: Clocks,
+        clocks: InstantWallConverter,
     ) {
         let message = self.unsaved.sessions.put_message(changes, &entry.message, clocks);
-        let saved = (SavedShare { message, share: share.to_string(), key: entry.key }, entry.place);
+        let saved = (SavedGroupMessage { message, share: share.to_string(), key: entry.key }, entry.place);
         let value = if origin.is_some() { write(&(saved, origin)) } else { write(&saved) };
         changes.put(SHARES, &number.to_be_bytes(), value);
     }
@@ -226,10 +236,10 @@ impl BrokerStorage {
         state: &StateFile,
         messages: &HashMap<u64, Arc<Message>>,
         unreadable: &mut usize,
-        clocks: Clocks,
+        clocks: InstantWallConverter,
     ) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
-        let mut groups = StoredGroups::default();
+        let mut groups = StoredGroupBacklogs::default();
         for_each_raw(state, SHARES, unreadable, |key, value| {
             let unneeded = groups.add_message(key, value, |number| messages.get(&number).cloned())?;
             unneeded.inspect(|number| cluster.shared.with_backlogs(|it| it.discard(*number)));

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::BrokerStorage;
 use crate::broker::client::Client;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::store::StoreChanges;
 
 /// How many changed sessions are examined before the task yields to others.
@@ -26,7 +26,7 @@ impl BrokerStorage {
         let (unsaved, mut passed) = (&self.unsaved.sessions, 0);
         // Bound the loop, because publishers may mark sessions as changed as fast as it handles them.
         for _ in 0..=self.sessions.registry().len() / TURN {
-            let clocks = Clocks::read();
+            let clocks = InstantWallConverter::read();
             for client in self.take_sleepers(&mut passed) {
                 let new = client
                     .lock_without_waking()

@@ -5,17 +5,17 @@ use std::sync::Arc;
 
 use super::entries::read_both;
 use super::sessions::read_progress;
-use crate::backlog::Run;
-use crate::broker::record::{Ancestry, SessionImage};
+use crate::backlog::MessageRun;
+use crate::broker::record::{SessionMergeMetadata, SessionSnapshot};
 use crate::message::{Message, QueuedMessage};
-use crate::session::image::MessageImage;
-use crate::session::saved::SavedQueued;
+use crate::session::image::SessionProtocolSnapshot;
+use crate::session::saved::SavedQueueEntry;
 
 /// A session's saved reference to one of its messages: a value of the table `QUEUED`.
-pub(super) struct StoredQueued {
+pub(super) struct StoredSessionQueueEntry {
     /// The key of the message in the table `MESSAGES`.
     pub message: u64,
-    how: SavedQueued,
+    how: SavedQueueEntry,
     /// The origin that keeps the message, if it is for a shared subscription.
     pub origin: Option<u64>,
 }
@@ -26,12 +26,12 @@ pub(super) struct StoredSession<'a> {
     pub progress: &'a [u8],
     /// The messages by their numbers in the session.
     pub messages: BTreeMap<u64, QueuedMessage>,
-    pub runs: Vec<Run>,
+    pub runs: Vec<MessageRun>,
 }
 
-impl StoredQueued {
-    pub fn decode(value: &[u8]) -> Option<StoredQueued> {
-        read_both(value).map(|((message, how), origin)| StoredQueued { message, how, origin })
+impl StoredSessionQueueEntry {
+    pub fn decode(value: &[u8]) -> Option<StoredSessionQueueEntry> {
+        read_both(value).map(|((message, how), origin)| StoredSessionQueueEntry { message, how, origin })
     }
 
     /// Combines the saved delivery options with `message` into the session's queue entry with this number.
@@ -42,11 +42,11 @@ impl StoredQueued {
 
 impl StoredSession<'_> {
     /// Returns the decoded session, and whether it may have used packet identifiers that were not saved.
-    pub fn decode(self) -> Option<(SessionImage, bool)> {
+    pub fn decode(self) -> Option<(SessionSnapshot, bool)> {
         let (head, notes) = read_both(self.head)?;
         let (progress, version, reserves_ids) = read_progress(self.progress)?;
-        let body = MessageImage::new(progress, self.messages).with_runs(self.runs);
-        let ancestry = Ancestry { version, notes, ..Ancestry::default() };
-        Some((SessionImage { head, body, ancestry }, reserves_ids))
+        let body = SessionProtocolSnapshot::new(progress, self.messages).with_runs(self.runs);
+        let ancestry = SessionMergeMetadata { version, notes, ..SessionMergeMetadata::default() };
+        Some((SessionSnapshot { head, body, ancestry }, reserves_ids))
     }
 }

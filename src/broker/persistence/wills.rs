@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::BrokerStorage;
 use super::entries::{for_each, read_number, write};
 use crate::broker::client::{Client, ClientState};
-use crate::broker::record::{PendingWill, PortableWill};
+use crate::broker::record::{PendingWill, WillSnapshot};
 use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
@@ -29,7 +29,7 @@ pub(super) struct SavedWill {
     pub client: String,
     /// The claim with which the client was connected.
     pub claim: u64,
-    pub will: PortableWill,
+    pub will: WillSnapshot,
 }
 
 /// Wills that are published unless their clients connect in time.

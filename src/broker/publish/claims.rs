@@ -7,7 +7,7 @@ use parking_lot::RwLock;
 
 use crate::codec::packet::PropertySet;
 use crate::rules::{EDGE_CLIENT, EDGE_TIME};
-use crate::sparkplug::{BIRTH_MARK, Birth};
+use crate::sparkplug::{BIRTH_MARK, SparkplugBirth};
 use crate::topic::{Topic, TopicFilter};
 
 /// The filters of the topics that this edge node sends to its hub. Their messages are marked with publisher and time.
@@ -42,7 +42,7 @@ pub(super) fn with_edge_properties<'a>(
     set: &PropertySet<'a>,
     client: &'a str,
     time: &'a str,
-    birth: Option<&'a Birth>,
+    birth: Option<&'a SparkplugBirth>,
 ) -> Box<PropertySet<'a>> {
     let mut set = Box::new(set.clone());
     set.user_properties.retain(|(name, _)| ![EDGE_CLIENT, EDGE_TIME].contains(name));

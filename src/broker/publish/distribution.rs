@@ -2,39 +2,39 @@
 
 use std::sync::Arc;
 
-use super::Publishing;
+use super::PublishPipeline;
 use crate::backlog::trace_name;
-use crate::broker::client::{Client, ClientState, Subscriber, Waiter, WaiterKind};
-use crate::broker::context::TurnBatch;
+use crate::broker::client::{Client, ClientState, SenderAwaitingAck, Subscriber, WaitingSenderKind};
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::persistence::BrokerStorage;
-use crate::cluster::host::{Confirm, Receipt};
-use crate::cluster::wire::forward::Shares;
-use crate::cluster::{Peer, Retained};
+use crate::cluster::host::{Receipt, WaitingPublisher};
+use crate::cluster::wire::forward::ForwardTargetGroups;
+use crate::cluster::{Peer, RetainedWrite};
 use crate::codec::packet::{PacketId, Publish, QoS, ReasonCode};
 use crate::message::ApplicationMessage;
-use crate::router::Match;
-use crate::session::Incoming;
+use crate::router::MatchedReceivers;
+use crate::session::IncomingPublishAction;
 use crate::session::ack_ring::{AckSlot, OwedAck};
 
 /// A publisher that has to get a PUBACK or PUBREC.
-pub(crate) struct Publisher<'a> {
+pub(crate) struct PublisherAwaitingAck<'a> {
     pub client: &'a Arc<Client>,
     pub epoch: u64,
     pub packet_id: PacketId,
 }
 
-impl Publishing {
+impl PublishPipeline {
     /// Delivers the message to every subscriber on this node, to every node with a matching route, and to one member of
     /// each shared subscription. It is acknowledged when all of them have it safely, and if it is `retained`, when all
     /// nodes have it. `from` is the client that published it. Returns whether there is a subscriber.
     pub(super) fn distribute(
         &self,
         application: &ApplicationMessage<'_>,
-        matches: &Match<Subscriber>,
+        matches: &MatchedReceivers<Subscriber>,
         from: Option<&Client>,
-        retained: Option<Retained>,
-        publisher: Option<&Publisher<'_>>,
-        batch: &mut TurnBatch,
+        retained: Option<RetainedWrite>,
+        publisher: Option<&PublisherAwaitingAck<'_>>,
+        batch: &mut FlushAndMetricsBatch,
     ) -> bool {
         let peers = &matches.peers;
         let is_matched = !matches.is_empty();
@@ -56,8 +56,8 @@ impl Publishing {
             from.lock().session.note(publish);
         }
         // Only a PUBACK may wait for subscribers instead of a save. A PUBREC needs its packet identifier saved anyway.
-        batch.waiter =
-            (publisher.is_some() && application.qos == QoS::AtLeastOnce).then_some(WaiterKind::Publisher);
+        batch.waiter = (publisher.is_some() && application.qos == QoS::AtLeastOnce)
+            .then_some(WaitingSenderKind::Publisher);
         let mut message = self.delivery.deliver(application, publish, matches, batch);
         if batch.has_sealed {
             batch.has_sealed = false;
@@ -99,7 +99,7 @@ impl Publishing {
             publisher.acknowledge(&mut publisher.client.lock(), application.qos, reason, waits, batch)
         });
         let receipt = || {
-            let to: Arc<dyn Confirm> = publisher?.client.clone();
+            let to: Arc<dyn WaitingPublisher> = publisher?.client.clone();
             Some(Receipt { to, slot: slot?.0 })
         };
         if !destinations.is_empty() {
@@ -131,10 +131,10 @@ impl Publishing {
 /// Acknowledges a publish that need not wait for other nodes.
 #[inline(always)]
 pub(crate) fn acknowledge(
-    publisher: Option<&Publisher<'_>>,
+    publisher: Option<&PublisherAwaitingAck<'_>>,
     qos: QoS,
     reason: ReasonCode,
-    batch: &mut TurnBatch,
+    batch: &mut FlushAndMetricsBatch,
 ) {
     if let Some(publisher) = publisher {
         let mut state = publisher.client.lock();
@@ -143,7 +143,7 @@ pub(crate) fn acknowledge(
     }
 }
 
-impl Publisher<'_> {
+impl PublisherAwaitingAck<'_> {
     /// Notes a QoS 1 or 2 publish in the session. Returns whether it is to be published, and not one that was received
     /// before or on a former connection. The error is the reason code with which the connection ends.
     #[inline]
@@ -151,7 +151,7 @@ impl Publisher<'_> {
         &self,
         storage: &BrokerStorage,
         publish: &Publish<'_>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<bool, ReasonCode> {
         let mut state = self.client.lock();
         if state.epoch != self.epoch {
@@ -166,14 +166,14 @@ impl Publisher<'_> {
             }
         }
         match state.session.handle_publish(publish.qos, self.packet_id, publish.dup) {
-            Incoming::New => Ok(true),
+            IncomingPublishAction::New => Ok(true),
 
-            Incoming::Duplicate => {
+            IncomingPublishAction::Duplicate => {
                 drop(state);
                 batch.touch(self.client);
                 Ok(false)
             }
-            Incoming::ReceiveMaximumExceeded => Err(ReasonCode::ReceiveMaximumExceeded),
+            IncomingPublishAction::ReceiveMaximumExceeded => Err(ReasonCode::ReceiveMaximumExceeded),
         }
     }
 
@@ -184,7 +184,7 @@ impl Publisher<'_> {
         qos: QoS,
         reason: ReasonCode,
         pending: u32,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Option<AckSlot> {
         let owed = OwedAck { packet_id: self.packet_id, qos, reason };
         if qos == QoS::ExactlyOnce {
@@ -198,7 +198,7 @@ impl Publisher<'_> {
             false => state.session.acknowledge_former(owed, pending),
         };
         if let (Some(turn), Some(slot)) = (turn, slot) {
-            turn.set_waiter(Waiter::Publisher(self.client.clone(), slot));
+            turn.set_waiter(SenderAwaitingAck::Publisher(self.client.clone(), slot));
         }
         slot
     }
@@ -210,7 +210,7 @@ impl Publisher<'_> {
     fn store_with_identifier(
         &self,
         slot: AckSlot,
-        destinations: &[(Arc<Peer>, Option<Box<Shares>>)],
+        destinations: &[(Arc<Peer>, Option<Box<ForwardTargetGroups>>)],
     ) -> Option<Vec<Arc<Peer>>> {
         let mut state = self.client.lock();
         if !state.is_stored() || destinations.iter().any(|(_, shares)| shares.is_some()) {

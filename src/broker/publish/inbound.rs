@@ -5,24 +5,24 @@ use std::time::Instant;
 
 use rumormq_gossip::Stamp;
 
-use super::Publishing;
-use crate::broker::client::{Subscriber, Waiter, WaiterKind};
-use crate::broker::context::TurnBatch;
-use crate::cluster::host::{Inbound, Receipt};
-use crate::cluster::wire::forward::Addressees;
+use super::PublishPipeline;
+use crate::broker::client::{SenderAwaitingAck, Subscriber, WaitingSenderKind};
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::cluster::host::{InboundForwardHandler, Receipt};
+use crate::cluster::wire::forward::ForwardRecipients;
 use crate::machine::clock;
-use crate::message::{ApplicationMessage, PublishId, TokenOrigin};
+use crate::message::{ApplicationMessage, DeliveryTokenOrigin, PublishId};
 use crate::router::MatchCache;
 
 /// Delivers the publishes that another node forwards over one link.
-pub struct LinkInbound {
-    publishing: Weak<Publishing>,
-    origin: Arc<dyn TokenOrigin>,
+pub struct ForwardedPublishReceiver {
+    publishing: Weak<PublishPipeline>,
+    origin: Arc<dyn DeliveryTokenOrigin>,
     matches: MatchCache<Subscriber>,
-    batch: TurnBatch,
+    batch: FlushAndMetricsBatch,
 }
 
-impl Inbound for LinkInbound {
+impl InboundForwardHandler for ForwardedPublishReceiver {
     fn begin(&mut self, now: Instant) {
         self.batch.begin_turn(now);
     }
@@ -32,7 +32,7 @@ impl Inbound for LinkInbound {
         publish: PublishId,
         application: &ApplicationMessage<'_>,
         retained: Option<Stamp>,
-        addressees: Addressees<'_>,
+        addressees: ForwardRecipients<'_>,
     ) -> bool {
         let Some(publishing) = self.publishing.upgrade() else { return true };
         let retained = retained.map(|stamp| {
@@ -73,12 +73,12 @@ impl Inbound for LinkInbound {
     }
 
     fn defer_receipts(&mut self) {
-        self.batch.waiter = Some(WaiterKind::Origin);
+        self.batch.waiter = Some(WaitingSenderKind::Origin);
     }
 
     fn hold_receipt(&mut self, receipt: &mut dyn FnMut() -> Receipt) {
         if let Some(turn) = self.batch.turn_without_waiter() {
-            turn.set_waiter(Waiter::Origin(receipt()));
+            turn.set_waiter(SenderAwaitingAck::Origin(receipt()));
         }
     }
 
@@ -110,14 +110,17 @@ impl Inbound for LinkInbound {
     }
 }
 
-impl LinkInbound {
+impl ForwardedPublishReceiver {
     /// Creates the handler for a link to `origin`.
-    pub fn new(publishing: Weak<Publishing>, origin: Arc<dyn TokenOrigin>) -> LinkInbound {
-        LinkInbound {
+    pub fn new(
+        publishing: Weak<PublishPipeline>,
+        origin: Arc<dyn DeliveryTokenOrigin>,
+    ) -> ForwardedPublishReceiver {
+        ForwardedPublishReceiver {
             publishing,
             origin,
             matches: MatchCache::new(None, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES),
-            batch: TurnBatch::between_turns(clock::now()),
+            batch: FlushAndMetricsBatch::between_turns(clock::now()),
         }
     }
 }

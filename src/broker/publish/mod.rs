@@ -17,10 +17,10 @@ mod submit;
 
 use std::sync::Arc;
 
-use crate::broker::auth::Permissions;
+use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
-use crate::broker::delayed::Delayed;
+use crate::broker::delayed::DelayedMessages;
 use crate::broker::delivery::Deliverer;
 use crate::broker::histories::Histories;
 use crate::broker::persistence::BrokerStorage;
@@ -28,21 +28,21 @@ use crate::broker::retained::RetainedMessages;
 use crate::broker::rules::RuleRunner;
 use crate::broker::shared::ShareGroups;
 use crate::router::Router;
-pub(crate) use distribution::{Publisher, acknowledge};
-pub use inbound::LinkInbound;
-pub use operator::{NotPublished, Published, Unpublished};
+pub(crate) use distribution::{PublisherAwaitingAck, acknowledge};
+pub use inbound::ForwardedPublishReceiver;
+pub use operator::{DetailedPublishError, Published, Unpublished};
 pub use resolved_topic::TopicResolver;
 pub use route_barrier::RouteBarrier;
-pub(crate) use submit::{PublishRejection, PublishSource, RecentTopics};
+pub(crate) use submit::{PublishRejection, PublishSource, RecentPublishTopicCache};
 
 /// Takes messages from their sources to their subscribers.
-pub struct Publishing {
+pub struct PublishPipeline {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     topics: Arc<TopicResolver>,
     retained: Arc<RetainedMessages>,
-    delayed: Arc<Delayed>,
+    delayed: Arc<DelayedMessages>,
     storage: Arc<BrokerStorage>,
     rules: Arc<RuleRunner>,
     histories: Arc<Histories>,
@@ -51,23 +51,23 @@ pub struct Publishing {
     route_barrier: Arc<RouteBarrier>,
 }
 
-impl Publishing {
+impl PublishPipeline {
     #[expect(clippy::too_many_arguments, reason = "these are the parts that it uses")]
     pub(super) fn new(
         context: Arc<BrokerContext>,
         router: Arc<Router<Subscriber>>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         topics: Arc<TopicResolver>,
         retained: Arc<RetainedMessages>,
-        delayed: Arc<Delayed>,
+        delayed: Arc<DelayedMessages>,
         storage: Arc<BrokerStorage>,
         rules: Arc<RuleRunner>,
         histories: Arc<Histories>,
         delivery: Arc<Deliverer>,
         shares: Arc<ShareGroups>,
         route_barrier: Arc<RouteBarrier>,
-    ) -> Publishing {
-        Publishing {
+    ) -> PublishPipeline {
+        PublishPipeline {
             context,
             router,
             permissions,

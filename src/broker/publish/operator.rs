@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
-use super::Publishing;
-use super::distribution::Publisher;
+use super::PublishPipeline;
+use super::distribution::PublisherAwaitingAck;
 use super::submit::{PublishRejection, PublishSource};
 use crate::access::Identity;
-use crate::broker::client::{Attachment, Client, Signal};
-use crate::broker::context::TurnBatch;
+use crate::broker::client::{AttachedConnection, Client, ConnectionSignal};
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::SessionRecord;
 use crate::codec;
 use crate::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
@@ -68,7 +68,7 @@ pub enum Unpublished {
 /// Like [`Unpublished`], but distinguishes the two causes of [`Unpublished::ForwardFull`]. `Unpublished` is released
 /// API that programs match exhaustively, so it cannot get another variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotPublished {
+pub enum DetailedPublishError {
     /// Any other reason.
     #[error(transparent)]
     Other(#[from] Unpublished),
@@ -82,22 +82,25 @@ pub enum NotPublished {
     ForwardFull,
 }
 
-impl From<NotPublished> for Unpublished {
-    fn from(error: NotPublished) -> Unpublished {
-        if let NotPublished::Other(other) = error { other } else { Unpublished::ForwardFull }
+impl From<DetailedPublishError> for Unpublished {
+    fn from(error: DetailedPublishError) -> Unpublished {
+        if let DetailedPublishError::Other(other) = error { other } else { Unpublished::ForwardFull }
     }
 }
 
-impl Publishing {
+impl PublishPipeline {
     /// Publishes a message for an operator. Waits until a client would get its acknowledgement.
-    pub async fn publish_for_operator(&self, message: Message) -> Result<Published, NotPublished> {
+    pub async fn publish_for_operator(&self, message: Message) -> Result<Published, DetailedPublishError> {
         self.check_message(&message)?;
         self.publish_all(&[(&message, None)]).await.map(|(_, published)| published)
     }
 
     /// Publishes the messages of a sink, up to the first that is refused. Each comes with the client and the SQL rules
     /// that caused it. Returns the number published, or 0 unless all of those were acknowledged.
-    pub async fn republish(&self, messages: Vec<&(Message, RowOrigin)>) -> Result<usize, NotPublished> {
+    pub async fn republish(
+        &self,
+        messages: Vec<&(Message, RowOrigin)>,
+    ) -> Result<usize, DetailedPublishError> {
         let messages: Vec<_> = messages.into_iter().map(|(message, cause)| (message, Some(cause))).collect();
         self.publish_all(&messages)
             .await
@@ -108,12 +111,14 @@ impl Publishing {
     async fn publish_all(
         &self,
         messages: &[(&Message, Option<&RowOrigin>)],
-    ) -> Result<(usize, Published), NotPublished> {
+    ) -> Result<(usize, Published), DetailedPublishError> {
         // This client belongs to no connection, and is not in the registry.
         let record = SessionRecord { identity: Identity::NODE, ..SessionRecord::default() };
         let client = Arc::new(Client::new("", Session::new(self.context.limits().session.clone()), record));
-        let signal = Arc::new(Signal::default());
-        let epoch = client.lock().attach(Attachment { signal: signal.clone(), ..Attachment::default() });
+        let signal = Arc::new(ConnectionSignal::default());
+        let epoch = client
+            .lock()
+            .attach(AttachedConnection { signal: signal.clone(), ..AttachedConnection::default() });
         let deadline = tokio::time::Instant::now() + PATIENCE;
         if messages.iter().any(|(message, _)| message.qos > QoS::AtMostOnce) {
             let caught_up = poll_fn(|cx| {
@@ -123,7 +128,7 @@ impl Publishing {
             // Wait for missing routes of peers, but no longer than a client's publish would.
             let _ = tokio::time::timeout_at(deadline, caught_up).await;
         }
-        let (mut batch, mut count, mut matched) = (TurnBatch::new(clock::now()), 0, false);
+        let (mut batch, mut count, mut matched) = (FlushAndMetricsBatch::new(clock::now()), 0, false);
         let submitted = messages.iter().try_for_each(|(message, cause)| {
             matched |= self.submit_as(&client, epoch, message, *cause, &mut batch)?;
             count += 1;
@@ -131,7 +136,7 @@ impl Publishing {
         });
         batch.finish(&self.context.metrics);
         drop(batch);
-        submitted.or_else(|error: NotPublished| if count > 0 { Ok(()) } else { Err(error) })?;
+        submitted.or_else(|error: DetailedPublishError| if count > 0 { Ok(()) } else { Err(error) })?;
         let acknowledged = poll_fn(|cx| {
             signal.waker.register(cx.waker());
             let mut state = client.lock();
@@ -182,15 +187,15 @@ impl Publishing {
         epoch: u64,
         message: &Message,
         cause: Option<&RowOrigin>,
-        batch: &mut TurnBatch,
-    ) -> Result<bool, NotPublished> {
-        let publisher = Publisher { client, epoch, packet_id: PacketId::MIN };
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<bool, DetailedPublishError> {
+        let publisher = PublisherAwaitingAck { client, epoch, packet_id: PacketId::MIN };
         let publisher = (message.qos > QoS::AtMostOnce).then_some(&publisher);
         let source = PublishSource::Operator { client, publisher, cause };
         let result = message.with_application(|application| self.submit(source, *application, batch));
         result.ok_or(Unpublished::Topic)?.map_err(|rejection| match rejection {
-            PublishRejection::DiskFull => NotPublished::DiskFull,
-            PublishRejection::ForwardFull => NotPublished::ForwardFull,
+            PublishRejection::DiskFull => DetailedPublishError::DiskFull,
+            PublishRejection::ForwardFull => DetailedPublishError::ForwardFull,
             PublishRejection::Refused(ReasonCode::NotAuthorized) => Unpublished::SystemTopic.into(),
             PublishRejection::Refused(ReasonCode::PayloadFormatInvalid) => Unpublished::PayloadFormat.into(),
             PublishRejection::Refused(ReasonCode::QuotaExceeded) => Unpublished::DelayedFull.into(),

@@ -10,7 +10,8 @@ use crate::broker::client::Client;
 use crate::broker::context::BrokerContext;
 use crate::broker::delayed;
 use crate::broker::naming::{
-    ClientNames, ROOT, Rewrite, RewriteCache, RewrittenTopic, is_own_bridge_state, is_own_edge_state,
+    ClientIdAndUsername, ROOT, RewriteCache, RewrittenTopic, TopicRewriteRules, is_own_bridge_state,
+    is_own_edge_state,
 };
 use crate::broker::routing::Routing;
 use crate::codec::packet::{PropertySet, ReasonCode};
@@ -21,7 +22,7 @@ use crate::topic::{Topic, TopicError, discouraged_character};
 pub struct TopicResolver {
     context: Arc<BrokerContext>,
     routing: Arc<Routing>,
-    rewrite: Arc<Rewrite>,
+    rewrite: Arc<TopicRewriteRules>,
     /// Whether `$delayed/SECONDS/TOPIC` is a delayed publish, and not a topic like any other.
     delays: bool,
     /// Whether births of Sparkplug are retained as certificates, which no client may then publish.
@@ -49,7 +50,7 @@ impl TopicResolver {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
         routing: Arc<Routing>,
-        rewrite: Arc<Rewrite>,
+        rewrite: Arc<TopicRewriteRules>,
         delays: bool,
         certifies: bool,
     ) -> TopicResolver {
@@ -75,7 +76,7 @@ impl TopicResolver {
     pub(crate) fn rename_will<'a>(
         &self,
         topic: Topic<'a>,
-        names: ClientNames<'_>,
+        names: ClientIdAndUsername<'_>,
     ) -> (Topic<'a>, RewrittenTopic) {
         let topic = self.split_delay(topic).map_or(topic, |(_, named)| named);
         (topic, self.rewrite.topic(topic, names))
@@ -109,8 +110,10 @@ impl TopicResolver {
         let renamed = match self.rewrite.concerns_publishes() {
             true => cache.look_up(named, || {
                 let identity = client.lock().record.identity.clone();
-                self.rewrite
-                    .topic(named, ClientNames { client_id: client.own_id(), user_name: identity.username() })
+                self.rewrite.topic(
+                    named,
+                    ClientIdAndUsername { client_id: client.own_id(), user_name: identity.username() },
+                )
             }),
             false => RewrittenTopic::Same,
         };
@@ -125,7 +128,7 @@ impl TopicResolver {
             && (is_own_bridge_state(topic.as_str(), client.own_id())
                 || is_own_edge_state(topic.as_str(), client.id()));
         let is_certificate = self.keeps_certificates() && destination.as_str().starts_with(CERTIFICATES);
-        // An edge node may publish Sparkplug certificates: `EdgeGuard` has checked the topic against its grant.
+        // An edge node may publish Sparkplug certificates: `EdgePublishChecker` has checked the topic against its grant.
         let is_of_edge = resolved.is_none() && edge_name(client.id()).is_some();
         if destination.levels().next() == Some(ROOT) && !is_own_state
             || self.routing.is_reserved(destination.as_str())

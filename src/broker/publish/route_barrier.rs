@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use crate::broker::client::Signal;
+use crate::broker::client::ConnectionSignal;
 use crate::broker::context::BrokerContext;
 use crate::codec::packet::{Packet, Publish, QoS};
 
 /// The connections that wait until this node has its peers' routes, or has caught up after its process was suspended.
 pub struct RouteBarrier {
     context: Arc<BrokerContext>,
-    waiting: Mutex<Vec<Arc<Signal>>>,
+    waiting: Mutex<Vec<Arc<ConnectionSignal>>>,
 }
 
 impl RouteBarrier {
@@ -71,7 +71,7 @@ impl RouteBarrier {
     }
 
     /// Registers a connection to be woken when the node has caught up. Returns `false` if it has.
-    pub fn wait_until_caught_up(&self, signal: &Arc<Signal>) -> bool {
+    pub fn wait_until_caught_up(&self, signal: &Arc<ConnectionSignal>) -> bool {
         let is_behind = || self.lacks_routes() || self.is_waking();
         if !is_behind() {
             return false;

@@ -1,28 +1,28 @@
-//! The single entry point for publishes. Every new message passes [`Publishing::submit`] on the node of its source.
+//! The single entry point for publishes. Every new message passes [`PublishPipeline::submit`] on the node of its source.
 
 use std::sync::Arc;
 
 use rumormq_gossip::Stamp;
 
-use super::Publishing;
+use super::PublishPipeline;
 use super::claims::with_edge_properties;
-use super::distribution::{Publisher, acknowledge};
+use super::distribution::{PublisherAwaitingAck, acknowledge};
 use super::resolved_topic::{ResolvedTopic, TopicResolver};
-use crate::access::acl::Refusal;
+use crate::access::acl::AclRefusal;
 use crate::access::callout::actions::CalloutAction;
 use crate::broker::auth::{Authorizer, AuthzDecision, AuthzTarget};
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delayed::DelayedEntry;
 use crate::broker::naming::RewriteCache;
 use crate::broker::record::{PendingWill, SessionRecord};
-use crate::cluster::RetainAt;
+use crate::cluster::RetainedWriteOrder;
 use crate::codec::packet::{QoS, ReasonCode};
 use crate::custody::NodePhase;
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
-use crate::router::{Match, MatchCache, Router};
+use crate::router::{MatchCache, MatchedReceivers, Router};
 use crate::rules::{RowOrigin, RuleEvent};
 use crate::session::Session;
 use crate::sparkplug;
@@ -36,21 +36,21 @@ pub(crate) enum PublishSource<'a> {
     /// A client or a bridge has sent a PUBLISH.
     Connection {
         client: &'a Arc<Client>,
-        publisher: Option<&'a Publisher<'a>>,
+        publisher: Option<&'a PublisherAwaitingAck<'a>>,
         /// The topic as the client has written it.
         written: &'a str,
         authorizer: &'a mut Authorizer,
-        recent: &'a mut RecentTopics,
+        recent: &'a mut RecentPublishTopicCache,
     },
     /// The HTTP API, a program that embeds the node, or a sink. Access rules do not apply.
     Operator {
         client: &'a Arc<Client>,
-        publisher: Option<&'a Publisher<'a>>,
+        publisher: Option<&'a PublisherAwaitingAck<'a>>,
         /// If a sink republishes a row: the client and the SQL rules that have caused the row.
         cause: Option<&'a RowOrigin>,
     },
-    /// The will of a client, which was authorized at CONNECT. `RetainAt` orders it among its topic's retained messages.
-    Will(&'a Arc<Client>, RetainAt),
+    /// The will of a client, which was authorized at CONNECT. `RetainedWriteOrder` orders it among its topic's retained messages.
+    Will(&'a Arc<Client>, RetainedWriteOrder),
     /// A delayed message that is due, with its publisher if that is still here. It was submitted once before, so its
     /// topic is final.
     Delayed(Option<&'a Arc<Client>>),
@@ -59,7 +59,7 @@ pub(crate) enum PublishSource<'a> {
 }
 
 /// The cached subscribers and rewrite results for the topics to which a connection has recently published.
-pub(crate) struct RecentTopics {
+pub(crate) struct RecentPublishTopicCache {
     /// The subscribers by topic. Only topics that have passed validation are cached.
     matches: MatchCache<Subscriber>,
     rewrites: RewriteCache,
@@ -90,7 +90,7 @@ impl PublishRejection {
     }
 }
 
-impl Publishing {
+impl PublishPipeline {
     /// Renames, authorizes, delays, retains and distributes a message, and runs its rules. Returns whether it has a subscriber now. The
     /// source's publisher gets its acknowledgement as soon as the message is safe. After an error, the caller answers.
     ///
@@ -100,7 +100,7 @@ impl Publishing {
         &self,
         mut source: PublishSource<'_>,
         message: ApplicationMessage<'_>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Result<bool, PublishRejection> {
         self.context.activity.note();
         let (client, publisher) = source.client_and_publisher();
@@ -156,9 +156,10 @@ impl Publishing {
         let (mut retained, mut forwards) = (None, 0);
         if message.retain {
             batch.count_change();
-            let at = if let PublishSource::Will(_, at) = source { at } else { RetainAt::Now };
+            let at = if let PublishSource::Will(_, at) = source { at } else { RetainedWriteOrder::Now };
             // Drop an outdated will: its client has reconnected, and the topic has got a newer retained message since.
-            if matches!(at, RetainAt::Before(later) if self.retained.is_since(message.topic, later)) {
+            if matches!(at, RetainedWriteOrder::Before(later) if self.retained.is_since(message.topic, later))
+            {
                 return Ok(false);
             }
             [_, forwards] = self.retained.publishes();
@@ -193,7 +194,12 @@ impl Publishing {
 
     /// Publishes a client's will, as if the client had published it [MQTT-3.8.3-3]. Nothing happens if the client has
     /// been connected to another node since.
-    pub(crate) fn publish_will(&self, client: &Arc<Client>, will: PendingWill, batch: &mut TurnBatch) {
+    pub(crate) fn publish_will(
+        &self,
+        client: &Arc<Client>,
+        will: PendingWill,
+        batch: &mut FlushAndMetricsBatch,
+    ) {
         if self.context.is_will_void(client.id(), client.claim()) {
             return;
         }
@@ -202,7 +208,7 @@ impl Publishing {
             .context
             .cluster()
             .map(|cluster| cluster.handovers.place_will(client.id(), connected, batch.now));
-        let Some(at) = place.unwrap_or(Some(RetainAt::Now)) else { return };
+        let Some(at) = place.unwrap_or(Some(RetainedWriteOrder::Now)) else { return };
         will.into_message(batch.now).with_application(|application| {
             client.tell(|payload_max| {
                 trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)
@@ -214,7 +220,9 @@ impl Publishing {
 
     /// Publishes a retained message of the broker itself, which all nodes keep.
     pub fn publish_state(&self, topic: &str, payload: &[u8]) {
-        let (Ok(topic), mut batch) = (Topic::new(topic), TurnBatch::new(clock::now())) else { return };
+        let (Ok(topic), mut batch) = (Topic::new(topic), FlushAndMetricsBatch::new(clock::now())) else {
+            return;
+        };
         let message = ApplicationMessage {
             retain: true,
             ..ApplicationMessage::plain(topic, payload, QoS::AtLeastOnce)
@@ -226,7 +234,7 @@ impl Publishing {
 
     /// Returns the device's last birth, if the message is Sparkplug data that is not yet marked with a birth.
     #[cold]
-    fn birth_of(&self, message: &ApplicationMessage<'_>) -> Option<Arc<sparkplug::Birth>> {
+    fn birth_of(&self, message: &ApplicationMessage<'_>) -> Option<Arc<sparkplug::SparkplugBirth>> {
         let topic = message.topic.as_str();
         sparkplug::is_unmarked_data(topic, &message.properties.user_properties)
             .then(|| self.rules.last_birth(topic))?
@@ -235,7 +243,7 @@ impl Publishing {
     /// If the message is a Sparkplug birth, retains it under its certificate topic. The certificate has QoS 1, so that
     /// it is saved and replicated at once.
     #[inline(never)]
-    fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut TurnBatch) {
+    fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut FlushAndMetricsBatch) {
         if let Some((topic, true)) = sparkplug::certificate_for(message.topic.as_str())
             && let Ok(topic) = Topic::new(&topic)
         {
@@ -251,7 +259,7 @@ impl Publishing {
     }
 
     /// Publishes the messages that are due.
-    pub(crate) fn publish_delayed(&self, batch: &mut TurnBatch) {
+    pub(crate) fn publish_delayed(&self, batch: &mut FlushAndMetricsBatch) {
         if self.context.phase() < NodePhase::Serving {
             return;
         }
@@ -280,7 +288,7 @@ impl Publishing {
     }
 
     /// Returns whether a message would join a backlog of this node.
-    fn would_wait(&self, matches: &Match<Subscriber>) -> bool {
+    fn would_wait(&self, matches: &MatchedReceivers<Subscriber>) -> bool {
         let is_behind = |subscriber: &Subscriber| {
             let state = subscriber.lock();
             state.attachment.is_none() || state.session.backlog().has_runs()
@@ -307,7 +315,7 @@ impl Publishing {
         &self,
         retain: bool,
         is_delayed: bool,
-        matches: &Match<Subscriber>,
+        matches: &MatchedReceivers<Subscriber>,
     ) -> Result<(), PublishRejection> {
         let cluster = self.context.cluster().filter(|_| !is_delayed);
         let (label, rejection) = if self.storage.refuses_unsavable(retain || is_delayed, matches) {
@@ -333,11 +341,11 @@ impl Publishing {
         id: &str,
         claim: Stamp,
         will: PendingWill,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> bool {
         // A claim from a clock that was ahead would outrank later claims. Then a lower claim counts as a reconnect,
         // too.
-        let is_ahead = claim.ms() > clock::Clocks::read().wall_ms;
+        let is_ahead = claim.ms() > clock::InstantWallConverter::read().wall_ms;
         let last = self.context.cluster().map(|cluster| cluster.sets.last_claim(id)).unwrap_or_default();
         let has_connected = last > claim || is_ahead && (Stamp(1)..claim).contains(&last);
         if !has_connected {
@@ -352,7 +360,7 @@ impl Publishing {
 
 impl<'a> PublishSource<'a> {
     #[inline(always)]
-    fn client_and_publisher(&self) -> (Option<&'a Arc<Client>>, Option<&'a Publisher<'a>>) {
+    fn client_and_publisher(&self) -> (Option<&'a Arc<Client>>, Option<&'a PublisherAwaitingAck<'a>>) {
         match *self {
             PublishSource::Connection { client, publisher, .. }
             | PublishSource::Operator { client, publisher, .. } => (Some(client), publisher),
@@ -383,7 +391,7 @@ impl<'a> PublishSource<'a> {
     #[inline(always)]
     fn check(
         &mut self,
-        publishing: &Publishing,
+        publishing: &PublishPipeline,
         message: &ApplicationMessage<'_>,
     ) -> Result<(), PublishRejection> {
         match self {
@@ -419,8 +427,8 @@ impl<'a> PublishSource<'a> {
         router: &Router<Subscriber>,
         topic: Topic<'_>,
         position: Option<usize>,
-        uncached: &'m mut Option<Match<Subscriber>>,
-    ) -> &'m Match<Subscriber> {
+        uncached: &'m mut Option<MatchedReceivers<Subscriber>>,
+    ) -> &'m MatchedReceivers<Subscriber> {
         match self {
             PublishSource::Connection { recent, .. } => recent.matches.look_up_at(position, router, topic),
             other => {
@@ -431,12 +439,12 @@ impl<'a> PublishSource<'a> {
     }
 }
 
-impl RecentTopics {
+impl RecentPublishTopicCache {
     #[cold]
-    pub fn new(client: &Arc<Client>) -> Box<RecentTopics> {
+    pub fn new(client: &Arc<Client>) -> Box<RecentPublishTopicCache> {
         let subscriber = Some(Subscriber(client.clone()));
         let matches = MatchCache::new(subscriber, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES);
-        Box::new(RecentTopics { matches, rewrites: RewriteCache::default() })
+        Box::new(RecentPublishTopicCache { matches, rewrites: RewriteCache::default() })
     }
 }
 
@@ -444,16 +452,16 @@ impl RecentTopics {
 /// a denial, because the publish can no longer wait.
 #[cold]
 fn deny(
-    publishing: &Publishing,
+    publishing: &PublishPipeline,
     client: &Client,
     topic: Topic<'_>,
     decision: AuthzDecision,
 ) -> PublishRejection {
-    let refusal = if let AuthzDecision::Deny(refusal) = decision { refusal } else { Refusal::Service };
+    let refusal = if let AuthzDecision::Deny(refusal) = decision { refusal } else { AclRefusal::Service };
     publishing.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
     publishing.permissions.report_denied(client, "publish", topic.as_str(), refusal);
     match refusal {
-        Refusal::Disconnected(_) => PublishRejection::Forbidden,
+        AclRefusal::Disconnected(_) => PublishRejection::Forbidden,
         _ => PublishRejection::Refused(ReasonCode::NotAuthorized),
     }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::backoff::Backoff;
 use crate::message::{JobFailure, Message};
-use crate::suspicion::{SHORT_PAUSES, Suspicion};
+use crate::suspicion::{ItemFailureCount, SHORT_PAUSES};
 
 const PROPERTY: &str = "rumormq-attempts";
 /// The user property of a redelivery, with the number of earlier deliveries.
@@ -30,8 +30,8 @@ pub(super) struct JobAttempts {
     breaks: u32,
     /// The failures that are blamed on this job. `in_company` counts the connections lost with other jobs in flight,
     /// too.
-    alone: Suspicion,
-    in_company: Suspicion,
+    alone: ItemFailureCount,
+    in_company: ItemFailureCount,
     pub last: Option<JobFailure>,
     /// The hash of the client identifier of the last worker.
     worker: u32,

@@ -7,29 +7,31 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use super::JobQueues;
-use super::inbox::{JobSendResult, OfferedJob};
-use super::mailbox::Reporter;
+use super::inbox::{JobAwaitingWorker, JobSendResult};
+use super::mailbox::JobOutcomeReporter;
 use super::table::{QueueId, QueueTable, ServedQueue};
 use super::worker::{Worker, WorkerId};
-use crate::broker::client::{Client, Close};
-use crate::broker::context::TurnBatch;
+use crate::broker::client::{BrokerCloseReason, Client};
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::DeliveryCause;
-use crate::broker::delivery::{ReadRights, Skipped, StoredAccess, StoredSource};
+use crate::broker::delivery::{
+    CachedReadAccess, DeliverySkipReason, JobOrRecordAccess, QueueOrHistorySubscription,
+};
 use crate::cluster::Cluster;
-use crate::cluster::wire::{MemberLoad, Rebalance};
+use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage};
 use crate::codec::packet::QoS;
-use crate::message::{DeliveryToken, JobFailure, LeaseId, ShareOutcome, TokenOrigin};
-use crate::router::{Choice, MatchOptions};
-use crate::session::frames::Frames;
-use crate::session::{Delivered, DropReason, Session};
+use crate::message::{DeliveryToken, DeliveryTokenOrigin, JobFailure, JobLeaseId, SharedDeliveryOutcome};
+use crate::router::{GroupMemberSelector, MatchOptions};
+use crate::session::frames::PublishFrames;
+use crate::session::{DropReason, Session, SessionDeliveryOutcome};
 use crate::topic::Topic;
 
 /// The connection of a worker.
 pub(super) struct WorkerConnection {
     pub client: Arc<Client>,
     epoch: u64,
-    reporter: Arc<dyn TokenOrigin>,
-    rights: BTreeMap<QueueId, Option<ReadRights>>,
+    reporter: Arc<dyn DeliveryTokenOrigin>,
+    rights: BTreeMap<QueueId, Option<CachedReadAccess>>,
 }
 
 impl JobQueues {
@@ -57,8 +59,10 @@ impl JobQueues {
             drop(state);
             let id = known.get(&(Arc::as_ptr(&client), epoch)).copied().unwrap_or_else(|| {
                 workers.insert(|id| {
-                    let (mailbox, name) = (self.mailbox.clone(), Choice::key_of(client.id()) as u32);
-                    let reporter = Arc::new(Reporter { mailbox, worker: Some(id), me: cluster.context.me() });
+                    let (mailbox, name) =
+                        (self.mailbox.clone(), GroupMemberSelector::key_of(client.id()) as u32);
+                    let reporter =
+                        Arc::new(JobOutcomeReporter { mailbox, worker: Some(id), me: cluster.context.me() });
                     Worker::new(
                         WorkerConnection { client, epoch, reporter, rights: BTreeMap::new() },
                         name,
@@ -78,27 +82,36 @@ impl JobQueues {
         table: &mut QueueTable,
         id: QueueId,
         cluster: &Cluster,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         let (ServedQueue { share, group, inbox, filter, prefix, limits, .. }, now) =
             (&mut table.queues[usize::from(id)], batch.now);
-        let named = |job: &OfferedJob| {
+        let named = |job: &JobAwaitingWorker| {
             let choice = self.choice(job.key, cluster);
             choice.is_firm().then(|| group.choose_member(choice, &group.connected))
         };
-        let send = |to: &mut WorkerConnection, member: usize, job: &OfferedJob, delivery: LeaseId| {
+        let send = |to: &mut WorkerConnection,
+                    member: usize,
+                    job: &JobAwaitingWorker,
+                    delivery: JobLeaseId| {
             let options = group.connected[member].subscription;
             let (Some(filter), Ok(topic)) = (&*filter, Topic::new(job.message.topic())) else {
                 return JobSendResult::Denied;
             };
-            let source =
-                StoredSource { subscription: share, qos: options.qos, filter, answered: &self.mailbox.wake };
+            let source = QueueOrHistorySubscription {
+                subscription: share,
+                qos: options.qos,
+                filter,
+                answered: &self.mailbox.wake,
+            };
             let restricted =
                 match self.delivery.check_stored(&to.client, source, to.rights.entry(id).or_default(), topic)
                 {
-                    StoredAccess::Unknown => return JobSendResult::Blocked,
-                    StoredAccess::Denied | StoredAccess::Unanswered => return JobSendResult::Denied,
-                    access => access == StoredAccess::ByRules,
+                    JobOrRecordAccess::Unknown => return JobSendResult::Blocked,
+                    JobOrRecordAccess::Denied | JobOrRecordAccess::Unanswered => {
+                        return JobSendResult::Denied;
+                    }
+                    access => access == JobOrRecordAccess::ByRules,
                 };
             let token = Arc::new(DeliveryToken::of_copy(share.clone(), to.reporter.clone(), delivery.copy()));
             let sending = self.send(to, MatchOptions { restricted, ..options }, prefix, job, &token, batch);
@@ -118,9 +131,9 @@ impl JobQueues {
         to: &WorkerConnection,
         subscription: MatchOptions,
         prefix: &str,
-        job: &OfferedJob,
+        job: &JobAwaitingWorker,
         token: &Arc<DeliveryToken>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> JobSendResult {
         // Jobs use at most QoS 1, but a session saved by release 0.1.1 may have been granted QoS 2.
         let subscription = MatchOptions { qos: subscription.qos.min(QoS::AtLeastOnce), ..subscription };
@@ -129,15 +142,15 @@ impl JobQueues {
             state.is_awaited_by_queue = true;
             return JobSendResult::Blocked;
         }
-        let delivered = Frames::with_message(&job.message, batch.now, |frames| {
+        let delivered = PublishFrames::with_message(&job.message, batch.now, |frames| {
             let occasion = DeliveryCause::Shared(token, Session::is_ready_for);
             let prefix = if subscription.is_prefixed { prefix } else { "" };
             self.delivery.deliver_stored(&to.client, state, (subscription, prefix), occasion, frames, batch)
         });
         match delivered {
-            Some(Ok(Delivered::Sent)) => JobSendResult::Sent,
-            Some(Ok(Delivered::Dropped(DropReason::PacketTooLarge))) => JobSendResult::TooLarge,
-            Some(Err(Skipped::Denied)) => JobSendResult::Denied,
+            Some(Ok(SessionDeliveryOutcome::Sent)) => JobSendResult::Sent,
+            Some(Ok(SessionDeliveryOutcome::Dropped(DropReason::PacketTooLarge))) => JobSendResult::TooLarge,
+            Some(Err(DeliverySkipReason::Denied)) => JobSendResult::Denied,
             _ => JobSendResult::Blocked,
         }
     }
@@ -175,16 +188,16 @@ impl JobQueues {
         &self,
         table: &mut QueueTable,
         from: &IncarnationId,
-        rebalance: Rebalance,
+        rebalance: GroupRebalanceMessage,
         cluster: &Cluster,
         now: Instant,
     ) {
         let id = self.open(table, &rebalance.share, now).id;
         let inbox = &mut table.queues[usize::from(id)].inbox;
         match rebalance.members {
-            MemberLoad::Available => inbox.handle_available(),
+            GroupMemberLoad::Available => inbox.handle_available(),
             theirs if inbox.is_available(theirs, &table.workers, now) => {
-                cluster.shared.tell_load(from, &rebalance.share, MemberLoad::Available);
+                cluster.shared.tell_load(from, &rebalance.share, GroupMemberLoad::Available);
             }
             _ => {}
         }
@@ -197,7 +210,7 @@ impl QueueTable {
     pub fn handle_answers(
         &mut self,
         id: WorkerId,
-        answers: Vec<(LeaseId, ShareOutcome)>,
+        answers: Vec<(JobLeaseId, SharedDeliveryOutcome)>,
         cluster: &Cluster,
         now: Instant,
     ) {
@@ -205,8 +218,10 @@ impl QueueTable {
         for (delivery, outcome) in answers {
             let Some(worker) = self.workers.get_mut(id) else { return };
             match outcome {
-                ShareOutcome::Consumed => worker.handle_answer(delivery, None, now),
-                ShareOutcome::Failed { failure, .. } => worker.handle_answer(delivery, Some(failure), now),
+                SharedDeliveryOutcome::Consumed => worker.handle_answer(delivery, None, now),
+                SharedDeliveryOutcome::Failed { failure, .. } => {
+                    worker.handle_answer(delivery, Some(failure), now)
+                }
                 _ if worker.has(delivery) => {
                     let failure = if cluster.replicas.is_stopping() {
                         JobFailure::Interrupted
@@ -233,7 +248,7 @@ impl QueueTable {
         }
     }
 
-    fn end_worker(&mut self, id: WorkerId, failure: impl Fn(LeaseId) -> JobFailure) {
+    fn end_worker(&mut self, id: WorkerId, failure: impl Fn(JobLeaseId) -> JobFailure) {
         for queue in self.workers[id].queues() {
             let queue = &mut self.queues[usize::from(queue)];
             queue.are_workers_stale = true;
@@ -262,7 +277,7 @@ impl QueueTable {
             .attachment
             .iter()
             .filter(|_| state.epoch == *epoch)
-            .for_each(|it| it.signal.close(Close::AckWait));
+            .for_each(|it| it.signal.close(BrokerCloseReason::AckWait));
         drop(state);
         self.end_worker(id, |it| if it == overdue { JobFailure::Overdue } else { JobFailure::Interrupted });
     }

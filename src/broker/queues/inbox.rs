@@ -10,17 +10,17 @@ use rumormq_gossip::IncarnationId;
 use super::attempts::JobAttempts;
 use super::table::QueueId;
 use super::worker::{SentJob, WorkerId, Workers};
-use crate::cluster::wire::{MemberLoad, Rebalance};
-use crate::message::{JobFailure, LeaseId, Message, ShareOutcome, TokenOrigin};
+use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage};
+use crate::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
 
 /// The jobs of one queue that wait on this node for a local worker. `handle_*` take input, and `poll_*` give output.
 /// Outcomes are reported directly to the jobs' origins.
 pub(super) struct JobInbox {
     queue: QueueId,
-    jobs: VecDeque<OfferedJob>,
+    jobs: VecDeque<JobAwaitingWorker>,
     /// The connected workers, each with its index among the members of the queue's group.
     crew: Vec<(WorkerId, usize)>,
-    lenders: Vec<Lender>,
+    lenders: Vec<JobOriginState>,
     /// Whether this node has given its waiting jobs back for another node's workers. It takes no more until a local
     /// worker has room.
     has_yielded: bool,
@@ -30,9 +30,9 @@ pub(super) struct JobInbox {
 }
 
 /// A job that its origin has passed to this node, and that no worker was sent yet.
-pub(super) struct OfferedJob {
-    origin: Arc<dyn TokenOrigin>,
-    lease: LeaseId,
+pub(super) struct JobAwaitingWorker {
+    origin: Arc<dyn DeliveryTokenOrigin>,
+    lease: JobLeaseId,
     /// The message as a worker gets it.
     pub message: Arc<Message>,
     /// The key for the strategies that choose a worker by hash.
@@ -45,10 +45,10 @@ pub(super) struct OfferedJob {
 }
 
 /// An origin that has sent jobs for this node's workers.
-struct Lender {
-    origin: Arc<dyn TokenOrigin>,
+struct JobOriginState {
+    origin: Arc<dyn DeliveryTokenOrigin>,
     /// The lease (delivery attempt) of the last job that this node has accepted from the origin.
-    accepted: LeaseId,
+    accepted: JobLeaseId,
     round: u8,
     /// The number of jobs that the origin was last told this node's workers can take.
     told: Option<u32>,
@@ -64,17 +64,17 @@ pub(super) enum JobSendResult {
     Denied,
 }
 
-impl OfferedJob {
+impl JobAwaitingWorker {
     pub fn new(
-        origin: Arc<dyn TokenOrigin>,
-        lease: LeaseId,
+        origin: Arc<dyn DeliveryTokenOrigin>,
+        lease: JobLeaseId,
         message: Arc<Message>,
         key: u64,
         since: Instant,
-    ) -> OfferedJob {
+    ) -> JobAwaitingWorker {
         let attempts = JobAttempts::of(&message);
         let (isolation, avoided) = (attempts.isolation(), attempts.avoided());
-        OfferedJob {
+        JobAwaitingWorker {
             origin,
             lease,
             message: attempts.for_worker(message),
@@ -86,7 +86,7 @@ impl OfferedJob {
         }
     }
 
-    fn report(self, outcome: ShareOutcome) {
+    fn report(self, outcome: SharedDeliveryOutcome) {
         self.origin.report(self.lease.copy(), outcome);
     }
 }
@@ -97,7 +97,7 @@ impl JobInbox {
         JobInbox { queue, jobs, crew, lenders, has_yielded: false, asked_at: None, turn: 0 }
     }
 
-    pub fn handle_offer(&mut self, job: OfferedJob) {
+    pub fn handle_offer(&mut self, job: JobAwaitingWorker) {
         let (incarnation_id, round) = (job.origin.incarnation_id(), job.lease.round());
         let at =
             self.lenders.iter().position(|it| it.origin.incarnation_id() == incarnation_id).unwrap_or_else(
@@ -106,7 +106,7 @@ impl JobInbox {
                         it.name == incarnation_id.name && it.incarnation < incarnation_id.incarnation
                     };
                     self.lenders.retain(|it| !is_former(it.origin.incarnation_id()));
-                    self.lenders.push(Lender {
+                    self.lenders.push(JobOriginState {
                         origin: job.origin.clone(),
                         accepted: job.lease,
                         round: round.max(1),
@@ -119,7 +119,7 @@ impl JobInbox {
         if round != lender.round {
             (lender.origin, lender.told) = (job.origin.clone(), None);
             if round != 0 {
-                return job.report(ShareOutcome::Returned);
+                return job.report(SharedDeliveryOutcome::Returned);
             }
         }
         lender.accepted = job.lease;
@@ -134,10 +134,10 @@ impl JobInbox {
     /// more until they are told of room again, so that newer jobs do not overtake the ones that fail meanwhile.
     pub fn begin_round(&mut self) {
         for lender in &mut self.lenders {
-            (lender.round, lender.told) = (lender.round % LeaseId::LAST_ROUND + 1, None);
+            (lender.round, lender.told) = (lender.round % JobLeaseId::LAST_ROUND + 1, None);
             lender.tell(0);
         }
-        self.jobs.drain(..).for_each(|job| job.report(ShareOutcome::Returned));
+        self.jobs.drain(..).for_each(|job| job.report(SharedDeliveryOutcome::Returned));
     }
 
     /// Gives the waiting jobs back to their origins, because another node has said that it has free workers.
@@ -163,7 +163,7 @@ impl JobInbox {
     /// Drops all jobs for good, and returns their messages.
     pub fn purge(&mut self) -> Vec<Arc<Message>> {
         let messages = self.messages().cloned().collect();
-        self.jobs.drain(..).for_each(|job| job.report(ShareOutcome::Consumed));
+        self.jobs.drain(..).for_each(|job| job.report(SharedDeliveryOutcome::Consumed));
         messages
     }
 
@@ -174,8 +174,8 @@ impl JobInbox {
         &mut self,
         workers: &mut Workers<C>,
         prefetch: Option<u16>,
-        named: impl Fn(&OfferedJob) -> Option<usize>,
-        mut send: impl FnMut(&mut C, usize, &OfferedJob, LeaseId) -> JobSendResult,
+        named: impl Fn(&JobAwaitingWorker) -> Option<usize>,
+        mut send: impl FnMut(&mut C, usize, &JobAwaitingWorker, JobLeaseId) -> JobSendResult,
         now: Instant,
     ) {
         let queue = self.queue;
@@ -189,7 +189,7 @@ impl JobInbox {
         let mut next = 0;
         while let Some(job) = self.jobs.get(next).filter(|_| !open.is_empty()) {
             if job.message.is_expired(now) {
-                self.take(next).report(ShareOutcome::Returned);
+                self.take(next).report(SharedDeliveryOutcome::Returned);
                 continue;
             }
             let is_other =
@@ -211,7 +211,8 @@ impl JobInbox {
                 // Give a job that the idle workers may not read back to its origin, or it would crowd out jobs that
                 // they may read.
                 if !job.denied_to.is_empty() {
-                    self.take(next).report(ShareOutcome::Failed { failure: JobFailure::DENIED, worker: 0 });
+                    self.take(next)
+                        .report(SharedDeliveryOutcome::Failed { failure: JobFailure::DENIED, worker: 0 });
                     continue;
                 }
                 if avoided.is_none() && (member.is_none() || !job.isolation.is_zero()) {
@@ -228,7 +229,7 @@ impl JobInbox {
             let worker = &mut workers[id];
             match send(&mut worker.connection, index, job, delivery) {
                 JobSendResult::Sent => {
-                    let OfferedJob { origin, lease, isolation, .. } = self.take(next);
+                    let JobAwaitingWorker { origin, lease, isolation, .. } = self.take(next);
                     worker.handle_sent(SentJob { delivery, origin, lease }, isolation, now);
                     self.turn = at + 1;
                     if !worker.has_room(queue, prefetch) {
@@ -236,8 +237,10 @@ impl JobInbox {
                     }
                 }
                 JobSendResult::TooLarge => {
-                    self.take(next)
-                        .report(ShareOutcome::Failed { failure: JobFailure::TooLarge, worker: worker.name });
+                    self.take(next).report(SharedDeliveryOutcome::Failed {
+                        failure: JobFailure::TooLarge,
+                        worker: worker.name,
+                    });
                 }
                 JobSendResult::Denied => self.jobs[next].denied_to.push(id),
                 JobSendResult::Blocked => _ = open.remove(at),
@@ -249,24 +252,30 @@ impl JobInbox {
         self.lenders.iter_mut().for_each(|lender| lender.tell(u32::try_from(room).unwrap_or(u32::MAX)));
     }
 
-    fn take(&mut self, at: usize) -> OfferedJob {
+    fn take(&mut self, at: usize) -> JobAwaitingWorker {
         self.jobs.remove(at).expect("the job is in the inbox")
     }
 
     /// If a job has waited here for too long, returns the local workers' load, with which to ask other nodes for free
     /// workers.
-    pub fn poll_question<C>(&mut self, workers: &Workers<C>, now: Instant) -> Option<MemberLoad> {
+    pub fn poll_question<C>(&mut self, workers: &Workers<C>, now: Instant) -> Option<GroupMemberLoad> {
         let since = self.waiting_since()?;
-        (now >= self.asked_at.map_or(since, |at| at.max(since)) + Rebalance::PATIENCE).then(|| {
-            self.asked_at = Some(now);
-            if self.makes_progress(workers, now) { MemberLoad::Busy } else { MemberLoad::Stalled }
-        })
+        (now >= self.asked_at.map_or(since, |at| at.max(since)) + GroupRebalanceMessage::PATIENCE).then(
+            || {
+                self.asked_at = Some(now);
+                if self.makes_progress(workers, now) {
+                    GroupMemberLoad::Busy
+                } else {
+                    GroupMemberLoad::Stalled
+                }
+            },
+        )
     }
 
     /// Returns whether this node's workers would take a job sooner than workers with this load.
-    pub fn is_available<C>(&self, theirs: MemberLoad, workers: &Workers<C>, now: Instant) -> bool {
+    pub fn is_available<C>(&self, theirs: GroupMemberLoad, workers: &Workers<C>, now: Instant) -> bool {
         let has_idle = self.jobs.is_empty() && self.crew.iter().any(|(id, _)| workers[*id].load() == 0);
-        has_idle || theirs == MemberLoad::Stalled && self.makes_progress(workers, now)
+        has_idle || theirs == GroupMemberLoad::Stalled && self.makes_progress(workers, now)
     }
 
     fn makes_progress<C>(&self, workers: &Workers<C>, now: Instant) -> bool {
@@ -291,10 +300,10 @@ impl JobInbox {
     }
 }
 
-impl Lender {
+impl JobOriginState {
     fn tell(&mut self, jobs: u32) {
         if self.told.replace(jobs) != Some(jobs) {
-            self.origin.report(self.accepted.copy(), ShareOutcome::Room { jobs, round: self.round });
+            self.origin.report(self.accepted.copy(), SharedDeliveryOutcome::Room { jobs, round: self.round });
         }
     }
 }

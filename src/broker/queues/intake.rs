@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::JobQueues;
 use super::attempts::JobAttempts;
-use super::inbox::OfferedJob;
-use crate::broker::client::{Subscriber, WaiterKind};
-use crate::broker::context::TurnBatch;
-use crate::cluster::wire::forward::ForwardedShare;
+use super::inbox::JobAwaitingWorker;
+use crate::broker::client::{Subscriber, WaitingSenderKind};
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::cluster::wire::forward::ForwardedGroupDelivery;
 use crate::codec::packet::QoS;
-use crate::message::{LeaseId, Message, ShareOutcome, TokenOrigin};
+use crate::message::{DeliveryTokenOrigin, JobLeaseId, Message, SharedDeliveryOutcome};
 use crate::router::ShareGroup;
 use crate::topic::SubscriptionFilter;
 
@@ -20,12 +20,12 @@ impl JobQueues {
         group: &ShareGroup<Subscriber>,
         message: Arc<Message>,
         key: u64,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         let Some(cluster) = self.context.cluster() else { return };
         // Only a QoS 1 job may stay unsaved while its publisher waits for a worker. The packet identifier of a QoS 2
         // publish must not be saved without its job.
-        let is_awaited = batch.waiter == Some(WaiterKind::Publisher)
+        let is_awaited = batch.waiter == Some(WaitingSenderKind::Publisher)
             && message.qos == QoS::AtLeastOnce
             && self.storage.gate.is_on();
         let (job, dropped) =
@@ -47,18 +47,20 @@ impl JobQueues {
     /// Handles a job that another node sends for the workers of this one.
     pub(crate) fn handle_forward(
         &self,
-        &ForwardedShare { filter: name, key, copy, .. }: &ForwardedShare<'_>,
+        &ForwardedGroupDelivery { filter: name, key, copy, .. }: &ForwardedGroupDelivery<'_>,
         message: Arc<Message>,
-        origin: Arc<dyn TokenOrigin>,
-        batch: &mut TurnBatch,
+        origin: Arc<dyn DeliveryTokenOrigin>,
+        batch: &mut FlushAndMetricsBatch,
     ) {
-        if let Some(lease) = LeaseId::of_copy(copy) {
-            return self.mailbox.post_offer(name, OfferedJob::new(origin, lease, message, key, batch.now));
+        if let Some(lease) = JobLeaseId::of_copy(copy) {
+            return self
+                .mailbox
+                .post_offer(name, JobAwaitingWorker::new(origin, lease, message, key, batch.now));
         }
         // A job forwarded by release 0.1.1 has no lease: its origin gives it up. So this node stores the job in its own
         // queue.
         let Ok(share) = SubscriptionFilter::of_queue(name) else { return };
         self.append(&self.group(&share), message, key, batch);
-        self.storage.when_stored(Box::new(move || origin.report(copy, ShareOutcome::Consumed)));
+        self.storage.when_stored(Box::new(move || origin.report(copy, SharedDeliveryOutcome::Consumed)));
     }
 }

@@ -8,7 +8,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::table::QueueId;
 use crate::backoff::Backoff;
-use crate::message::{JobFailure, LeaseId, ShareOutcome};
+use crate::message::{JobFailure, JobLeaseId, SharedDeliveryOutcome};
 
 /// The most bytes of unfinished jobs that an origin sends to a node, for each worker on that node.
 const BYTES_PER_WORKER: usize = 16 << 20;
@@ -27,17 +27,17 @@ const CLOSED_PERIODS: u8 = 10;
 
 /// An origin's record of which node has which job of a queue, and which jobs wait for a retry. `handle_*` take input,
 /// and `poll_*` give output.
-pub(super) struct LeaseLedger {
+pub(super) struct JobLeaseLedger {
     queue: QueueId,
     serial: u64,
     /// The incarnation of this node to which the workers' nodes report the outcomes of jobs.
     lender: Option<IncarnationId>,
-    borrowers: Vec<Borrower>,
+    borrowers: Vec<WorkerNodeLeases>,
     /// The failed jobs that wait for a retry, by the time of the retry and their position in the backlog.
-    paused: BTreeMap<(Instant, u64), PausedJob>,
+    paused: BTreeMap<(Instant, u64), JobAwaitingRetry>,
     /// Failed jobs with their retry delays. A delay begins only when another job has succeeded, which shows that the
     /// workers work.
-    held: Vec<(Duration, PausedJob)>,
+    held: Vec<(Duration, JobAwaitingRetry)>,
     paused_bytes: usize,
     /// By backlog position, how often a job has found no worker that may read it. Reset when the workers or the access
     /// rules change.
@@ -52,11 +52,11 @@ pub(super) struct LeaseLedger {
 
 /// An origin's record of a node with workers: the jobs sent to that node, and how many it takes.
 #[derive(Default)]
-pub(super) struct Borrower {
+pub(super) struct WorkerNodeLeases {
     /// The node that has the workers; `None` for this node.
     node: Option<IncarnationId>,
     /// The backlog position and the size of each unfinished job that was sent to the node.
-    leases: BTreeMap<LeaseId, (u64, usize)>,
+    leases: BTreeMap<JobLeaseId, (u64, usize)>,
     bytes: usize,
     /// How many jobs the node's workers can have at a time. `None` until the node has reported that.
     room: Option<usize>,
@@ -66,7 +66,7 @@ pub(super) struct Borrower {
     done: (u32, u32),
 }
 
-pub(super) struct PausedJob {
+pub(super) struct JobAwaitingRetry {
     pub place: u64,
     pub bytes: usize,
     /// The node on which the job has failed; `None` for this node.
@@ -77,17 +77,17 @@ pub(super) struct PausedJob {
 
 /// The backlog positions of the jobs that a workers' node has reported as done, returned unsent, or failed.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct EndedLeases {
+pub(super) struct EndedJobLeases {
     pub done: Vec<u64>,
     pub unsent: Vec<u64>,
     /// The backlog position of each failed job, its failure, and the hash of the worker's client identifier.
     pub failed: Vec<(u64, JobFailure, u32)>,
 }
 
-impl LeaseLedger {
+impl JobLeaseLedger {
     /// Creates an empty ledger. Its leases (delivery attempts) are numbered from `serial + 1`.
-    pub fn new(queue: QueueId, serial: u64, now: Instant) -> LeaseLedger {
-        LeaseLedger {
+    pub fn new(queue: QueueId, serial: u64, now: Instant) -> JobLeaseLedger {
+        JobLeaseLedger {
             queue,
             serial,
             lender: None,
@@ -106,20 +106,20 @@ impl LeaseLedger {
     /// the next tick.
     pub fn index_of(&mut self, node: Option<&IncarnationId>) -> usize {
         self.borrowers.iter().position(|it| it.node.as_ref() == node).unwrap_or_else(|| {
-            self.borrowers.push(Borrower { node: node.cloned(), ..Borrower::default() });
+            self.borrowers.push(WorkerNodeLeases { node: node.cloned(), ..WorkerNodeLeases::default() });
             self.borrowers.len() - 1
         })
     }
 
-    pub fn borrower(&self, index: usize) -> &Borrower {
+    pub fn borrower(&self, index: usize) -> &WorkerNodeLeases {
         &self.borrowers[index]
     }
 
     /// Records that the job at backlog position `place` is sent to the node with this index. Returns the identifier of
     /// that attempt.
-    pub fn handle_lent(&mut self, index: usize, place: u64, bytes: usize) -> LeaseId {
+    pub fn handle_lent(&mut self, index: usize, place: u64, bytes: usize) -> JobLeaseId {
         self.serial += 1;
-        let lease = LeaseId::new(self.queue, self.serial, self.borrowers[index].round);
+        let lease = JobLeaseId::new(self.queue, self.serial, self.borrowers[index].round);
         self.borrowers[index].insert(lease, (place, bytes));
         lease
     }
@@ -128,12 +128,12 @@ impl LeaseLedger {
     pub fn handle_reports(
         &mut self,
         from: Option<&IncarnationId>,
-        reports: &[(LeaseId, ShareOutcome)],
+        reports: &[(JobLeaseId, SharedDeliveryOutcome)],
         now: Instant,
-    ) -> EndedLeases {
-        let (index, mut ended) = (self.index_of(from), EndedLeases::default());
+    ) -> EndedJobLeases {
+        let (index, mut ended) = (self.index_of(from), EndedJobLeases::default());
         for &(lease, outcome) in reports {
-            if let ShareOutcome::Room { jobs, round } = outcome {
+            if let SharedDeliveryOutcome::Room { jobs, round } = outcome {
                 ended.unsent.extend(self.borrowers[index].handle_room(lease, jobs, round));
                 continue;
             }
@@ -141,10 +141,14 @@ impl LeaseLedger {
                 continue;
             };
             match outcome {
-                ShareOutcome::Consumed => ended.done.push(job.0),
-                ShareOutcome::Failed { failure, worker } => ended.failed.push((job.0, failure, worker)),
-                ShareOutcome::Moved => self.borrowers[index].insert(lease, job),
-                ShareOutcome::Returned | ShareOutcome::Room { .. } => ended.unsent.push(job.0),
+                SharedDeliveryOutcome::Consumed => ended.done.push(job.0),
+                SharedDeliveryOutcome::Failed { failure, worker } => {
+                    ended.failed.push((job.0, failure, worker))
+                }
+                SharedDeliveryOutcome::Moved => self.borrowers[index].insert(lease, job),
+                SharedDeliveryOutcome::Returned | SharedDeliveryOutcome::Room { .. } => {
+                    ended.unsent.push(job.0)
+                }
             }
         }
         if !ended.done.is_empty() {
@@ -167,14 +171,14 @@ impl LeaseLedger {
         me: &IncarnationId,
         is_gone: impl Fn(&IncarnationId) -> bool,
         now: Instant,
-    ) -> Vec<(IncarnationId, Vec<LeaseId>)> {
+    ) -> Vec<(IncarnationId, Vec<JobLeaseId>)> {
         if now >= self.period_began + RATE_PERIOD {
             debug_assert!(
                 self.borrowers.iter().all(|it| it.bytes == 0 || !it.leases.is_empty()),
                 "bytes are counted for a node that has no job"
             );
             self.period_began = now;
-            self.borrowers.iter_mut().for_each(Borrower::handle_period);
+            self.borrowers.iter_mut().for_each(WorkerNodeLeases::handle_period);
         }
         let is_renewed = self.lender.replace(me.clone()).is_some_and(|former| former != *me);
         let mut lost = Vec::new();
@@ -189,7 +193,13 @@ impl LeaseLedger {
 
     /// Schedules the retry of a failed job after `pause`. With `awaits_witness`, the pause begins only when another job
     /// has succeeded, or no other job can be tried.
-    pub fn handle_paused(&mut self, job: PausedJob, pause: Duration, awaits_witness: bool, now: Instant) {
+    pub fn handle_paused(
+        &mut self,
+        job: JobAwaitingRetry,
+        pause: Duration,
+        awaits_witness: bool,
+        now: Instant,
+    ) {
         self.paused_bytes += job.bytes;
         match awaits_witness {
             true => self.held.push((pause, job)),
@@ -248,8 +258,8 @@ impl LeaseLedger {
         self.paused.extend(self.held.drain(..).map(|(pause, job)| ((now + pause, job.place), job)));
     }
 
-    /// Returns the failed job whose retry is most overdue, if any. It stays listed until [`LeaseLedger::handle_retried`].
-    pub fn poll_retry(&self, now: Instant) -> Option<&PausedJob> {
+    /// Returns the failed job whose retry is most overdue, if any. It stays listed until [`JobLeaseLedger::handle_retried`].
+    pub fn poll_retry(&self, now: Instant) -> Option<&JobAwaitingRetry> {
         self.paused.first_key_value().filter(|((until, _), _)| *until <= now).map(|(_, job)| job)
     }
 
@@ -264,7 +274,7 @@ impl LeaseLedger {
         self.paused_bytes = self.paused().map(|job| job.bytes).sum();
     }
 
-    pub fn paused(&self) -> impl Iterator<Item = &PausedJob> {
+    pub fn paused(&self) -> impl Iterator<Item = &JobAwaitingRetry> {
         self.paused.values().chain(self.held.iter().map(|(_, job)| job))
     }
 
@@ -275,7 +285,7 @@ impl LeaseLedger {
 
     /// Returns the number of jobs that were sent to workers' nodes and have no outcome yet.
     pub fn lent(&self) -> usize {
-        self.borrowers.iter().map(Borrower::lent).sum()
+        self.borrowers.iter().map(WorkerNodeLeases::lent).sum()
     }
 
     /// Returns whether no job is out with a workers' node or waits for a retry.
@@ -293,7 +303,7 @@ impl LeaseLedger {
     }
 }
 
-impl Borrower {
+impl WorkerNodeLeases {
     /// Returns how many unfinished jobs the node may have; `untold` until it has reported its room. Beyond that room,
     /// it gets as many jobs as it completes while a report takes effect, so that its workers do not idle on a long
     /// path.
@@ -321,7 +331,7 @@ impl Borrower {
 
     /// Records that the node has room for `jobs`. A new `round` means that the node rejects the jobs sent after
     /// `accepted`; returns their backlog positions.
-    fn handle_room(&mut self, accepted: LeaseId, jobs: u32, round: u8) -> Vec<u64> {
+    fn handle_room(&mut self, accepted: JobLeaseId, jobs: u32, round: u8) -> Vec<u64> {
         self.room = Some(jobs as usize);
         if std::mem::replace(&mut self.round, round) == round {
             return Vec::new();
@@ -331,12 +341,12 @@ impl Borrower {
         void.into_iter().filter_map(|lease| Some(self.remove(lease)?.0)).collect()
     }
 
-    fn insert(&mut self, lease: LeaseId, job: (u64, usize)) {
+    fn insert(&mut self, lease: JobLeaseId, job: (u64, usize)) {
         self.bytes += job.1;
         self.leases.insert(lease, job);
     }
 
-    fn remove(&mut self, lease: LeaseId) -> Option<(u64, usize)> {
+    fn remove(&mut self, lease: JobLeaseId) -> Option<(u64, usize)> {
         self.leases.remove(&lease).inspect(|(_, bytes)| self.bytes -= bytes)
     }
 }

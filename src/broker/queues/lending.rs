@@ -7,18 +7,18 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use super::attempts::{JobAttempts, RetryDecision};
-use super::inbox::OfferedJob;
-use super::ledger::{EndedLeases, LeaseLedger, PausedJob};
-use super::mailbox::Reporter;
+use super::inbox::JobAwaitingWorker;
+use super::ledger::{EndedJobLeases, JobAwaitingRetry, JobLeaseLedger};
+use super::mailbox::JobOutcomeReporter;
 use super::table::ServedQueue;
 use super::{JobQueues, WantedRuns};
 use crate::backlog::BacklogEntry;
 use crate::broker::client::Subscriber;
-use crate::cluster::host::GroupEntry;
+use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::shared::NamedBacklogs;
-use crate::cluster::wire::forward::Share;
+use crate::cluster::wire::forward::OwnedGroupDelivery;
 use crate::cluster::{Cluster, Peer};
-use crate::message::{JobFailure, LeaseId, Message, ShareOutcome, TokenOrigin};
+use crate::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
 use crate::router::{ShareGroup, ShareTarget, Strategy};
 
 /// The most jobs of one queue that are handled in one pass, before other work gets to run.
@@ -38,7 +38,7 @@ struct WorkerNode {
 
 /// A job about to be sent: the chosen node, the attempt's identifier, the message, and the key for choosing a worker by
 /// hash.
-struct Loan<'a>(&'a WorkerNode, LeaseId, Arc<Message>, u64);
+struct JobAssignment<'a>(&'a WorkerNode, JobLeaseId, Arc<Message>, u64);
 
 impl JobQueues {
     /// Sends the nodes with workers as many of the queue's jobs as they have room for. The jobs stay stored here.
@@ -94,35 +94,37 @@ impl JobQueues {
         jobs: &mut NamedBacklogs,
         cluster: &Cluster,
         now: Instant,
-    ) -> Vec<Loan<'a>> {
+    ) -> Vec<JobAssignment<'a>> {
         let (mut loans, mut expired) = (Vec::new(), Vec::new());
-        let mut takes =
-            |ledger: &mut LeaseLedger, job: &GroupEntry, avoided: Option<ShareTarget>, is_denied: bool| {
-                if loans.len() + expired.len() >= TURN {
-                    self.note_jobs(share);
-                    return false;
-                }
-                if job.message.is_expired(now) {
-                    expired.push(job.place);
-                    return true;
-                }
-                let chosen = match is_denied {
-                    true => next_in_turn(candidates, avoided, job, cluster)
-                        .filter(|it| ledger.borrower(it.borrower).has_room(it.limit, it.workers)),
-                    false => self.choose_node(group, ledger, candidates, job, avoided, cluster),
-                };
-                let Some(to) = chosen else {
-                    return false;
-                };
-                loans.push(Loan(
-                    to,
-                    ledger.handle_lent(to.borrower, job.place, job.size()),
-                    job.message.clone(),
-                    job.key,
-                ));
-                true
+        let mut takes = |ledger: &mut JobLeaseLedger,
+                         job: &GroupBacklogEntry,
+                         avoided: Option<ShareTarget>,
+                         is_denied: bool| {
+            if loans.len() + expired.len() >= TURN {
+                self.note_jobs(share);
+                return false;
+            }
+            if job.message.is_expired(now) {
+                expired.push(job.place);
+                return true;
+            }
+            let chosen = match is_denied {
+                true => next_in_turn(candidates, avoided, job, cluster)
+                    .filter(|it| ledger.borrower(it.borrower).has_room(it.limit, it.workers)),
+                false => self.choose_node(group, ledger, candidates, job, avoided, cluster),
             };
-        while let Some(&PausedJob { place, ref node, is_denied, .. }) = ledger.poll_retry(now) {
+            let Some(to) = chosen else {
+                return false;
+            };
+            loans.push(JobAssignment(
+                to,
+                ledger.handle_lent(to.borrower, job.place, job.size()),
+                job.message.clone(),
+                job.key,
+            ));
+            true
+        };
+        while let Some(&JobAwaitingRetry { place, ref node, is_denied, .. }) = ledger.poll_retry(now) {
             // Avoid the node on which the job has failed only if it has one worker, or denied access. Otherwise that
             // node picks another worker itself.
             let has_failed = |it: &&WorkerNode| {
@@ -152,9 +154,9 @@ impl JobQueues {
     fn choose_node<'a>(
         &self,
         group: &ShareGroup<Subscriber>,
-        ledger: &LeaseLedger,
+        ledger: &JobLeaseLedger,
         candidates: &'a [WorkerNode],
-        job: &GroupEntry,
+        job: &GroupBacklogEntry,
         avoided: Option<ShareTarget>,
         cluster: &Cluster,
     ) -> Option<&'a WorkerNode> {
@@ -182,17 +184,26 @@ impl JobQueues {
         }
     }
 
-    fn send_loans(&self, queue: &mut ServedQueue, loans: Vec<Loan<'_>>, cluster: &Cluster, now: Instant) {
-        let mut own: Option<Arc<dyn TokenOrigin>> = None;
-        for Loan(to, lease, message, key) in loans {
+    fn send_loans(
+        &self,
+        queue: &mut ServedQueue,
+        loans: Vec<JobAssignment<'_>>,
+        cluster: &Cluster,
+        now: Instant,
+    ) {
+        let mut own: Option<Arc<dyn DeliveryTokenOrigin>> = None;
+        for JobAssignment(to, lease, message, key) in loans {
             let Some((_, peer)) = &to.peer else {
-                let reporter =
-                    || Reporter { mailbox: self.mailbox.clone(), worker: None, me: cluster.context.me() };
+                let reporter = || JobOutcomeReporter {
+                    mailbox: self.mailbox.clone(),
+                    worker: None,
+                    me: cluster.context.me(),
+                };
                 let origin = own.get_or_insert_with(|| Arc::new(reporter())).clone();
-                queue.inbox.handle_offer(OfferedJob::new(origin, lease, message, key, now));
+                queue.inbox.handle_offer(JobAwaitingWorker::new(origin, lease, message, key, now));
                 continue;
             };
-            let share = Share { share: queue.share.clone(), key, copy: lease.copy() };
+            let share = OwnedGroupDelivery { share: queue.share.clone(), key, copy: lease.copy() };
             cluster.streams.forward_share(peer.clone(), share, message, || None, now);
         }
     }
@@ -203,18 +214,19 @@ impl JobQueues {
         &self,
         queue: &mut ServedQueue,
         from: Option<&IncarnationId>,
-        reports: &[(LeaseId, ShareOutcome)],
+        reports: &[(JobLeaseId, SharedDeliveryOutcome)],
         cluster: &Cluster,
         now: Instant,
     ) {
-        let EndedLeases { done, unsent: mut back, failed } = queue.ledger.handle_reports(from, reports, now);
+        let EndedJobLeases { done, unsent: mut back, failed } =
+            queue.ledger.handle_reports(from, reports, now);
         let has_failures = failed.iter().any(|(_, failure, _)| *failure != JobFailure::DENIED);
         cluster.shared.with_backlogs(|jobs| {
             jobs.settle(&queue.share, done);
             for (place, failure, worker) in failed {
                 let Some(job) = jobs.lent(&queue.share, place) else { continue };
                 let mut attempts = JobAttempts::of(&job.message);
-                let paused = PausedJob {
+                let paused = JobAwaitingRetry {
                     place,
                     bytes: job.size(),
                     node: from.cloned(),
@@ -253,7 +265,7 @@ impl JobQueues {
 
     /// Takes back the jobs of the nodes that are gone. Their workers may have got them.
     pub(super) fn review_leases(&self, queue: &mut ServedQueue, cluster: &Cluster, now: Instant) {
-        let outcome = ShareOutcome::Failed { failure: JobFailure::Interrupted, worker: 0 };
+        let outcome = SharedDeliveryOutcome::Failed { failure: JobFailure::Interrupted, worker: 0 };
         for (node, leases) in
             queue.ledger.handle_tick(&cluster.context.me(), |node| cluster.sets.is_gone(node), now)
         {
@@ -286,7 +298,7 @@ fn candidates(ServedQueue { group, ledger, .. }: &mut ServedQueue, cluster: &Clu
 fn next_in_turn<'a>(
     candidates: &'a [WorkerNode],
     last: Option<ShareTarget>,
-    job: &GroupEntry,
+    job: &GroupBacklogEntry,
     cluster: &Cluster,
 ) -> Option<&'a WorkerNode> {
     let (tried, further) =

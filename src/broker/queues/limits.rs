@@ -5,11 +5,11 @@ use std::time::{Duration, Instant};
 use super::JobQueues;
 use super::lending::TURN;
 use super::table::ServedQueue;
-use crate::backlog::{Backlog, BacklogReceiver, Exit, LossReason};
-use crate::backlog::{KeptBy, Retention};
-use crate::cluster::host::GroupEntry;
+use crate::backlog::{Backlog, BacklogReceiver, BacklogRemovalReason, LossReason};
+use crate::backlog::{Retention, RetentionConfigTable};
+use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::shared::NamedBacklogs;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 
 impl JobQueues {
     /// Drops the oldest jobs and dead letters beyond the queue's limits. Returns `false` if more are left to drop in
@@ -17,11 +17,11 @@ impl JobQueues {
     pub(super) fn limit(&self, queue: &mut ServedQueue, jobs: &mut NamedBacklogs, now: Instant) -> bool {
         let blocks = &self.context.blocks;
         let Retention { max_age, max_bytes } = blocks.former_limits.relax(
-            (KeptBy::Queue, queue.name()),
+            (RetentionConfigTable::Queue, queue.name()),
             queue.limits.retention(blocks.budget()),
             now,
         );
-        let is_old = |job: &GroupEntry| {
+        let is_old = |job: &GroupBacklogEntry| {
             job.message.taken_at.is_some_and(|at| now.saturating_duration_since(at) > max_age)
         };
         if jobs.all_lent(&queue.share).next().is_some_and(is_old) {
@@ -44,7 +44,11 @@ impl JobQueues {
                     return false;
                 }
                 let lost = jobs.drop_oldest(share);
-                blocks.note_exit(Exit::Loss(LossReason::Limit), BacklogReceiver::Group(share), || lost);
+                blocks.note_exit(
+                    BacklogRemovalReason::Loss(LossReason::Limit),
+                    BacklogReceiver::Group(share),
+                    || lost,
+                );
                 dropped += 1;
             }
         }
@@ -53,10 +57,11 @@ impl JobQueues {
 }
 
 /// Returns the age of the oldest job, or zero if that has to be loaded first.
-fn age_of_first(backlog: &Backlog<GroupEntry>, now: Instant) -> Duration {
+fn age_of_first(backlog: &Backlog<GroupBacklogEntry>, now: Instant) -> Duration {
     let Some(first) = backlog.loaded_from(0).next() else { return Duration::ZERO };
     // A job restored from disk has lost its arrival time. It is at least as old as the paged-out jobs behind it, so use
     // their time.
-    let next = backlog.runs().next().map(|run| Clocks::read().to_past_instant(run.times().oldest_ms));
+    let next =
+        backlog.runs().next().map(|run| InstantWallConverter::read().to_past_instant(run.times().oldest_ms));
     now.saturating_duration_since(first.message.taken_at.into_iter().chain(next).min().unwrap_or(now))
 }

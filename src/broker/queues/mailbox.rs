@@ -8,48 +8,48 @@ use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 use tokio::sync::Notify;
 
-use super::inbox::OfferedJob;
+use super::inbox::JobAwaitingWorker;
 use super::worker::WorkerId;
 use crate::broker::client::Client;
-use crate::broker::client::UnsavedTurn;
-use crate::cluster::wire::Rebalance;
-use crate::message::{LeaseId, ShareOutcome, TokenOrigin};
+use crate::broker::client::UnsavedDeliveryBurst;
+use crate::cluster::wire::GroupRebalanceMessage;
+use crate::message::{DeliveryTokenOrigin, JobLeaseId, SharedDeliveryOutcome};
 use crate::topic::SubscriptionFilter;
 
 pub(super) enum QueueEvent {
     /// The queue may have jobs to give out.
     Jobs(Arc<SubscriptionFilter>),
     /// The queue has new jobs up to this backlog position, whose publisher waits until they are done or saved.
-    Awaited(Arc<SubscriptionFilter>, u64, Arc<UnsavedTurn>),
+    Awaited(Arc<SubscriptionFilter>, u64, Arc<UnsavedDeliveryBurst>),
     /// A worker has subscribed or connected.
     Worker(Arc<SubscriptionFilter>),
     /// Other nodes have sent these jobs for this node's workers.
-    Offers(Arc<SubscriptionFilter>, Vec<OfferedJob>),
+    Offers(Arc<SubscriptionFilter>, Vec<JobAwaitingWorker>),
     /// Deliveries to a worker have ended.
-    Answers(WorkerId, Vec<(LeaseId, ShareOutcome)>),
+    Answers(WorkerId, Vec<(JobLeaseId, SharedDeliveryOutcome)>),
     /// A workers' node reports the outcomes of jobs that this node has sent it. `None` stands for this node.
-    Reports(Option<IncarnationId>, Vec<(LeaseId, ShareOutcome)>),
+    Reports(Option<IncarnationId>, Vec<(JobLeaseId, SharedDeliveryOutcome)>),
     /// The connection with this epoch ends, because its client has missed its Keep Alive.
     KeepAliveMissed(Arc<Client>, u64),
-    Rebalance(IncarnationId, Rebalance),
+    Rebalance(IncarnationId, GroupRebalanceMessage),
     Tick,
 }
 
 #[derive(Default)]
-pub(super) struct Mailbox {
+pub(super) struct QueueEventMailbox {
     events: Mutex<Vec<QueueEvent>>,
     pub wake: Arc<Notify>,
 }
 
 /// Posts the outcomes of jobs to the mailbox: as the answers of `worker`, or, if that is `None`, as this node's reports
 /// on its own jobs.
-pub(super) struct Reporter {
-    pub mailbox: Arc<Mailbox>,
+pub(super) struct JobOutcomeReporter {
+    pub mailbox: Arc<QueueEventMailbox>,
     pub worker: Option<WorkerId>,
     pub me: IncarnationId,
 }
 
-impl Mailbox {
+impl QueueEventMailbox {
     pub fn post(&self, event: QueueEvent) {
         self.merge(|last| match (last, &event) {
             (Some(QueueEvent::Jobs(last)), QueueEvent::Jobs(share)) if last == share => None,
@@ -58,7 +58,12 @@ impl Mailbox {
     }
 
     /// Makes the publisher of `turn` wait until the job at backlog position `place` is done or saved.
-    pub fn post_awaited(&self, share: &Arc<SubscriptionFilter>, place: u64, turn: &Arc<UnsavedTurn>) {
+    pub fn post_awaited(
+        &self,
+        share: &Arc<SubscriptionFilter>,
+        place: u64,
+        turn: &Arc<UnsavedDeliveryBurst>,
+    ) {
         self.merge(|last| match last {
             Some(QueueEvent::Awaited(of, last, same)) if of == share && Arc::ptr_eq(same, turn) => {
                 *last = place;
@@ -72,7 +77,7 @@ impl Mailbox {
     }
 
     /// Posts a job that another node has sent for the queue `name`. Ignores the job if that is not a valid queue name.
-    pub fn post_offer(&self, name: &str, job: OfferedJob) {
+    pub fn post_offer(&self, name: &str, job: JobAwaitingWorker) {
         self.merge(|last| match last {
             Some(QueueEvent::Offers(of, jobs)) if of.filter.as_str() == name => {
                 jobs.push(job);
@@ -106,9 +111,9 @@ impl Mailbox {
     }
 }
 
-impl TokenOrigin for Reporter {
-    fn report(&self, copy: u64, outcome: ShareOutcome) {
-        let report = (LeaseId::of_copy(copy).expect("queues have only leases"), outcome);
+impl DeliveryTokenOrigin for JobOutcomeReporter {
+    fn report(&self, copy: u64, outcome: SharedDeliveryOutcome) {
+        let report = (JobLeaseId::of_copy(copy).expect("queues have only leases"), outcome);
         self.mailbox.merge(|last| {
             match (last, self.worker) {
                 (Some(QueueEvent::Answers(of, all)), Some(worker)) if *of == worker => all.push(report),

@@ -10,11 +10,11 @@
 //!
 //! | message | from | meaning |
 //! |---|---|---|
-//! | a forward with a [`LeaseId`] | the origin | a job, within the last `Room`. It waits in the inbox if another origin has taken that room |
+//! | a forward with a [`JobLeaseId`] | the origin | a job, within the last `Room`. It waits in the inbox if another origin has taken that room |
 //! | `Consumed`, `Failed` | the workers' node | a worker has done the job, or has not |
 //! | `Returned` | the workers' node | no worker was sent the job |
 //! | `Room` | the workers' node | how many jobs its workers take. A new round voids the leases under way, which keeps the order |
-//! | [`Rebalance`] | a workers' node, to the others | jobs wait in its inbox. If another node answers, they return to their origins |
+//! | [`GroupRebalanceMessage`] | a workers' node, to the others | jobs wait in its inbox. If another node answers, they return to their origins |
 //!
 //! | side | pure core | driver |
 //! |---|---|---|
@@ -44,35 +44,35 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 
-use crate::backlog::Run;
-use crate::broker::auth::Permissions;
+use crate::backlog::MessageRun;
+use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::Client;
 use crate::broker::client::Subscriber;
-use crate::broker::context::{BrokerContext, TurnBatch};
+use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::settings::QueueConfig;
 use crate::cluster::Cluster;
-use crate::cluster::wire::Rebalance;
-use crate::message::{LeaseId, ShareOutcome};
-use crate::router::{Choice, Router, Strategy};
+use crate::cluster::wire::GroupRebalanceMessage;
+use crate::message::{JobLeaseId, SharedDeliveryOutcome};
+use crate::router::{GroupMemberSelector, Router, Strategy};
 use crate::topic::SubscriptionFilter;
-use mailbox::{Mailbox, QueueEvent};
-pub use orders::{QueueNumbers, ShownJob};
+use mailbox::{QueueEvent, QueueEventMailbox};
+pub use orders::{InspectedJob, LocalQueueStats};
 use table::QueueTable;
 
 /// The paged-out ranges of jobs (runs) that have to be loaded, each with the key of its backlog.
-pub type WantedRuns = Vec<(Arc<SubscriptionFilter>, Run)>;
+pub type WantedRuns = Vec<(Arc<SubscriptionFilter>, MessageRun)>;
 
 /// The queues of one node: the jobs that were published here, and the workers that are connected here.
 pub struct JobQueues {
     context: Arc<BrokerContext>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     storage: Arc<BrokerStorage>,
     delivery: Arc<Deliverer>,
     router: Arc<Router<Subscriber>>,
     strategy: Strategy,
-    mailbox: Arc<Mailbox>,
+    mailbox: Arc<QueueEventMailbox>,
     table: Mutex<QueueTable>,
     is_in_use: AtomicBool,
 }
@@ -80,7 +80,7 @@ pub struct JobQueues {
 impl JobQueues {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         storage: Arc<BrokerStorage>,
         delivery: Arc<Deliverer>,
         router: Arc<Router<Subscriber>>,
@@ -142,12 +142,16 @@ impl JobQueues {
     }
 
     /// Handles another node's reports on the jobs that this node has sent to its workers.
-    pub(crate) fn handle_reports(&self, from: &IncarnationId, reports: Vec<(LeaseId, ShareOutcome)>) {
+    pub(crate) fn handle_reports(
+        &self,
+        from: &IncarnationId,
+        reports: Vec<(JobLeaseId, SharedDeliveryOutcome)>,
+    ) {
         self.mailbox.post(QueueEvent::Reports(Some(from.clone()), reports));
     }
 
     /// Handles another node's question whether this node has free workers, or its answer to such a question.
-    pub(crate) fn handle_rebalance(&self, from: &IncarnationId, rebalance: Rebalance) {
+    pub(crate) fn handle_rebalance(&self, from: &IncarnationId, rebalance: GroupRebalanceMessage) {
         self.mailbox.post(QueueEvent::Rebalance(from.clone(), rebalance));
     }
 
@@ -171,7 +175,8 @@ impl JobQueues {
     /// Handles the pending events, and gives out jobs. Returns the paged-out ranges of jobs to load; pass each to
     /// [`BrokerContext::handle_group_loaded`] when it is read.
     pub fn serve(&self, cluster: &Cluster, now: Instant) -> WantedRuns {
-        let (mut table, mut batch, mut wanted) = (self.table.lock(), TurnBatch::new(now), Vec::new());
+        let (mut table, mut batch, mut wanted) =
+            (self.table.lock(), FlushAndMetricsBatch::new(now), Vec::new());
         self.is_in_use.store(true, Ordering::Relaxed);
         self.read_mailbox(&mut table, cluster, now);
         let mut due = Vec::from_iter(std::mem::take(&mut table.due));
@@ -227,7 +232,7 @@ impl JobQueues {
         }
     }
 
-    fn choice(&self, key: u64, cluster: &Cluster) -> Choice {
-        Choice { strategy: self.strategy, key, me: cluster.context.identity() }
+    fn choice(&self, key: u64, cluster: &Cluster) -> GroupMemberSelector {
+        GroupMemberSelector { strategy: self.strategy, key, me: cluster.context.identity() }
     }
 }

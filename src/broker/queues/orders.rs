@@ -9,22 +9,22 @@ use super::lending::TURN;
 use super::table::ServedQueue;
 use super::worker::Workers;
 use super::{JobQueues, WantedRuns};
-use crate::backlog::{BacklogReceiver, BacklogSize, EndReason, Exit};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, BacklogSize, NoLongerOwedReason};
 use crate::cluster::Cluster;
-use crate::cluster::host::GroupEntry;
+use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::shared::NamedBacklogs;
-use crate::machine::clock::{self, Clocks};
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::message::Message;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 use crate::topic::SubscriptionFilter;
 
 /// A queue or a worker counts as stuck after this time without progress, plus the queue's `ack_wait` if it has one.
 const STUCK: Duration = Duration::from_secs(60);
-const DISCARDED: Exit = Exit::End(EndReason::Discarded);
+const DISCARDED: BacklogRemovalReason = BacklogRemovalReason::End(NoLongerOwedReason::Discarded);
 
 /// The statistics of a queue on one node.
 #[derive(Debug, Default)]
-pub struct QueueNumbers {
+pub struct LocalQueueStats {
     /// The workers that are connected here.
     pub workers: usize,
     /// The jobs stored on this node that wait to be given out or retried.
@@ -48,7 +48,7 @@ pub struct QueueNumbers {
 
 /// A job or a dead letter that an operator looks at.
 #[derive(Debug)]
-pub struct ShownJob {
+pub struct InspectedJob {
     /// The job's message.
     pub message: Arc<Message>,
     /// How often the job was delivered to a worker.
@@ -59,9 +59,9 @@ pub struct ShownJob {
 
 impl JobQueues {
     /// Returns the statistics of a queue on this node.
-    pub fn numbers(&self, name: &str) -> QueueNumbers {
+    pub fn numbers(&self, name: &str) -> LocalQueueStats {
         self.with_queue(name, |queue, workers, cluster| {
-            let clocks = Clocks::read();
+            let clocks = InstantWallConverter::read();
             let (waiting, dead) = cluster.shared.with_backlogs(|jobs| {
                 let mut size = jobs.backlog(&queue.share).map(|it| it.size(clocks)).unwrap_or_default();
                 for job in paused(queue, jobs) {
@@ -80,7 +80,7 @@ impl JobQueues {
             let has_jobs = waiting.messages + queue.ledger.lent() > 0;
             let own =
                 Some(queue.ledger.without_progress(clocks.now)).filter(|time| has_jobs && *time >= patience);
-            QueueNumbers {
+            LocalQueueStats {
                 workers: self.group(&queue.share).connected.len(),
                 waiting,
                 lent: queue.ledger.lent(),
@@ -100,7 +100,7 @@ impl JobQueues {
 
     /// Returns the `count` oldest waiting jobs, or with `of_dead` the oldest dead letters. Blocks the thread while it
     /// reads the disk.
-    pub fn oldest(&self, name: &str, of_dead: bool, count: usize) -> Vec<ShownJob> {
+    pub fn oldest(&self, name: &str, of_dead: bool, count: usize) -> Vec<InspectedJob> {
         let (mut messages, mut entries, runs) = self.with_queue(name, |queue, _, cluster| {
             let unsent: Vec<_> = queue.inbox.messages().filter(|_| !of_dead).take(count).cloned().collect();
             cluster.shared.with_backlogs(|jobs| {
@@ -120,7 +120,7 @@ impl JobQueues {
                         .blocks
                         .load_now(&run)
                         .into_iter()
-                        .flat_map(|it| it.entries(Clocks::read()).0),
+                        .flat_map(|it| it.entries(InstantWallConverter::read()).0),
                 );
             }
         }
@@ -128,7 +128,7 @@ impl JobQueues {
         messages.extend(entries.into_iter().map(|entry| entry.message));
         let shown = |message: Arc<Message>| {
             let attempts = JobAttempts::of(&message);
-            ShownJob { message, deliveries: attempts.deliveries, reason: attempts.reason() }
+            InspectedJob { message, deliveries: attempts.deliveries, reason: attempts.reason() }
         };
         messages.into_iter().take(count).map(shown).collect()
     }
@@ -248,6 +248,9 @@ impl JobQueues {
     }
 }
 
-fn paused<'a>(queue: &'a ServedQueue, jobs: &'a NamedBacklogs) -> impl Iterator<Item = &'a GroupEntry> {
+fn paused<'a>(
+    queue: &'a ServedQueue,
+    jobs: &'a NamedBacklogs,
+) -> impl Iterator<Item = &'a GroupBacklogEntry> {
     queue.ledger.paused().filter_map(|job| jobs.lent(&queue.share, job.place))
 }

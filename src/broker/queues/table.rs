@@ -7,9 +7,9 @@ use std::time::Instant;
 use super::JobQueues;
 use super::handing::WorkerConnection;
 use super::inbox::JobInbox;
-use super::ledger::LeaseLedger;
+use super::ledger::JobLeaseLedger;
 use super::worker::Workers;
-use crate::broker::client::{Subscriber, UnsavedTurn};
+use crate::broker::client::{Subscriber, UnsavedDeliveryBurst};
 use crate::broker::naming::JOBS;
 use crate::broker::settings::QueueLimits;
 use crate::log_throttle::LogThrottle;
@@ -49,11 +49,11 @@ pub(super) struct ServedQueue {
     pub group: Arc<ShareGroup<Subscriber>>,
     /// Whether the inbox's list of workers has to be rebuilt, because a worker has connected or disconnected.
     pub are_workers_stale: bool,
-    pub ledger: LeaseLedger,
+    pub ledger: JobLeaseLedger,
     pub inbox: JobInbox,
     /// The bursts of publishes whose publishers wait until the jobs are done or saved, each with the backlog position
     /// of its last job.
-    pub turns: VecDeque<(u64, Arc<UnsavedTurn>)>,
+    pub turns: VecDeque<(u64, Arc<UnsavedDeliveryBurst>)>,
     /// The dead letters before this backlog position go back into the queue, because an operator has asked for a retry.
     pub retries_before: u64,
     pub warnings: LogThrottle<10>,
@@ -103,7 +103,7 @@ impl JobQueues {
             limits: QueueLimits::default(),
             group: self.group(share),
             are_workers_stale: true,
-            ledger: LeaseLedger::new(
+            ledger: JobLeaseLedger::new(
                 id,
                 table.queues.get(at).map_or(0, |former| former.ledger.serial()),
                 now,

@@ -4,14 +4,14 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::attempts::{JobAttempts, RetryDecision};
-use super::inbox::{JobInbox, JobSendResult, OfferedJob};
-use super::ledger::{EndedLeases, LeaseLedger, PausedJob};
+use super::inbox::{JobAwaitingWorker, JobInbox, JobSendResult};
+use super::ledger::{EndedJobLeases, JobAwaitingRetry, JobLeaseLedger};
 use super::worker::{Worker, Workers};
-use crate::message::{JobFailure, LeaseId, Message, OtherNode};
+use crate::message::{JobFailure, JobLeaseId, Message, OtherNode};
 use crate::topic::Topic;
 
 struct Stand {
-    ledger: LeaseLedger,
+    ledger: JobLeaseLedger,
     origin: Arc<OtherNode>,
     inbox: JobInbox,
     workers: Workers<()>,
@@ -34,14 +34,14 @@ impl Stand {
         inbox.set_workers(
             (0..count).map(|at| (workers.insert(|id| Worker::new((), id as u32, 1024, now)), at)).collect(),
         );
-        Stand { ledger: LeaseLedger::new(0, 0, now), origin: OtherNode::new(), inbox, workers, now }
+        Stand { ledger: JobLeaseLedger::new(0, 0, now), origin: OtherNode::new(), inbox, workers, now }
     }
 
     /// Lends the job at this place, which is also its key. It has not arrived yet.
-    fn lend(&mut self, place: u64, attempts: JobAttempts) -> OfferedJob {
+    fn lend(&mut self, place: u64, attempts: JobAttempts) -> JobAwaitingWorker {
         let index = self.ledger.index_of(None);
         let lease = self.ledger.handle_lent(index, place, 1);
-        OfferedJob::new(self.origin.clone(), lease, Arc::new(attempts.write(&job())), place, self.now)
+        JobAwaitingWorker::new(self.origin.clone(), lease, Arc::new(attempts.write(&job())), place, self.now)
     }
 
     fn offer(&mut self, places: impl IntoIterator<Item = u64>, attempts: JobAttempts) {
@@ -56,7 +56,7 @@ impl Stand {
         self.now += Duration::from_millis(ms);
         self.workers[0].handle_tick(false, self.now);
         let mut sent = Vec::new();
-        let send = |(): &mut (), worker, job: &OfferedJob, _| {
+        let send = |(): &mut (), worker, job: &JobAwaitingWorker, _| {
             sent.push((worker, job.key));
             JobSendResult::Sent
         };
@@ -69,10 +69,10 @@ impl Stand {
         self.workers[worker].handle_answer(delivery, None, self.now);
     }
 
-    fn reports(&mut self) -> EndedLeases {
+    fn reports(&mut self) -> EndedJobLeases {
         let heard = std::mem::take(&mut *self.origin.heard.lock());
         let reports: Vec<_> =
-            heard.into_iter().map(|(copy, it)| (LeaseId::of_copy(copy).unwrap(), it)).collect();
+            heard.into_iter().map(|(copy, it)| (JobLeaseId::of_copy(copy).unwrap(), it)).collect();
         self.ledger.handle_reports(None, &reports, self.now)
     }
 }
@@ -134,7 +134,7 @@ fn a_job_under_way_does_not_overtake_those_that_return() {
     stand.inbox.begin_round();
     assert_eq!(stand.reports().unsent, [2]);
     stand.inbox.handle_offer(under_way);
-    assert_eq!((stand.sent_after(0), stand.reports()), (vec![], EndedLeases::default()));
+    assert_eq!((stand.sent_after(0), stand.reports()), (vec![], EndedJobLeases::default()));
     stand.offer([2], JobAttempts::default());
     assert_eq!(stand.sent_after(0), [(0, 2)]);
 }
@@ -165,7 +165,7 @@ fn only_a_failure_of_its_own_condemns_a_job() {
 fn a_job_that_ends_connections_waits_until_another_has_passed() {
     let mut stand = Stand::new(1);
     stand.ledger.handle_paused(
-        PausedJob { place: 1, bytes: 1, node: None, is_denied: false },
+        JobAwaitingRetry { place: 1, bytes: 1, node: None, is_denied: false },
         Duration::ZERO,
         true,
         stand.now,

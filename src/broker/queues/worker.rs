@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use smallvec::SmallVec;
 
 use super::table::QueueId;
-use crate::message::{JobFailure, LeaseId, ShareOutcome, TokenOrigin};
+use crate::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, SharedDeliveryOutcome};
 
 const FIRST_WINDOW: usize = 4;
 /// A worker's acknowledgements within this time count as one burst, whose size shows how many jobs it handles at once.
@@ -65,9 +65,9 @@ pub(super) struct Worker<C> {
 /// A job in flight.
 pub(super) struct SentJob {
     /// This node's number for the delivery.
-    pub delivery: LeaseId,
-    pub origin: Arc<dyn TokenOrigin>,
-    pub lease: LeaseId,
+    pub delivery: JobLeaseId,
+    pub origin: Arc<dyn DeliveryTokenOrigin>,
+    pub lease: JobLeaseId,
 }
 
 impl<C> Worker<C> {
@@ -102,11 +102,11 @@ impl<C> Worker<C> {
     }
 
     /// Handles the PUBACK for a delivery, and tells the job's origin.
-    pub fn handle_answer(&mut self, delivery: LeaseId, refusal: Option<JobFailure>, now: Instant) {
+    pub fn handle_answer(&mut self, delivery: JobLeaseId, refusal: Option<JobFailure>, now: Instant) {
         let Some(at) = self.in_flight.iter().position(|job| job.delivery == delivery) else { return };
         let job = self.in_flight.remove(at).expect("it was found");
-        let failed = |failure| ShareOutcome::Failed { failure, worker: self.name };
-        job.origin.report(job.lease.copy(), refusal.map_or(ShareOutcome::Consumed, failed));
+        let failed = |failure| SharedDeliveryOutcome::Failed { failure, worker: self.name };
+        job.origin.report(job.lease.copy(), refusal.map_or(SharedDeliveryOutcome::Consumed, failed));
         self.counts
             .iter_mut()
             .filter(|(queue, _)| *queue == delivery.queue())
@@ -124,11 +124,11 @@ impl<C> Worker<C> {
 
     /// Handles the end of the connection, and tells the origins of all its jobs. `failure` returns the failure of a
     /// delivery.
-    pub fn handle_end(&mut self, failure: impl Fn(LeaseId) -> JobFailure) {
+    pub fn handle_end(&mut self, failure: impl Fn(JobLeaseId) -> JobFailure) {
         for job in self.in_flight.drain(..) {
             job.origin.report(
                 job.lease.copy(),
-                ShareOutcome::Failed { failure: failure(job.delivery), worker: self.name },
+                SharedDeliveryOutcome::Failed { failure: failure(job.delivery), worker: self.name },
             );
         }
         (self.receive_maximum, self.counts) = (0, SmallVec::new());
@@ -186,12 +186,12 @@ impl<C> Worker<C> {
     }
 
     /// Returns the worker's oldest job in flight if it belongs to `queue`, and for how long it has been the oldest.
-    pub fn oldest(&self, queue: QueueId, now: Instant) -> Option<(LeaseId, Duration)> {
+    pub fn oldest(&self, queue: QueueId, now: Instant) -> Option<(JobLeaseId, Duration)> {
         let job = self.in_flight.front().filter(|job| job.delivery.queue() == queue)?;
         Some((job.delivery, now.saturating_duration_since(self.oldest_since)))
     }
 
-    pub fn has(&self, delivery: LeaseId) -> bool {
+    pub fn has(&self, delivery: JobLeaseId) -> bool {
         self.in_flight.iter().any(|job| job.delivery == delivery)
     }
 
@@ -243,9 +243,9 @@ impl<C> Workers<C> {
 
     /// Returns a new delivery number. It is unique across workers, so a late outcome for a removed worker matches no
     /// job of its successor.
-    pub fn next_delivery(&mut self, queue: QueueId) -> LeaseId {
+    pub fn next_delivery(&mut self, queue: QueueId) -> JobLeaseId {
         self.deliveries += 1;
-        LeaseId::new(queue, self.deliveries, 0)
+        JobLeaseId::new(queue, self.deliveries, 0)
     }
 }
 

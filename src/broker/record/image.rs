@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | disk, keeper | an entry each for the head and the notes, the progress and the version, and every message | the format of `state` |
 //! | backup | the head's record, the progress and the messages | the format of the backup |
-//! | move | [`SessionImage::write`] | [`VERSION`] |
+//! | move | [`SessionSnapshot::write`] | [`VERSION`] |
 //!
 //! On disk and in a backup, a message that several sessions have is written once.
 
@@ -12,12 +12,12 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::lineage::Ancestry;
+use super::lineage::SessionMergeMetadata;
 use super::session_record::PendingWill;
 use crate::cluster::host::MalformedSession;
 use crate::message::{PortableMessage, QueuedMessage};
-use crate::session::image::{MessageImage, PortableQueued};
-use crate::session::version::Rank;
+use crate::session::image::{PortableQueuedMessage, SessionProtocolSnapshot};
+use crate::session::version::SessionRecencyRank;
 use crate::topic::TopicFilter;
 
 /// The format version of a session that is encoded for a move to another node. It follows a zero byte.
@@ -25,36 +25,36 @@ const VERSION: u8 = 1;
 
 /// A serializable snapshot of a session and its messages, without any state of a connection.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
-pub struct SessionImage<M = QueuedMessage> {
-    pub head: SessionHead,
-    pub body: MessageImage<M>,
+pub struct SessionSnapshot<M = QueuedMessage> {
+    pub head: SessionSnapshotHeader,
+    pub body: SessionProtocolSnapshot<M>,
     /// The data for merging this session with another version of it. Empty in a backup, and in data of release a0e3e2a.
-    pub ancestry: Ancestry,
+    pub ancestry: SessionMergeMetadata,
 }
 
 /// A session without its messages.
 #[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct SessionHead {
+pub struct SessionSnapshotHeader {
     pub client: String,
     /// The timestamp of the claim by which the node owns the session.
     pub claim: u64,
     /// The client's sessions with older claims than this stamp have ended.
     pub discard_below: u64,
-    /// The subscriptions, user and expiry interval, as an encoded [`PortableRecord`].
+    /// The subscriptions, user and expiry interval, as an encoded [`SessionRecordSnapshot`].
     #[serde(with = "serde_bytes")]
     pub record: Vec<u8>,
     /// The exclusive subscriptions of the client.
     pub exclusive: Vec<TopicFilter>,
     /// When the session ends, on the wall clock. With `None`, its expiry interval begins when it is installed.
     pub ends_ms: Option<u64>,
-    pub will: Option<PortableWill>,
+    pub will: Option<WillSnapshot>,
     /// When the will is published, on the wall clock. With `None`, its delay begins when it is installed.
     pub will_due_ms: Option<u64>,
 }
 
 /// A will that is published if its client does not connect before the delay has passed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PortableWill {
+pub struct WillSnapshot {
     message: PortableMessage,
     /// The Message Expiry Interval, which begins when the will is published.
     expiry_secs: Option<u32>,
@@ -62,7 +62,7 @@ pub struct PortableWill {
     delay_ms: u64,
 }
 
-impl SessionImage<PortableQueued> {
+impl SessionSnapshot<PortableQueuedMessage> {
     /// Encodes the session for a move to another node.
     pub fn write(self) -> Option<Vec<u8>> {
         postcard::to_stdvec(&(0u8, VERSION, self)).ok()
@@ -78,17 +78,17 @@ impl SessionImage<PortableQueued> {
     }
 }
 
-impl<M> SessionImage<M> {
+impl<M> SessionSnapshot<M> {
     /// Returns how recent this snapshot is among the versions of its session. If it has no version, its claim decides.
-    pub fn rank(&self) -> Rank {
+    pub fn rank(&self) -> SessionRecencyRank {
         match self.ancestry.version.is_known() {
             true => self.ancestry.version.rank,
-            false => Rank { connected: self.head.claim, changes: 0 },
+            false => SessionRecencyRank { connected: self.head.claim, changes: 0 },
         }
     }
 }
 
-impl PortableWill {
+impl WillSnapshot {
     /// Returns the topic to which the will is published.
     pub fn topic(&self) -> &str {
         self.message.topic()
@@ -108,8 +108,8 @@ impl PortableWill {
     }
 
     /// Returns the portable form of a will whose delay ends after `left`.
-    pub fn of(will: &PendingWill, left: Duration, now: Instant) -> PortableWill {
-        PortableWill {
+    pub fn of(will: &PendingWill, left: Duration, now: Instant) -> WillSnapshot {
+        WillSnapshot {
             message: PortableMessage::of(&will.message, now),
             expiry_secs: will.expiry_secs,
             delay_ms: u64::try_from(left.as_millis()).unwrap_or(u64::MAX),
@@ -120,14 +120,14 @@ impl PortableWill {
 /// Decodes arbitrary bytes as a session from another node, for fuzzing.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    use super::portable_record::PortableRecord;
+    use super::portable_record::SessionRecordSnapshot;
     use crate::session::Session;
-    use crate::session::image::AcceptLocal;
-    let _ = PortableRecord::read(data).map(PortableRecord::into_record);
-    let Ok(SessionImage { head, body, .. }) = SessionImage::read(data) else { return };
+    use crate::session::image::LocalMessageAcceptor;
+    let _ = SessionRecordSnapshot::read(data).map(SessionRecordSnapshot::into_record);
+    let Ok(SessionSnapshot { head, body, .. }) = SessionSnapshot::read(data) else { return };
     let (limits, now) = (std::sync::Arc::default(), Instant::now());
     let _ = head.will.and_then(|will| will.into_pending(now));
-    let body = body.accept(&AcceptLocal, now);
+    let body = body.accept(&LocalMessageAcceptor, now);
     let _ = (body.delivered(), body.incomplete());
     if let Ok(mut session) = Session::from_image(body, limits, now) {
         session.finish_arrival(&[1]);

@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::router::MatchOptions;
 use crate::session::Session;
-use crate::session::version::{Rank, SessionVersion};
-use crate::sparse::{Empty, Sparse};
-use crate::thin::ThinSort;
+use crate::session::version::{SessionRecencyRank, SessionVersion};
+use crate::sparse::{BoxOnWrite, ConstDefault};
+use crate::thin::SmallCodeSort;
 use crate::topic::SubscriptionFilter;
 
 /// The most subscription changes that a session records for a later merge.
@@ -20,24 +20,24 @@ const ENDED_MAX: usize = 16;
 
 /// How a session relates to other instances of it on other nodes, on disks and in replicas.
 #[derive(Clone, Debug, Default)]
-pub struct Lineage {
+pub struct SessionLineage {
     /// The stamp of the claim with which the client was last told that it has no session. `None` if it is not known.
     pub began: Option<u64>,
     /// Whether the client may not know that this session is new: it has not subscribed since.
     pub unconfirmed: bool,
     /// The data for merging the session with another instance of it. A session that ends with its connection needs
     /// none.
-    pub ancestry: Sparse<Ancestry>,
+    pub ancestry: BoxOnWrite<SessionMergeMetadata>,
 }
 
 /// The data for merging two instances of one session that have diverged, for example during a partition.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Ancestry {
+pub struct SessionMergeMetadata {
     pub version: SessionVersion,
-    pub notes: ForkNotes,
+    pub notes: SessionMergeLog,
     /// Set if the session was recovered from a disk or a replica, until its client connects or it is merged with an
     /// instance from another node.
-    pub fresh: Option<RecoveryPoint>,
+    pub fresh: Option<SessionRecoveryPoint>,
     /// Whether the client has connected to this instance of the session. Only then do saved changes make it rank higher
     /// in a merge.
     #[serde(skip)]
@@ -53,17 +53,17 @@ pub struct Ancestry {
 
 /// The changes that a session records while another instance of it may exist, so that the two can be merged.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct ForkNotes {
+pub struct SessionMergeLog {
     /// The session's rank (its logical time) when it began to record subscription changes. `None` while it does not
     /// record them.
-    pub since: Option<Rank>,
+    pub since: Option<SessionRecencyRank>,
     /// The filters that the client has subscribed to or unsubscribed from while changes were recorded, each with the
     /// rank (logical time) of the change.
     ///
     /// A merged session also keeps the last filters that the client has unsubscribed from earlier. An old disk may
     /// bring the other instance back at any time, and only these filters tell an ended subscription from one that the
     /// session never had.
-    pub changed: BTreeMap<SubscriptionFilter, Rank>,
+    pub changed: BTreeMap<SubscriptionFilter, SessionRecencyRank>,
     /// The claim of the last connection whose will is published.
     pub will_of: u64,
     /// For a session recovered from a replica: by origin, the publish number below which that replica had all
@@ -74,7 +74,7 @@ pub struct ForkNotes {
 /// The point at which a session was recovered from a disk or a replica. Messages that it gets later also go from their
 /// origins to the session's owner.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct RecoveryPoint {
+pub struct SessionRecoveryPoint {
     /// The number of the session's last message when it was recovered from a disk or a replica.
     pub last: u64,
     /// This node's origin number, if the session was restored from this node's disk. The node may not know the routes
@@ -87,10 +87,15 @@ pub struct RecoveryPoint {
     pub is_merged: bool,
 }
 
-impl Empty for Ancestry {
-    const EMPTY: &'static Ancestry = &Ancestry {
+impl ConstDefault for SessionMergeMetadata {
+    const EMPTY: &'static SessionMergeMetadata = &SessionMergeMetadata {
         version: SessionVersion::NONE,
-        notes: ForkNotes { since: None, changed: BTreeMap::new(), will_of: 0, had_below: BTreeMap::new() },
+        notes: SessionMergeLog {
+            since: None,
+            changed: BTreeMap::new(),
+            will_of: 0,
+            had_below: BTreeMap::new(),
+        },
         fresh: None,
         is_served: false,
         shares_claim: false,
@@ -98,7 +103,7 @@ impl Empty for Ancestry {
     };
 }
 
-impl Lineage {
+impl SessionLineage {
     /// Returns whether the client considers this session to be the continuation of its session with the claim `other`.
     pub fn continues_claim(&self, other: u64) -> bool {
         self.began.is_some_and(|began| other > began)
@@ -106,7 +111,7 @@ impl Lineage {
 
     /// Notes that the client has subscribed to a filter, or has unsubscribed.
     pub fn note_changed(&mut self, filter: &SubscriptionFilter, is_subscribed: bool) {
-        let Some(Ancestry { version, notes, .. }) = self.ancestry.if_allocated() else { return };
+        let Some(SessionMergeMetadata { version, notes, .. }) = self.ancestry.if_allocated() else { return };
         version.rank.changes += 1;
         if notes.since.is_some() && (notes.changed.len() < CHANGED_MAX || notes.changed.contains_key(filter))
         {
@@ -120,7 +125,8 @@ impl Lineage {
     /// Notes that the client has connected with this claim.
     pub fn note_connected(&mut self, claim: u64) {
         let ancestry = self.ancestry.allocate();
-        ancestry.version.rank = ancestry.version.rank.max(Rank { connected: claim, changes: 0 });
+        ancestry.version.rank =
+            ancestry.version.rank.max(SessionRecencyRank { connected: claim, changes: 0 });
         (ancestry.fresh, ancestry.is_served, ancestry.shares_claim) = (None, true, false);
     }
 
@@ -138,7 +144,7 @@ impl Lineage {
     /// instance of it.
     pub fn begin_notes(&mut self, session: &mut Session) {
         session.note_publishes();
-        let Ancestry { version, notes, .. } = self.ancestry.allocate();
+        let SessionMergeMetadata { version, notes, .. } = self.ancestry.allocate();
         notes.since.get_or_insert(version.rank);
     }
 
@@ -150,7 +156,9 @@ impl Lineage {
         subscriptions: &HashMap<SubscriptionFilter, MatchOptions>,
     ) -> bool {
         session.forget_publishes();
-        let Some(Ancestry { version, notes, .. }) = self.ancestry.if_allocated() else { return false };
+        let Some(SessionMergeMetadata { version, notes, .. }) = self.ancestry.if_allocated() else {
+            return false;
+        };
         let had_changes = notes.since.take().is_some() && !notes.changed.is_empty();
         notes.had_below.clear();
         notes.keep_last(|filter| version.has_merged() && !subscriptions.contains_key(filter));
@@ -158,7 +166,7 @@ impl Lineage {
     }
 }
 
-impl ForkNotes {
+impl SessionMergeLog {
     /// Keeps only the last [`ENDED_MAX`] changes of the filters that `keeps` accepts.
     fn keep_last(&mut self, keeps: impl Fn(&SubscriptionFilter) -> bool) {
         let mut kept: Vec<_> =
@@ -168,10 +176,10 @@ impl ForkNotes {
     }
 }
 
-impl Ancestry {
+impl SessionMergeMetadata {
     /// Returns the rank (logical time) up to which this instance of the session reflects all subscription changes,
     /// recorded or not.
-    fn since(&self) -> Rank {
+    fn since(&self) -> SessionRecencyRank {
         self.notes.since.unwrap_or(self.version.rank)
     }
 
@@ -182,13 +190,13 @@ impl Ancestry {
     }
 
     /// Returns the rank (logical time) as of which this instance of the session knows whether `filter` is subscribed.
-    pub fn rank_of(&self, filter: &SubscriptionFilter) -> Rank {
+    pub fn rank_of(&self, filter: &SubscriptionFilter) -> SessionRecencyRank {
         self.notes.changed.get(filter).map_or(self.since(), |changed| self.since().max(*changed))
     }
 
     /// Returns whether this instance of the session has had all messages of `other`. If `other` was just recovered from
     /// a disk or a replica, only its messages up to the recovery count.
-    pub fn includes(&self, other: &Ancestry) -> bool {
+    pub fn includes(&self, other: &SessionMergeMetadata) -> bool {
         let last = other.fresh.map_or(other.version.last(), |fresh| fresh.last);
         other.version.is_known() && self.version.includes(&other.version, last)
     }
@@ -203,14 +211,14 @@ impl Ancestry {
 
     /// Stops treating this session as freshly recovered if `owner` has had a snapshot of it from after the recovery.
     /// That owner includes this instance, but may have begun too late for the origins to send it the same messages.
-    pub fn end_fresh_if_known_to(&mut self, owner: &Ancestry) {
+    pub fn end_fresh_if_known_to(&mut self, owner: &SessionMergeMetadata) {
         let first_later = self.fresh.and_then(|fresh| self.version.dot(fresh.last.saturating_add(1)));
         self.fresh.take_if(|_| first_later.is_some_and(|dot| owner.version.has_had(dot)));
     }
 
     /// Merges the recorded subscription changes of `other`, another instance of the session. For each filter, the later
     /// change wins.
-    pub fn merge_notes(&mut self, other: &Ancestry) {
+    pub fn merge_notes(&mut self, other: &SessionMergeMetadata) {
         self.notes.since = Some(self.since().max(other.since()));
         for (filter, rank) in &other.notes.changed {
             if *rank > self.rank_of(filter) && self.notes.changed.len() < 2 * CHANGED_MAX {
@@ -228,10 +236,11 @@ mod tests {
     #[test]
     fn a_second_offer_is_fresh_only_for_an_owner_that_has_certainly_missed_the_first() {
         for (last, is_merged, is_fresh) in [(9, false, true), (9, true, false), (5, true, false)] {
-            let mut owner = Ancestry::EMPTY.clone();
+            let mut owner = SessionMergeMetadata::EMPTY.clone();
             owner.version.advance(5, || 1);
-            let fresh = Some(RecoveryPoint { last: 5, restored_on: Some(1), since: None, is_merged: false });
-            let mut stale = Ancestry { fresh, ..owner.clone() };
+            let fresh =
+                Some(SessionRecoveryPoint { last: 5, restored_on: Some(1), since: None, is_merged: false });
+            let mut stale = SessionMergeMetadata { fresh, ..owner.clone() };
             stale.version.fork();
             stale.version.advance(last, || 2);
             stale.note_exported();

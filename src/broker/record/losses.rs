@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use super::session_record::SessionRecord;
-use crate::session::{Delivered, DropReason};
+use crate::session::{DropReason, SessionDeliveryOutcome};
 
 impl SessionRecord {
     /// Records that a message for the client is dropped. Returns whether to log that, which is allowed once a minute.
@@ -13,10 +13,10 @@ impl SessionRecord {
 
     /// Records the outcome of a delivery to the client. If the message was dropped and that has to be logged, returns
     /// the reason for `report_loss`.
-    pub fn note_outcome(&mut self, delivered: Delivered, now: Instant) -> Option<DropReason> {
+    pub fn note_outcome(&mut self, delivered: SessionDeliveryOutcome, now: Instant) -> Option<DropReason> {
         match delivered {
-            Delivered::Dropped(DropReason::Offline) => None, // Expected for QoS 0, so not logged.
-            Delivered::Dropped(reason) => self.begins_loss(now).then_some(reason),
+            SessionDeliveryOutcome::Dropped(DropReason::Offline) => None, // Expected for QoS 0, so not logged.
+            SessionDeliveryOutcome::Dropped(reason) => self.begins_loss(now).then_some(reason),
             _ => None,
         }
     }

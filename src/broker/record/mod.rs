@@ -1,7 +1,7 @@
 //! The broker's data of one session beside the protocol state, and the forms in which it is packed, stored and moved.
 //!
 //! For example, client `pump-7` subscribes to `cmd/7` on node A, which adds the filter to its `SessionRecord`. When the
-//! client reconnects to node B, the record moves there inside a `SessionImage`.
+//! client reconnects to node B, the record moves there inside a `SessionSnapshot`.
 //!
 //! The folder has no locks, and knows no other sessions.
 
@@ -15,12 +15,12 @@ mod readings;
 mod session_record;
 mod timers;
 
-pub use image::{PortableWill, SessionHead, SessionImage};
-pub use lineage::{Ancestry, ForkNotes, RecoveryPoint};
+pub use image::{SessionSnapshot, SessionSnapshotHeader, WillSnapshot};
+pub use lineage::{SessionMergeLog, SessionMergeMetadata, SessionRecoveryPoint};
 pub use losses::report_loss;
-pub use owed_retained::{Correction, OwedRetained, RetainedCursor};
-pub use packed_record::PackedRecord;
-pub use portable_record::PortableRecord;
+pub use owed_retained::{PendingRetainedDeliveries, RetainedCorrection, RetainedCursor};
+pub use packed_record::PackedSessionRecord;
+pub use portable_record::SessionRecordSnapshot;
 pub use readings::{ReplayProgress, SessionReplays};
 pub(super) use session_record::protocol;
 pub use session_record::{ConnectionRecord, PendingWill, SessionRecord};

@@ -8,33 +8,33 @@ use rumormq_gossip::Stamp;
 
 use crate::codec::packet::QoS;
 use crate::router::{self, RetainedSlot};
-use crate::sparse::{Empty, Sparse};
+use crate::sparse::{BoxOnWrite, ConstDefault};
 use crate::topic::TopicFilter;
 
 /// The retained messages that a client still has to get. If it subscribes to a filter again before its messages are
 /// sent, they are sent once.
 #[derive(Debug, Default)]
-pub struct OwedRetained {
+pub struct PendingRetainedDeliveries {
     /// The filters whose retained messages are still to be sent. There are never more than the client has
     /// subscriptions.
     pub waiting: BTreeSet<TopicFilter>,
     /// The filter whose messages are being sent.
     pub current: Option<Box<(TopicFilter, RetainedCursor)>>,
     /// Changes of retained messages that the client may have missed. They are sent when the client can take more.
-    pub corrections: Sparse<OwedCorrections>,
+    pub corrections: BoxOnWrite<OwedCorrections>,
 }
 
 /// By topic, the latest change of its retained message that a client may have missed and has still to get.
-pub type OwedCorrections = BTreeMap<Arc<[u8]>, Arc<Correction>>;
+pub type OwedCorrections = BTreeMap<Arc<[u8]>, Arc<RetainedCorrection>>;
 
-impl Empty for OwedCorrections {
+impl ConstDefault for OwedCorrections {
     const EMPTY: &'static OwedCorrections = &BTreeMap::new();
 }
 
 /// A topic's current retained message, or its removal, to send to subscribers whose last message may be another one,
 /// for example after a partition.
 #[derive(Debug)]
-pub struct Correction {
+pub struct RetainedCorrection {
     pub topic: Arc<[u8]>,
     /// The stamp of the message, or of its removal.
     pub stamp: Stamp,
@@ -48,7 +48,7 @@ pub struct Correction {
     pub is_only_copy: bool,
 }
 
-impl OwedRetained {
+impl PendingRetainedDeliveries {
     /// Removes a filter whose subscription has ended.
     pub fn forget(&mut self, filter: &TopicFilter) {
         self.waiting.remove(filter);

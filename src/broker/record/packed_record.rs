@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::lineage::{Ancestry, Lineage};
+use super::lineage::{SessionLineage, SessionMergeMetadata};
 use super::session_record::{ConnectionRecord, SessionRecord, SessionTimers};
 use super::timers::TimerKey;
 use crate::access::Identity;
@@ -17,20 +17,20 @@ use crate::topic::TopicFilter;
 const SUBSCRIPTIONS_MAX: usize = 64;
 
 /// A [`SessionRecord`] without its identity, for compact encoding. Nested fields that serde skips are repeated as
-/// separate fields. [`PackedRecord::peek`] relies on the order of the first three fields.
+/// separate fields. [`PackedSessionRecord::peek`] relies on the order of the first three fields.
 #[derive(Serialize, Deserialize)]
-pub struct PackedRecord {
+pub struct PackedSessionRecord {
     subscriptions: PackedSubscriptions,
-    asked_at: Option<Offset>,
+    asked_at: Option<RelativeInstant>,
     connection: Option<PackedConnection>,
     expiry: Duration,
-    timer: (Offset, u64),
+    timer: (RelativeInstant, u64),
     was_shipped: bool,
     began: Option<u64>,
     unconfirmed: bool,
-    ancestry: Ancestry,
+    ancestry: SessionMergeMetadata,
     holding: (bool, bool, u64),
-    fresh: Option<(Option<Offset>, bool)>,
+    fresh: Option<(Option<RelativeInstant>, bool)>,
 }
 
 type PackedSubscriptions = Vec<(TopicFilter, MatchOptions, bool, u64)>;
@@ -39,7 +39,7 @@ type PackedConnection =
 
 /// An `Instant` in serializable form: its distance from a reference instant.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-enum Offset {
+enum RelativeInstant {
     After(Duration),
     Before(Duration),
 }
@@ -61,7 +61,7 @@ impl SessionRecord {
     }
 
     /// Packs a record for which [`SessionRecord::may_pack`] holds. Times count from `zero`.
-    pub fn pack(self, zero: Instant) -> (PackedRecord, Identity) {
+    pub fn pack(self, zero: Instant) -> (PackedSessionRecord, Identity) {
         let SessionRecord {
             identity,
             subscriptions,
@@ -70,7 +70,7 @@ impl SessionRecord {
             expiry,
             timers,
             was_shipped,
-            lineage: Lineage { began, unconfirmed, mut ancestry },
+            lineage: SessionLineage { began, unconfirmed, mut ancestry },
             will: None,
             departs: false,
             shipped: false,
@@ -83,9 +83,9 @@ impl SessionRecord {
         else {
             panic!("a record in use is packed")
         };
-        let (ancestry, offset) = (ancestry.take(), |at| Offset::of(at, zero));
+        let (ancestry, offset) = (ancestry.take(), |at| RelativeInstant::of(at, zero));
         let TimerKey(at, number) = timers.expiry.expect("a session without a connection expires");
-        let packed = PackedRecord {
+        let packed = PackedSessionRecord {
             subscriptions: subscriptions
                 .into_iter()
                 .map(|(it, with)| (it.filter, with, with.restricted, with.corrected_after))
@@ -105,17 +105,17 @@ impl SessionRecord {
     }
 }
 
-impl PackedRecord {
+impl PackedSessionRecord {
     /// Returns the filters and the client's last address in an encoded record. It decodes no more than those.
     pub fn peek(bytes: &[u8]) -> (impl Iterator<Item = TopicFilter>, Option<SocketAddr>) {
-        let (subscriptions, _, peer): (PackedSubscriptions, Option<Offset>, Option<_>) =
+        let (subscriptions, _, peer): (PackedSubscriptions, Option<RelativeInstant>, Option<_>) =
             postcard::from_bytes(bytes).expect("a packed record can be decoded");
         (subscriptions.into_iter().map(|(filter, ..)| filter), peer.flatten())
     }
 
     /// Rebuilds the session's record. `zero` must be the reference instant that was used to pack its times.
     pub fn unpack(self, identity: Identity, zero: Instant) -> SessionRecord {
-        let (mut ancestry, instant) = (self.ancestry, |offset: Offset| offset.instant(zero));
+        let (mut ancestry, instant) = (self.ancestry, |offset: RelativeInstant| offset.instant(zero));
         (ancestry.is_served, ancestry.shares_claim, ancestry.first_shipped) = self.holding;
         if let Some((fresh, (since, is_merged))) = ancestry.fresh.as_mut().zip(self.fresh) {
             (fresh.since, fresh.is_merged) = (since.map(instant), is_merged);
@@ -132,7 +132,11 @@ impl PackedRecord {
             connection: self.connection.map(|packed| Box::new(unpack_connection(packed))),
             expiry: self.expiry,
             was_shipped: self.was_shipped,
-            lineage: Lineage { began: self.began, unconfirmed: self.unconfirmed, ..Lineage::default() },
+            lineage: SessionLineage {
+                began: self.began,
+                unconfirmed: self.unconfirmed,
+                ..SessionLineage::default()
+            },
             ..SessionRecord::default()
         };
         record.timers.allocate().expiry = Some(TimerKey(instant(self.timer.0), self.timer.1));
@@ -163,15 +167,16 @@ fn unpack_connection(packed: PackedConnection) -> ConnectionRecord {
     ConnectionRecord { peer, listener, port, version, clean_start, keep_alive_secs, since_ms, number, epoch }
 }
 
-impl Offset {
-    fn of(at: Instant, zero: Instant) -> Offset {
-        at.checked_duration_since(zero).map_or_else(|| Offset::Before(zero - at), Offset::After)
+impl RelativeInstant {
+    fn of(at: Instant, zero: Instant) -> RelativeInstant {
+        at.checked_duration_since(zero)
+            .map_or_else(|| RelativeInstant::Before(zero - at), RelativeInstant::After)
     }
 
     fn instant(self, zero: Instant) -> Instant {
         match self {
-            Offset::After(time) => zero + time,
-            Offset::Before(time) => zero - time,
+            RelativeInstant::After(time) => zero + time,
+            RelativeInstant::Before(time) => zero - time,
         }
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::lineage::Lineage;
+use super::lineage::SessionLineage;
 use super::readings::SessionReplays;
 use super::session_record::SessionRecord;
 use crate::access::{Identity, ListenerScope};
@@ -15,7 +15,7 @@ use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The part of a [`SessionRecord`] that outlives its node.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct PortableRecord {
+pub struct SessionRecordSnapshot {
     pub subscriptions: PortableSubscriptions,
     /// Filters whose retained messages are still to be sent.
     pub owed_retained: Vec<TopicFilter>,
@@ -24,7 +24,7 @@ pub struct PortableRecord {
     pub username: Option<String>,
     /// Whether the client is a part of its node, such as a bridge.
     pub is_node: bool,
-    /// `began` and `unconfirmed` of the [`Lineage`], and the filters that the client has unsubscribed from. A merge of
+    /// `began` and `unconfirmed` of the [`SessionLineage`], and the filters that the client has unsubscribed from. A merge of
     /// two sessions needs them.
     pub lineage: (Option<u64>, bool, Vec<String>),
     /// The client's listener and mountpoint. If set, it is encoded after the other fields and a list of further
@@ -40,11 +40,11 @@ pub struct PortableRecord {
 /// Subscriptions with their filters as text.
 pub type PortableSubscriptions = Vec<(String, MatchOptions)>;
 
-impl PortableRecord {
-    pub fn of(record: &SessionRecord) -> PortableRecord {
-        let Lineage { began, unconfirmed, ancestry } = &record.lineage;
+impl SessionRecordSnapshot {
+    pub fn of(record: &SessionRecord) -> SessionRecordSnapshot {
+        let SessionLineage { began, unconfirmed, ancestry } = &record.lineage;
         let unsubscribed = ancestry.notes.changed.keys().filter(|it| !record.subscriptions.contains_key(it));
-        PortableRecord {
+        SessionRecordSnapshot {
             subscriptions: record.subscriptions.iter().map(|(it, with)| (it.to_string(), *with)).collect(),
             owed_retained: record.owed_retained.filters(),
             expiry_ms: u64::try_from(record.expiry.as_millis()).unwrap_or(u64::MAX),
@@ -77,9 +77,10 @@ impl PortableRecord {
     }
 
     /// Reads a record from bytes.
-    pub fn read(bytes: &[u8]) -> Result<PortableRecord, MalformedSession> {
+    pub fn read(bytes: &[u8]) -> Result<SessionRecordSnapshot, MalformedSession> {
         let malformed = |_| MalformedSession;
-        let (mut record, rest): (PortableRecord, _) = postcard::take_from_bytes(bytes).map_err(malformed)?;
+        let (mut record, rest): (SessionRecordSnapshot, _) =
+            postcard::take_from_bytes(bytes).map_err(malformed)?;
         if !rest.is_empty() {
             let (further, rest): (PortableSubscriptions, _) =
                 postcard::take_from_bytes(rest).map_err(malformed)?;
@@ -130,7 +131,7 @@ impl PortableRecord {
             identity: identity.within(self.scope.map(Arc::new)),
             subscriptions: subscriptions.collect::<Result<_, MalformedSession>>()?,
             expiry: Duration::from_millis(self.expiry_ms),
-            lineage: Lineage { began, unconfirmed, ..Lineage::default() },
+            lineage: SessionLineage { began, unconfirmed, ..SessionLineage::default() },
             ..SessionRecord::default()
         };
         record.merge_readings(self.readings);
@@ -148,7 +149,8 @@ mod tests {
         let scope = ListenerScope { listener: "l".into(), mountpoint: "t/".into() };
         let identity = Identity::user("u".into()).within(Some(scope.into()));
         let record = SessionRecord { identity, ..SessionRecord::default() };
-        let read = PortableRecord::read(&PortableRecord::of(&record).write()).expect("a record");
+        let read =
+            SessionRecordSnapshot::read(&SessionRecordSnapshot::of(&record).write()).expect("a record");
         assert_eq!(read.into_record().expect("a record").identity, record.identity);
     }
 
@@ -164,7 +166,11 @@ mod tests {
             is_prefixed: false,
             corrected_after: 0,
         };
-        let bytes = postcard::to_stdvec(&(PortableRecord::default(), vec![("#", with)])).expect("bytes");
-        assert_eq!(PortableRecord::read(&bytes).expect("a record").subscriptions, [("#".to_owned(), with)]);
+        let bytes =
+            postcard::to_stdvec(&(SessionRecordSnapshot::default(), vec![("#", with)])).expect("bytes");
+        assert_eq!(
+            SessionRecordSnapshot::read(&bytes).expect("a record").subscriptions,
+            [("#".to_owned(), with)]
+        );
     }
 }

@@ -8,7 +8,7 @@ use tokio::sync::Notify;
 
 use super::SessionRecord;
 use crate::history::{HistoryPosition, ReplayRequest, ReplayStart};
-use crate::sparse::Empty;
+use crate::sparse::ConstDefault;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The progress of each of a session's subscriptions to histories, by the filter that the client has subscribed to.
@@ -31,7 +31,7 @@ pub struct ReplayProgress {
     pub task: Option<(u64, Arc<Notify>)>,
 }
 
-impl Empty for SessionReplays {
+impl ConstDefault for SessionReplays {
     const EMPTY: &'static SessionReplays = &BTreeMap::new();
 }
 

@@ -6,19 +6,19 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::lineage::Lineage;
-use super::owed_retained::OwedRetained;
+use super::lineage::SessionLineage;
+use super::owed_retained::PendingRetainedDeliveries;
 use super::readings::SessionReplays;
 use super::timers::TimerKey;
 use crate::access::Identity;
-use crate::backlog::{Exit, LossReason};
+use crate::backlog::{BacklogRemovalReason, LossReason};
 use crate::codec::packet::{ProtocolVersion, Will};
 use crate::custody::NodePhase;
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
 use crate::router::MatchOptions;
-use crate::sparse::{Empty, Sparse};
+use crate::sparse::{BoxOnWrite, ConstDefault};
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The subscriptions, will and lifetime of a session.
@@ -29,9 +29,9 @@ pub struct SessionRecord {
     /// The options of each subscription, by topic filter and, if it is shared, share name.
     pub subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
     /// Retained messages still to be sent to new subscriptions.
-    pub owed_retained: OwedRetained,
+    pub owed_retained: PendingRetainedDeliveries,
     /// The progress of those subscriptions that read a history.
-    pub readings: Sparse<SessionReplays>,
+    pub readings: BoxOnWrite<SessionReplays>,
     /// Limits how often dropped messages of this client are logged. `None` until the first drop.
     pub(crate) loss_log: Option<Box<LogThrottle<60>>>,
     /// The will, which is published if the connection is lost.
@@ -41,11 +41,11 @@ pub struct SessionRecord {
     /// The details that operators see of the current connection, or of the last one.
     pub connection: Option<Box<ConnectionRecord>>,
     /// Connections that were taken over and have not ended yet.
-    pub former_connections: Sparse<Vec<ConnectionRecord>>,
+    pub former_connections: BoxOnWrite<Vec<ConnectionRecord>>,
     /// How long the session outlives its connection.
     pub expiry: Duration,
     /// The timers that are set.
-    pub timers: Sparse<SessionTimers>,
+    pub timers: BoxOnWrite<SessionTimers>,
     /// Whether the session is being handed over to another node.
     pub departs: bool,
     /// Whether the session's state has been sent to its next owner. New messages for a shared subscription must not go
@@ -56,7 +56,7 @@ pub struct SessionRecord {
     /// Whether the session has ended. Tasks that still have a reference must not use it.
     pub ended: bool,
     /// How the session relates to other sessions of this client, such as one across a partition, for merging them.
-    pub lineage: Lineage,
+    pub lineage: SessionLineage,
 }
 
 /// The timers of a session.
@@ -73,7 +73,7 @@ pub struct SessionTimers {
     pub will_due: Option<Instant>,
 }
 
-impl Empty for SessionTimers {
+impl ConstDefault for SessionTimers {
     const EMPTY: &'static SessionTimers =
         &SessionTimers { expiry: None, token: None, will: None, will_due: None };
 }
@@ -149,10 +149,10 @@ impl SessionRecord {
     /// Classifies messages that the session drops as lost, or only possibly lost. Another node may have them too while
     /// the session moves, and until this starting node (see `phase`) has learned which of its sessions were continued
     /// elsewhere.
-    pub fn loss(&self, reason: LossReason, phase: NodePhase) -> Exit {
+    pub fn loss(&self, reason: LossReason, phase: NodePhase) -> BacklogRemovalReason {
         match self.departs || self.was_shipped || phase < NodePhase::Serving {
-            true => Exit::PossibleLoss(reason),
-            false => Exit::Loss(reason),
+            true => BacklogRemovalReason::PossibleLoss(reason),
+            false => BacklogRemovalReason::Loss(reason),
         }
     }
 

@@ -13,7 +13,7 @@ use crate::expiring_map::{ExpiringMap, WhenFull};
 /// By topic, the timestamps of forwarded retained messages that subscribers can find although the replicated set lacks
 /// them.
 #[derive(Debug)]
-pub struct EarlyRetained(ExpiringMap<Box<[u8]>, Stamp>);
+pub struct RetainedAwaitingReplication(ExpiringMap<Box<[u8]>, Stamp>);
 
 /// How long a forwarded retained message stays visible without an entry in the replicated set. After that, the entry is
 /// taken to be lost with its origin.
@@ -22,13 +22,13 @@ const PATIENCE: Duration = Duration::from_secs(5);
 /// set.
 const MAX: usize = 100_000;
 
-impl Default for EarlyRetained {
-    fn default() -> EarlyRetained {
-        EarlyRetained(ExpiringMap::new(MAX, WhenFull::Refuse))
+impl Default for RetainedAwaitingReplication {
+    fn default() -> RetainedAwaitingReplication {
+        RetainedAwaitingReplication(ExpiringMap::new(MAX, WhenFull::Refuse))
     }
 }
 
-impl EarlyRetained {
+impl RetainedAwaitingReplication {
     /// Records that a forwarded retained message is visible before the replicated set has it. Returns `false` if there
     /// are too many, or the topic has one at least as new.
     pub fn insert(&mut self, entry: &Entry, now: Instant) -> bool {
@@ -51,7 +51,7 @@ impl EarlyRetained {
         self.0.peek(key).copied()
     }
 
-    /// Returns whether [`EarlyRetained::take_overdue`] has anything to return.
+    /// Returns whether [`RetainedAwaitingReplication::take_overdue`] has anything to return.
     pub fn is_overdue(&self, now: Instant) -> bool {
         self.0.has_expired(now)
     }

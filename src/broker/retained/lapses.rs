@@ -18,8 +18,8 @@ pub const FORWARD_WITHIN: Duration = Duration::from_millis(500);
 
 /// The topics whose local subscribers may have missed the current retained message. Each has one record, a *lapse*.
 #[derive(Default)]
-pub struct Lapses {
-    open: HashMap<Arc<[u8]>, Lapse>,
+pub struct MissedRetainedUpdates {
+    open: HashMap<Arc<[u8]>, MissedRetainedUpdate>,
     /// The lapses (missed retained messages) that `poll_overdue` has not returned yet, each with its start time. Some
     /// may have ended.
     new: VecDeque<(Instant, LapseId)>,
@@ -32,7 +32,7 @@ pub type LapseId = (Arc<[u8]>, u64);
 
 /// The difference between a topic's retained message and the last one that subscribers have got.
 #[derive(Clone)]
-pub struct Lapse {
+pub struct MissedRetainedUpdate {
     id: u64,
     /// The message that subscribers got last, if they subscribed before change number `given_at`.
     pub given: Option<Entry>,
@@ -47,14 +47,14 @@ pub struct Lapse {
     pub is_unsent: bool,
 }
 
-impl Lapse {
+impl MissedRetainedUpdate {
     /// Returns whether subscribers have got a newer message than the replicated set retains for the topic.
     pub fn is_ahead(&self) -> bool {
         self.given.as_ref().is_some_and(|given| given.stamp() > self.stamp)
     }
 }
 
-impl Lapses {
+impl MissedRetainedUpdates {
     /// Records that replication has changed a topic's retained message from `former` to `present`, at `stamp`, without
     /// a publish to subscribers.
     pub fn handle_learned(
@@ -93,12 +93,12 @@ impl Lapses {
 
     /// Returns the record that the subscribers of the topic `key` may have missed its retained message, if there is
     /// one.
-    pub fn of(&self, key: &[u8]) -> Option<&Lapse> {
+    pub fn of(&self, key: &[u8]) -> Option<&MissedRetainedUpdate> {
         self.open.get(key)
     }
 
     /// Returns the record of a missed retained message with this identifier, unless it has ended.
-    pub fn get(&self, (key, id): &LapseId) -> Option<&Lapse> {
+    pub fn get(&self, (key, id): &LapseId) -> Option<&MissedRetainedUpdate> {
         self.of(key).filter(|lapse| lapse.id == *id)
     }
 
@@ -115,7 +115,7 @@ impl Lapses {
         None
     }
 
-    /// Returns whether [`Lapses::poll_overdue`] has work.
+    /// Returns whether [`MissedRetainedUpdates::poll_overdue`] has work.
     pub fn has_overdue(&self, now: Instant) -> bool {
         self.new.front().is_some_and(|(began, _)| *began + FORWARD_WITHIN <= now)
     }
@@ -125,12 +125,12 @@ impl Lapses {
         self.changes
     }
 
-    fn change(&mut self, key: &[u8], given: Option<&Entry>, now: Instant) -> &mut Lapse {
+    fn change(&mut self, key: &[u8], given: Option<&Entry>, now: Instant) -> &mut MissedRetainedUpdate {
         self.changes += 1;
         let change = self.changes;
         let lapse = self.open.entry(key.into()).or_insert_with_key(|key| {
             self.new.push_back((now, (key.clone(), change)));
-            Lapse {
+            MissedRetainedUpdate {
                 id: change,
                 given: given.cloned(),
                 given_at: change,

@@ -31,8 +31,8 @@ use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
-use ahead::EarlyRetained;
-pub use lapses::{FORWARD_WITHIN, Lapse, LapseId, Lapses};
+use ahead::RetainedAwaitingReplication;
+pub use lapses::{FORWARD_WITHIN, LapseId, MissedRetainedUpdate, MissedRetainedUpdates};
 use value::RetainedMetadata;
 pub use value::summary;
 
@@ -57,8 +57,8 @@ struct RetainedStore {
     /// Number of messages that have not expired, and the memory that they take.
     visible: usize,
     bytes: usize,
-    ahead: EarlyRetained,
-    lapses: Lapses,
+    ahead: RetainedAwaitingReplication,
+    lapses: MissedRetainedUpdates,
 }
 
 struct IndexedRetained {
@@ -74,7 +74,7 @@ struct IndexedRetained {
 
 /// A message that a search has found.
 #[derive(Clone, Debug)]
-pub struct FoundMessage {
+pub struct FoundRetainedMessage {
     /// The message.
     pub entry: Entry,
     /// When the message expires.
@@ -122,10 +122,10 @@ impl RetainedMessages {
     }
 
     /// Returns the topic's message, unless it has expired.
-    pub fn find(&self, topic: Topic<'_>, now: Instant) -> Option<FoundMessage> {
+    pub fn find(&self, topic: Topic<'_>, now: Instant) -> Option<FoundRetainedMessage> {
         let kept = self.kept.read();
         let held = kept.topics.message(topic).filter(|held| held.is_visible(now))?;
-        Some(FoundMessage { entry: held.entry.clone(), expires_at: held.due })
+        Some(FoundRetainedMessage { entry: held.entry.clone(), expires_at: held.due })
     }
 
     /// Calls `read` with the payload of a topic's retained message, if it has one.
@@ -190,12 +190,12 @@ impl RetainedMessages {
     }
 
     /// Read-locks the lapses: the topics whose subscribers may have missed the current retained message.
-    pub fn lapses(&self) -> impl std::ops::Deref<Target = Lapses> + '_ {
+    pub fn lapses(&self) -> impl std::ops::Deref<Target = MissedRetainedUpdates> + '_ {
         parking_lot::RwLockReadGuard::map(self.kept.read(), |kept| &kept.lapses)
     }
 
     /// Returns the next topic whose subscribers have not got its changed retained message in time. See
-    /// [`Lapses::poll_overdue`].
+    /// [`MissedRetainedUpdates::poll_overdue`].
     pub fn poll_lapse(&self, now: Instant) -> Option<LapseId> {
         self.kept.write().lapses.poll_overdue(now)
     }
@@ -269,12 +269,16 @@ impl RetainedMessages {
 
     /// Takes the next message that was found. Messages that have expired are skipped, and those for which a later one
     /// was published since.
-    pub(super) fn take_found(&self, search: &mut RetainedCursor, now: Instant) -> Option<FoundMessage> {
+    pub(super) fn take_found(
+        &self,
+        search: &mut RetainedCursor,
+        now: Instant,
+    ) -> Option<FoundRetainedMessage> {
         let kept = self.kept.read();
         while let Some(place) = search.found.pop_front() {
             let Some(held) = kept.topics.at(place) else { continue };
             if held.number <= search.live && held.is_visible(now) {
-                return Some(FoundMessage { entry: held.entry.clone(), expires_at: held.due });
+                return Some(FoundRetainedMessage { entry: held.entry.clone(), expires_at: held.due });
             }
         }
         None

@@ -8,7 +8,7 @@ use rumormq_gossip::{Entry, Stamp};
 use super::{RetainedMessages, value};
 use crate::broker::client::Client;
 use crate::cluster::host::{HybridTime, RetainedSource};
-use crate::cluster::{RetainAt, Retained};
+use crate::cluster::{RetainedWrite, RetainedWriteOrder};
 use crate::message::ApplicationMessage;
 use crate::topic::Topic;
 
@@ -21,9 +21,9 @@ impl RetainedMessages {
         &self,
         application: &ApplicationMessage<'_>,
         from: Option<&Client>,
-        at: RetainAt,
+        at: RetainedWriteOrder,
         now: Instant,
-    ) -> Option<Retained> {
+    ) -> Option<RetainedWrite> {
         let topic = application.topic;
         let value = (!application.payload.is_empty()).then(|| value::write(application, now));
         let fits = value.as_ref().is_none_or(|value| {
@@ -60,8 +60,10 @@ impl RetainedMessages {
         };
         // A message that expires needs the current time as its timestamp, because its lifetime counts from that.
         let at = match at {
-            _ if application.expires_at.is_some() => RetainAt::Now,
-            RetainAt::Now => cluster.context.stale_input_since(now).map_or(at, RetainAt::Next),
+            _ if application.expires_at.is_some() => RetainedWriteOrder::Now,
+            RetainedWriteOrder::Now => {
+                cluster.context.stale_input_since(now).map_or(at, RetainedWriteOrder::Next)
+            }
             at => at,
         };
         let retained = cluster.sets.retain_at(topic.as_str(), value, self.stamp(topic), at, now);
@@ -107,7 +109,7 @@ impl RetainedMessages {
                     topic.as_str(),
                     None,
                     self.stamp(topic),
-                    RetainAt::Silently,
+                    RetainedWriteOrder::Silently,
                     now,
                 )),
                 None => self.hide(topic.as_str().as_bytes(), None),

@@ -10,7 +10,7 @@ use rumormq_gossip::Entry;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::packet::QoS;
-use crate::message::{ApplicationMessage, CarriedProperties, SHARED_PAYLOAD_MIN, remaining_expiry_secs};
+use crate::message::{ApplicationMessage, ForwardedProperties, SHARED_PAYLOAD_MIN, remaining_expiry_secs};
 use crate::topic::Topic;
 
 /// The start of an encoded retained message. The payload follows it.
@@ -20,7 +20,7 @@ struct RetainedHeader<'a> {
     /// Message Expiry Interval of the publish.
     lifetime_secs: Option<u32>,
     #[serde(borrow)]
-    properties: Option<CarriedProperties<'a>>,
+    properties: Option<ForwardedProperties<'a>>,
 }
 
 /// Encodes a message.
@@ -28,7 +28,7 @@ pub fn write(application: &ApplicationMessage<'_>, now: Instant) -> Vec<u8> {
     let head = RetainedHeader {
         qos: application.qos as u8,
         lifetime_secs: remaining_expiry_secs(application.expires_at, now),
-        properties: CarriedProperties::of(application.properties),
+        properties: ForwardedProperties::of(application.properties),
     };
     // Writing to memory what serde can express does not fail.
     let mut value = postcard::to_stdvec(&head).expect("a head can be encoded");
@@ -72,7 +72,7 @@ pub fn with_application<R>(
     deliver: impl FnOnce(&ApplicationMessage<'_>) -> R,
 ) -> Option<R> {
     let (head, payload) = split(entry)?;
-    let properties = CarriedProperties::read(head.properties).ok()?;
+    let properties = ForwardedProperties::read(head.properties).ok()?;
     let shared = (payload.len() >= SHARED_PAYLOAD_MIN).then(|| {
         let value = Bytes::from_owner(EntryBytes(entry.clone()));
         value.slice(value.len() - payload.len()..)

@@ -21,7 +21,7 @@ const PREFIX: &str = "$exclusive/";
 
 /// The exclusive subscriptions of clients on this node.
 #[derive(Debug, Default)]
-pub struct Exclusive {
+pub struct ExclusiveSubscriptions {
     /// Whether exclusive subscriptions are enabled.
     on: bool,
     /// The client that has each filter. The lock is held for one access at a time, and no other lock is taken while it
@@ -34,11 +34,11 @@ pub struct Exclusive {
 
 /// Another client has the subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct AlreadyClaimed;
+pub struct ExclusiveSubscriptionTaken;
 
-impl Exclusive {
-    pub fn new(on: bool) -> Exclusive {
-        Exclusive { on, ..Exclusive::default() }
+impl ExclusiveSubscriptions {
+    pub fn new(on: bool) -> ExclusiveSubscriptions {
+        ExclusiveSubscriptions { on, ..ExclusiveSubscriptions::default() }
     }
 
     /// Returns the topic filter in the text of a SUBSCRIBE, and whether the subscription is exclusive.
@@ -50,10 +50,14 @@ impl Exclusive {
     }
 
     /// Reserves the filter among the clients of this node. Returns whether the client did not have it yet.
-    fn reserve(&self, filter: &TopicFilter, client: &Arc<Client>) -> Result<bool, AlreadyClaimed> {
+    fn reserve(
+        &self,
+        filter: &TopicFilter,
+        client: &Arc<Client>,
+    ) -> Result<bool, ExclusiveSubscriptionTaken> {
         match self.holders.lock().entry(filter.clone()) {
             Entry::Occupied(holder) if Arc::ptr_eq(holder.get(), client) => Ok(false),
-            Entry::Occupied(_) => Err(AlreadyClaimed),
+            Entry::Occupied(_) => Err(ExclusiveSubscriptionTaken),
             Entry::Vacant(place) => {
                 place.insert(client.clone());
                 Ok(true)
@@ -84,7 +88,7 @@ impl Routing {
         filter: &TopicFilter,
         client: &Arc<Client>,
         now: Instant,
-    ) -> Result<(), AlreadyClaimed> {
+    ) -> Result<(), ExclusiveSubscriptionTaken> {
         let new = self.exclusive.reserve(filter, client)?;
         let claimed = self
             .context
@@ -93,7 +97,7 @@ impl Routing {
         if !claimed && new {
             self.exclusive.remove(filter, client);
         }
-        if claimed { Ok(()) } else { Err(AlreadyClaimed) }
+        if claimed { Ok(()) } else { Err(ExclusiveSubscriptionTaken) }
     }
 
     /// Frees the filter of an ended subscription for other clients, if this client had it exclusively.
@@ -178,19 +182,19 @@ mod tests {
 
     #[test]
     fn the_prefix_counts_only_if_exclusive_subscriptions_are_enabled() {
-        assert_eq!(Exclusive::new(true).split("$exclusive/a/b"), ("a/b", true));
-        assert_eq!(Exclusive::new(true).split("$exclusive"), ("$exclusive", false));
-        assert_eq!(Exclusive::new(false).split("$exclusive/a"), ("$exclusive/a", false));
+        assert_eq!(ExclusiveSubscriptions::new(true).split("$exclusive/a/b"), ("a/b", true));
+        assert_eq!(ExclusiveSubscriptions::new(true).split("$exclusive"), ("$exclusive", false));
+        assert_eq!(ExclusiveSubscriptions::new(false).split("$exclusive/a"), ("$exclusive/a", false));
     }
 
     #[test]
     fn one_client_at_a_time() {
         let client = |id| Arc::new(Client::new(id, Session::new(Arc::default()), SessionRecord::default()));
-        let (exclusive, a, b) = (Exclusive::new(true), client("a"), client("b"));
+        let (exclusive, a, b) = (ExclusiveSubscriptions::new(true), client("a"), client("b"));
         let filter = TopicFilter::parse("x").unwrap();
         assert_eq!(exclusive.reserve(&filter, &a), Ok(true));
         assert_eq!(exclusive.reserve(&filter, &a), Ok(false));
-        assert_eq!(exclusive.reserve(&filter, &b), Err(AlreadyClaimed));
+        assert_eq!(exclusive.reserve(&filter, &b), Err(ExclusiveSubscriptionTaken));
         assert!(!exclusive.remove(&filter, &b));
         assert!(exclusive.remove(&filter, &a));
         assert_eq!(exclusive.reserve(&filter, &b), Ok(true));

@@ -20,7 +20,7 @@ const A_TURN: usize = 16;
 
 /// Subscriptions of ended sessions that are still routed. Their clients get nothing any more.
 #[derive(Debug, Default)]
-pub(crate) struct LeftoverRoutes {
+pub(crate) struct EndedSessionRoutes {
     routes: Mutex<Vec<(Subscriber, Vec<SubscriptionFilter>)>>,
     are_there: Notify,
 }

@@ -13,38 +13,38 @@ mod routes;
 
 use std::sync::Arc;
 
-use crate::broker::auth::Permissions;
+use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
-use crate::broker::naming::Rewrite;
+use crate::broker::naming::TopicRewriteRules;
 use crate::broker::settings::{AutoSubscription, Extras};
 use crate::router::Router;
-pub use exclusive::AlreadyClaimed;
-use exclusive::Exclusive;
-use leftover_routes::LeftoverRoutes;
+pub use exclusive::ExclusiveSubscriptionTaken;
+use exclusive::ExclusiveSubscriptions;
+use leftover_routes::EndedSessionRoutes;
 pub(crate) use routes::EDGE_OPTIONS;
 
 /// Keeps the routes in the trie and in the cluster in step with the subscriptions of this node.
 pub struct Routing {
     context: Arc<BrokerContext>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     router: Arc<Router<Subscriber>>,
-    rewrite: Arc<Rewrite>,
+    rewrite: Arc<TopicRewriteRules>,
     auto_subscribe: Vec<AutoSubscription>,
-    exclusive: Exclusive,
-    leftover_routes: LeftoverRoutes,
+    exclusive: ExclusiveSubscriptions,
+    leftover_routes: EndedSessionRoutes,
 }
 
 impl Routing {
     pub(super) fn new(
         context: Arc<BrokerContext>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         router: Arc<Router<Subscriber>>,
-        rewrite: Arc<Rewrite>,
+        rewrite: Arc<TopicRewriteRules>,
         extras: Extras,
     ) -> Routing {
         let (auto_subscribe, exclusive) =
-            (extras.auto_subscribe, Exclusive::new(extras.exclusive_subscriptions));
+            (extras.auto_subscribe, ExclusiveSubscriptions::new(extras.exclusive_subscriptions));
         Routing {
             context,
             permissions,
@@ -52,7 +52,7 @@ impl Routing {
             rewrite,
             auto_subscribe,
             exclusive,
-            leftover_routes: LeftoverRoutes::default(),
+            leftover_routes: EndedSessionRoutes::default(),
         }
     }
 }

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::Routing;
-use crate::access::acl::Refusal;
+use crate::access::acl::AclRefusal;
 use crate::access::edge::edge_name;
-use crate::access::lane::EdgeLane;
-use crate::broker::auth::Operation;
+use crate::access::lane::EdgePriorityLane;
+use crate::broker::auth::AclOperation;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::naming::JOBS;
-use crate::broker::naming::{ClientNames, RewrittenTopic, is_system};
+use crate::broker::naming::{ClientIdAndUsername, RewrittenTopic, is_system};
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
 use crate::history::{ReplayRequest, history_named_in};
 use crate::machine::clock;
@@ -73,10 +73,10 @@ impl Routing {
         if !self.rewrite.concerns_subscriptions() || edge_name(client.id()).is_some() {
             return Ok(filter);
         }
-        match self
-            .rewrite
-            .filter(&filter, ClientNames { client_id: client.own_id(), user_name: identity.username() })
-        {
+        match self.rewrite.filter(
+            &filter,
+            ClientIdAndUsername { client_id: client.own_id(), user_name: identity.username() },
+        ) {
             RewrittenTopic::Same => Ok(filter),
             RewrittenTopic::To(text) => TopicFilter::parse(&text).map_err(|_| ReasonCode::TopicFilterInvalid),
             RewrittenTopic::Unfit => Err(ReasonCode::TopicFilterInvalid),
@@ -264,14 +264,14 @@ impl Routing {
         client: &Client,
         filter: &SubscriptionFilter,
         qos: QoS,
-    ) -> Option<Refusal> {
+    ) -> Option<AclRefusal> {
         let identity = self.permissions.identity_for_rules(client);
         let check = |filter: &TopicFilter| {
-            self.permissions.check(&identity, client.own_id(), Operation::Subscribe(filter, qos))
+            self.permissions.check(&identity, client.own_id(), AclOperation::Subscribe(filter, qos))
         };
         let refusal = match filter.queue().map(|name| self.queue_filter(client, name)) {
-            Some(Some(of_queue)) => check(&of_queue).err().map(|_| Refusal::PartOfQueue),
-            Some(None) => Some(Refusal::PartOfQueue),
+            Some(Some(of_queue)) => check(&of_queue).err().map(|_| AclRefusal::PartOfQueue),
+            Some(None) => Some(AclRefusal::PartOfQueue),
             None => {
                 check(self.read_filter(client, filter.filter.as_str()).as_ref().unwrap_or(&filter.filter))
                     .err()
@@ -288,7 +288,7 @@ impl Routing {
                 .permissions
                 .tables
                 .edge_rights(name)
-                .filter(|_| EdgeLane::of_session(client.id()).0 == EdgeLane::Ordinary);
+                .filter(|_| EdgePriorityLane::of_session(client.id()).0 == EdgePriorityLane::Ordinary);
             let Some(rights) = rights else { return Vec::new() };
             return rights
                 .topics
@@ -300,7 +300,7 @@ impl Routing {
             return Vec::new();
         }
         let identity = client.lock().record.identity.clone();
-        let names = ClientNames { client_id: client.own_id(), user_name: identity.username() };
+        let names = ClientIdAndUsername { client_id: client.own_id(), user_name: identity.username() };
         self.auto_subscribe
             .iter()
             .filter_map(|each| Some((each.topic.fill(names, None)?, each.options)))

@@ -7,12 +7,12 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::RuleRunner;
-use crate::backlog::{BacklogReceiver, BacklogSize, Exit, LossReason, Publishes};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason};
 use crate::cluster::host::SharedMessage;
 use crate::custody::NodePhase;
-use crate::machine::clock::{self, Clocks};
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::message::{Message, PublishId};
-use crate::rules::{Row, SinkKeys};
+use crate::rules::{Row, SinkBacklogKeys};
 use crate::topic::SubscriptionFilter;
 
 /// The longest reason of a dead letter, in bytes.
@@ -34,14 +34,14 @@ impl RuleRunner {
     }
 
     /// Appends a row to the dead letters of a sink.
-    pub fn keep_dead_letter(&self, keys: &SinkKeys, row: Row, reason: &str) {
+    pub fn keep_dead_letter(&self, keys: &SinkBacklogKeys, row: Row, reason: &str) {
         let reason = Some(reason[..reason.floor_char_boundary(REASON_MAX)].to_owned());
         match (Row { reason, ..row }).encode() {
             Ok(letter) => _ = self.keep_row(&keys.dead, letter.into()),
             Err(_) => self.context.blocks.note_exit(
-                Exit::Loss(LossReason::Limit),
+                BacklogRemovalReason::Loss(LossReason::Limit),
                 BacklogReceiver::Group(&keys.dead),
-                || Publishes::unnamed(1),
+                || CountedPublishIds::unnamed(1),
             ),
         }
     }
@@ -105,7 +105,12 @@ impl RuleRunner {
     }
 
     /// Removes the rows of a backlog with sequence numbers up to `through`. Returns how many were removed.
-    pub fn remove_rows(&self, key: &Arc<SubscriptionFilter>, through: u64, exit: Exit) -> usize {
+    pub fn remove_rows(
+        &self,
+        key: &Arc<SubscriptionFilter>,
+        through: u64,
+        exit: BacklogRemovalReason,
+    ) -> usize {
         let remove = |backlog: &mut crate::backlog::Backlog<_>| {
             let before = backlog.len();
             self.context
@@ -125,7 +130,7 @@ impl RuleRunner {
             let first = backlog.loaded_from(0).next().and_then(|it| Row::decode_id(it.message.payload()));
             let age =
                 Duration::from_nanos(first.map_or(0, |id| clock::cluster_ns().saturating_sub(id.at_ns)));
-            let size = backlog.size(Clocks::read());
+            let size = backlog.size(InstantWallConverter::read());
             BacklogSize { oldest: size.oldest.max(age), ..size }
         })
     }
@@ -133,7 +138,7 @@ impl RuleRunner {
     /// Returns the names of the sinks for which rows or dead letters wait on this node.
     pub fn sinks_with_backlogs(&self) -> BTreeSet<String> {
         self.context.with_groups(|it| {
-            it.backlogs().filter_map(|(key, _)| SinkKeys::sink_of(key)).map(Into::into).collect()
+            it.backlogs().filter_map(|(key, _)| SinkBacklogKeys::sink_of(key)).map(Into::into).collect()
         })
     }
 }

@@ -9,7 +9,7 @@ use rumormq_gossip::Stamp;
 use crate::broker::retained::{RetainedMessages, value};
 use crate::machine::clock;
 use crate::rules::Births;
-use crate::sparkplug::{Birth, certificate_for};
+use crate::sparkplug::{SparkplugBirth, certificate_for};
 use crate::topic::Topic;
 
 /// The most bytes of cached Sparkplug births. Beyond this size, the cache is cleared.
@@ -17,29 +17,29 @@ const REMEMBERED_MAX: usize = 64 << 20;
 /// The estimated bytes of a cached Sparkplug birth without its metrics.
 const ENTRY_BYTES: usize = 200;
 
-pub(super) struct Certificates {
+pub(super) struct SparkplugBirthLookup {
     retained: Arc<RetainedMessages>,
-    remembered: Mutex<BirthCache>,
+    remembered: Mutex<SparkplugBirthCache>,
 }
 
 #[derive(Default)]
-struct BirthCache {
+struct SparkplugBirthCache {
     /// The decoded births by certificate topic, each with the stamp of the retained certificate.
-    births: HashMap<String, (Stamp, Arc<Birth>)>,
+    births: HashMap<String, (Stamp, Arc<SparkplugBirth>)>,
     /// The previous birth for each certificate topic. Data that has waited on an edge node may still refer to it.
-    replaced: HashMap<String, Arc<Birth>>,
+    replaced: HashMap<String, Arc<SparkplugBirth>>,
     bytes: usize,
 }
 
 /// Looks up the Sparkplug births that apply to a message published at this time, in milliseconds since 1970.
-pub(super) struct CertificatesAt<'a>(pub &'a Certificates, pub u64);
+pub(super) struct SparkplugBirthsAtTime<'a>(pub &'a SparkplugBirthLookup, pub u64);
 
-impl Certificates {
-    pub fn new(retained: Arc<RetainedMessages>) -> Certificates {
-        Certificates { retained, remembered: Mutex::default() }
+impl SparkplugBirthLookup {
+    pub fn new(retained: Arc<RetainedMessages>) -> SparkplugBirthLookup {
+        SparkplugBirthLookup { retained, remembered: Mutex::default() }
     }
 
-    fn find(&self, topic: &str, mark: Option<&str>, published_ms: u64) -> Option<Arc<Birth>> {
+    fn find(&self, topic: &str, mark: Option<&str>, published_ms: u64) -> Option<Arc<SparkplugBirth>> {
         let (topic, _) = certificate_for(topic)?;
         let last = self.last(&topic);
         match mark {
@@ -51,15 +51,15 @@ impl Certificates {
     }
 
     /// Returns the birth in the certificate with this topic.
-    fn last(&self, topic: &str) -> Option<(Stamp, Arc<Birth>)> {
+    fn last(&self, topic: &str) -> Option<(Stamp, Arc<SparkplugBirth>)> {
         let entry = self.retained.find(Topic::new(topic).ok()?, clock::now())?.entry;
         if let Some(known) = self.remembered.lock().births.get(topic).filter(|it| it.0 == entry.stamp()) {
             return Some(known.clone());
         }
-        let birth = value::with_application(&entry, None, |it| Arc::new(Birth::read(it.payload)))?;
+        let birth = value::with_application(&entry, None, |it| Arc::new(SparkplugBirth::read(it.payload)))?;
         let mut remembered = self.remembered.lock();
         if remembered.bytes > REMEMBERED_MAX {
-            *remembered = BirthCache::default();
+            *remembered = SparkplugBirthCache::default();
         }
         remembered.bytes += 2 * (ENTRY_BYTES + topic.len()) + birth.bytes;
         if let Some((_, former)) = remembered.births.insert(topic.to_owned(), (entry.stamp(), birth.clone()))
@@ -71,14 +71,14 @@ impl Certificates {
     }
 }
 
-impl Births for Certificates {
-    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<Birth>> {
+impl Births for SparkplugBirthLookup {
+    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<SparkplugBirth>> {
         self.find(topic, mark, u64::MAX)
     }
 }
 
-impl Births for CertificatesAt<'_> {
-    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<Birth>> {
+impl Births for SparkplugBirthsAtTime<'_> {
+    fn birth_for(&self, topic: &str, mark: Option<&str>) -> Option<Arc<SparkplugBirth>> {
         self.0.find(topic, mark, self.1)
     }
 }

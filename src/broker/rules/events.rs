@@ -11,15 +11,15 @@ use crate::rules::{EVENT_MARK, PublishFields, RuleEvent, RuleInput, Value};
 use crate::session::DropReason;
 
 /// The data of a client that SQL rules can select: its identifier with its mountpoint, its identity and its connection.
-pub(in crate::broker) struct ClientFields<'a>(
+pub(in crate::broker) struct SqlRuleClientFields<'a>(
     pub &'a str,
     pub &'a Identity,
     pub Option<&'a ConnectionRecord>,
 );
 
-impl ClientFields<'_> {
+impl SqlRuleClientFields<'_> {
     pub fn get(&self, name: &str) -> Value {
-        let ClientFields(id, identity, connection) = *self;
+        let SqlRuleClientFields(id, identity, connection) = *self;
         let peer = connection.and_then(|connection| connection.peer);
         match (name, connection) {
             ("clientid", _) => own_id(id).into(),
@@ -43,7 +43,7 @@ impl RuleRunner {
     pub(in crate::broker) fn run_client_rules(
         &self,
         event: RuleEvent,
-        client: ClientFields<'_>,
+        client: SqlRuleClientFields<'_>,
         own: &[(&str, Value)],
     ) {
         let field = |name: &str| match own.iter().find(|(own, _)| *own == name) {

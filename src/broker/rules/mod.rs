@@ -22,21 +22,21 @@ use crate::broker::context::BrokerContext;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
 use crate::router::Router;
-use crate::rules::{RowIds, RuleConfig, RuleEvent, SqlRuleSet};
+use crate::rules::{RowIdGenerator, RuleConfig, RuleEvent, SqlRuleSet};
 pub use backlogs::StoredRow;
-use births::Certificates;
-pub(super) use events::ClientFields;
+use births::SparkplugBirthLookup;
+pub(super) use events::SqlRuleClientFields;
 
 /// Runs the SQL rules of a node, and keeps their rows for the sinks. No other lock is taken under its locks.
 pub struct RuleRunner {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
     storage: Arc<BrokerStorage>,
-    certificates: Certificates,
+    certificates: SparkplugBirthLookup,
     set: RwLock<Arc<SqlRuleSet>>,
     /// A bit for each event that has a rule.
     events: AtomicU8,
-    ids: Mutex<RowIds>,
+    ids: Mutex<RowIdGenerator>,
     /// Signals that an empty backlog of a sink has got a row.
     begun: watch::Sender<()>,
 }
@@ -48,12 +48,12 @@ impl RuleRunner {
         storage: Arc<BrokerStorage>,
         retained: Arc<RetainedMessages>,
     ) -> RuleRunner {
-        let ids = Mutex::new(RowIds::new(getrandom::u64().unwrap_or_default()));
+        let ids = Mutex::new(RowIdGenerator::new(getrandom::u64().unwrap_or_default()));
         RuleRunner {
             context,
             router,
             storage,
-            certificates: Certificates::new(retained),
+            certificates: SparkplugBirthLookup::new(retained),
             set: RwLock::default(),
             events: AtomicU8::new(0),
             ids,

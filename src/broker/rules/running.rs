@@ -7,21 +7,21 @@ use bytes::Bytes;
 use smallvec::SmallVec;
 
 use super::RuleRunner;
-use super::births::CertificatesAt;
-use super::events::ClientFields;
+use super::births::SparkplugBirthsAtTime;
+use super::events::SqlRuleClientFields;
 use crate::access::edge::edge_name;
 use crate::backlog::trace_name;
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::{TracedPublish, TurnBatch};
+use crate::broker::context::{FlushAndMetricsBatch, TracedPublish};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
-use crate::router::Match;
+use crate::router::MatchedReceivers;
 use crate::rules::{
     Births, EDGE_CLIENT, EDGE_TIME, PublishFields, Row, RowId, RowOrigin, RuleEvent, RuleFailure, RuleInput,
     RulePublishProperties, SqlRule, Value,
 };
-use crate::sparkplug::Birth;
+use crate::sparkplug::SparkplugBirth;
 
 /// The most rows of one rule for one message, and their bytes.
 const ROWS_MAX: (usize, usize) = (100_000, 64 << 20);
@@ -37,10 +37,10 @@ impl RuleRunner {
     pub(in crate::broker) fn run_rules(
         &self,
         message: &ApplicationMessage<'_>,
-        matches: &Match<Subscriber>,
+        matches: &MatchedReceivers<Subscriber>,
         (from, cause): (Option<&Client>, Option<&RowOrigin>),
         traced: Option<&mut TracedPublish>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         let set;
         let (event, rules) = if matches.is_empty() && !message.topic.as_str().starts_with("$SYS/") {
@@ -84,7 +84,7 @@ impl RuleRunner {
     }
 
     /// Returns the last birth of the Sparkplug device in a topic.
-    pub(crate) fn last_birth(&self, topic: &str) -> Option<Arc<Birth>> {
+    pub(crate) fn last_birth(&self, topic: &str) -> Option<Arc<SparkplugBirth>> {
         self.certificates.birth_for(topic, None)
     }
 
@@ -104,7 +104,7 @@ impl RuleRunner {
         };
         let field = |name: &str| letter.fields.get(name).cloned().unwrap_or_default();
         let (payload, origin) = (field("payload"), RowOrigin { failed_on: None, ..letter.origin.clone() });
-        let births = CertificatesAt(&self.certificates, letter.id.at_ns / 1_000_000);
+        let births = SparkplugBirthsAtTime(&self.certificates, letter.id.at_ns / 1_000_000);
         let input = RuleInput::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns)
             .with_births(&births);
         let mut ids = letter.id.derived();
@@ -188,7 +188,7 @@ impl RuleRunner {
             Some(client) if name == "clientid" => Some(client.own_id()).filter(|id| !id.is_empty()).into(),
             Some(client) => {
                 let record = &client.lock().record;
-                ClientFields(client.id(), &record.identity, record.connection.as_deref()).get(name)
+                SqlRuleClientFields(client.id(), &record.identity, record.connection.as_deref()).get(name)
             }
             None => Value::Null,
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Sessions;
 use crate::broker::naming::BRIDGE_CLIENTS;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 use crate::topic::Topic;
 
 impl Sessions {

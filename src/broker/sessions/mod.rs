@@ -14,16 +14,16 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 
-use crate::broker::client::{Client, ClientState, Close, Handled, Registry};
+use crate::broker::client::{BrokerCloseReason, Client, ClientRegistry, ClientState, Handled};
 use crate::broker::context::BrokerContext;
 use crate::broker::record::Timers;
 use crate::machine::clock;
-use crate::observation::trace::{Order, Selector, TracePart, TracerFull};
+use crate::observation::trace::{Order, TracePart, TraceSelector, TracerFull};
 
 /// All sessions of this node.
 pub struct Sessions {
     context: Arc<BrokerContext>,
-    registry: Arc<Registry>,
+    registry: Arc<ClientRegistry>,
     /// The timers of sessions without a connection. This lock is taken under a client's lock, never the other way
     /// round.
     timers: Mutex<Timers<Weak<Client>>>,
@@ -52,7 +52,7 @@ impl Sessions {
     }
 
     /// Closes all connections, because the node stops.
-    pub fn close_all(&self, why: Close) {
+    pub fn close_all(&self, why: BrokerCloseReason) {
         for client in self.registry.awake() {
             if let Some(attachment) = &client.lock().attachment {
                 attachment.signal.close(why);
@@ -61,7 +61,7 @@ impl Sessions {
     }
 
     /// Returns the table of clients.
-    pub(super) fn registry(&self) -> &Arc<Registry> {
+    pub(super) fn registry(&self) -> &Arc<ClientRegistry> {
         &self.registry
     }
 
@@ -145,7 +145,7 @@ impl Sessions {
     pub fn trace(&self, order: Order, after: u64, bytes_max: usize) -> Result<TracePart, TracerFull> {
         let now = clock::now();
         let (trace, begun) = self.context.tracer.begin(order, after, now, clock::cluster_ms())?;
-        if begun && let Selector::Client(pattern) = trace.selector() {
+        if begun && let TraceSelector::Client(pattern) = trace.selector() {
             match pattern.exact().filter(|id| self.registry.is_unambiguous(id)) {
                 Some(id) => self.registry.find(id).iter().for_each(|client| client.trace(&trace)),
                 None => {

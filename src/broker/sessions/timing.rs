@@ -4,7 +4,7 @@ use std::sync::{Arc, Weak};
 use std::time::Instant;
 
 use super::Sessions;
-use crate::broker::client::{Client, ClientState, Close};
+use crate::broker::client::{BrokerCloseReason, Client, ClientState};
 use crate::broker::record::{SessionTimerKind, TimerKey};
 use crate::machine::clock;
 
@@ -41,7 +41,7 @@ impl Sessions {
                 client = client.id(),
                 "the connection is closed, for another node has published its will"
             );
-            attachment.signal.close(Close::Kicked { between_frames: true });
+            attachment.signal.close(BrokerCloseReason::Kicked { between_frames: true });
         }
     }
 

@@ -2,15 +2,15 @@
 
 use serde::Deserialize;
 
-use crate::broker::naming::{ClientNames, Template};
+use crate::broker::naming::{ClientIdAndUsername, TopicTemplate};
 use crate::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
 use crate::topic::SubscriptionFilter;
 
 /// A subscription that every client gets.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(try_from = "AutoSubscriptionFields")]
+#[serde(try_from = "RawAutoSubscriptionConfig")]
 pub struct AutoSubscription {
-    pub(crate) topic: Template,
+    pub(crate) topic: TopicTemplate,
     /// The subscription's options.
     pub options: SubscriptionOptions,
 }
@@ -18,7 +18,7 @@ pub struct AutoSubscription {
 /// A subscription as it is written in the configuration file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct AutoSubscriptionFields {
+struct RawAutoSubscriptionConfig {
     topic: String,
     #[serde(default)]
     qos: u8,
@@ -30,15 +30,15 @@ struct AutoSubscriptionFields {
     retain_handling: u8,
 }
 
-impl TryFrom<AutoSubscriptionFields> for AutoSubscription {
+impl TryFrom<RawAutoSubscriptionConfig> for AutoSubscription {
     type Error = String;
 
-    fn try_from(fields: AutoSubscriptionFields) -> Result<AutoSubscription, String> {
+    fn try_from(fields: RawAutoSubscriptionConfig) -> Result<AutoSubscription, String> {
         let refused = |why: &str| format!("topic {:?} {why}", fields.topic);
         let topic =
-            Template::parse(&fields.topic, 0).map_err(|_| refused("names a group of no expression"))?;
+            TopicTemplate::parse(&fields.topic, 0).map_err(|_| refused("names a group of no expression"))?;
         // Validate with sample names: any name that fills exactly one level gives an equally valid filter.
-        let names = ClientNames { client_id: "c", user_name: Some("u") };
+        let names = ClientIdAndUsername { client_id: "c", user_name: Some("u") };
         let example = topic.fill(names, None).and_then(|text| SubscriptionFilter::parse(&text).ok());
         example.ok_or_else(|| refused("is not a topic filter"))?;
         let options = SubscriptionOptions {

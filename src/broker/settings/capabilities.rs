@@ -5,7 +5,7 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use crate::access::Identity;
-use crate::broker::naming::{ClientNames, Template};
+use crate::broker::naming::{ClientIdAndUsername, TopicTemplate};
 use crate::codec::packet::{Connect, PropertySet, Publish, QoS, ReasonCode, Subscribe, Will};
 use crate::topic::{SubscriptionFilter, Topic};
 
@@ -107,7 +107,7 @@ impl Capabilities {
     ) -> Option<String> {
         let asked = connect.properties.request_response_information == Some(true);
         let template = &self.response_topic.as_ref().filter(|_| asked)?.template;
-        template.fill(ClientNames { client_id, user_name: identity.username() }, None)
+        template.fill(ClientIdAndUsername { client_id, user_name: identity.username() }, None)
     }
 
     /// Checks that a client's will could be published [MQTT-3.2.2-12, MQTT-3.2.2-13].
@@ -170,7 +170,7 @@ impl Capabilities {
 #[derive(Clone, PartialEq, Eq)]
 pub struct ResponseTopic {
     text: String,
-    template: Template,
+    template: TopicTemplate,
 }
 
 /// The text is not a [`ResponseTopic`].
@@ -183,7 +183,7 @@ impl FromStr for ResponseTopic {
 
     fn from_str(text: &str) -> Result<ResponseTopic, InvalidResponseTopic> {
         Topic::new(text).map_err(|_| InvalidResponseTopic)?;
-        let template = Template::parse(text, 0).map_err(|_| InvalidResponseTopic)?;
+        let template = TopicTemplate::parse(text, 0).map_err(|_| InvalidResponseTopic)?;
         Ok(ResponseTopic { text: text.to_owned(), template })
     }
 }

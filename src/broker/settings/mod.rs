@@ -14,4 +14,4 @@ pub use capabilities::{Capabilities, OverlappingSubscriptions, ResponseTopic, Se
 pub use extras::Extras;
 pub use limits::{Limits, RateLimits};
 pub(crate) use queue::QueueLimits;
-pub use queue::{QueueConfig, QueueTerms};
+pub use queue::{QueueConfig, QueueFilterAndLimits};

@@ -6,20 +6,20 @@ use serde::{Deserialize, Serialize};
 
 use crate::backlog::{BacklogBudget, Retention};
 use crate::topic::{TopicFilter, check_name};
-use crate::unit::{ByteSize, TimeSpan};
+use crate::unit::{ByteSize, ConfigDuration};
 
 /// A table `[[queue]]`: a shared subscription that collects messages while it has no member. A program makes one by
 /// deserializing such a table.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(try_from = "QueueFields")]
+#[serde(try_from = "RawQueueConfig")]
 pub struct QueueConfig {
     pub(crate) name: String,
-    pub(crate) terms: QueueTerms,
+    pub(crate) terms: QueueFilterAndLimits,
 }
 
 /// The filter and the limits of a queue. All nodes remember them when the queue is no longer declared.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct QueueTerms {
+pub struct QueueFilterAndLimits {
     pub(crate) filter: TopicFilter,
     #[serde(flatten)]
     pub(crate) limits: QueueLimits,
@@ -41,15 +41,15 @@ pub(crate) struct QueueLimits {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct QueueFields {
+struct RawQueueConfig {
     name: String,
     filter: String,
-    max_age: Option<TimeSpan>,
+    max_age: Option<ConfigDuration>,
     max_age_secs: Option<u64>,
     max_bytes: Option<ByteSize>,
     prefetch: Option<u64>,
     max_deliveries: Option<u64>,
-    ack_wait: Option<TimeSpan>,
+    ack_wait: Option<ConfigDuration>,
 }
 
 impl QueueConfig {
@@ -58,7 +58,7 @@ impl QueueConfig {
 }
 
 /// Nodes compare this `Debug` output, also with nodes of the previous release, so its form must not change.
-impl fmt::Debug for QueueTerms {
+impl fmt::Debug for QueueFilterAndLimits {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (QueueLimits { max_age_secs, max_bytes, .. }, mut text) =
             (self.limits, f.debug_struct("QueueTerms"));
@@ -94,11 +94,11 @@ impl Default for QueueLimits {
     }
 }
 
-impl TryFrom<QueueFields> for QueueConfig {
+impl TryFrom<RawQueueConfig> for QueueConfig {
     type Error = String;
 
-    fn try_from(fields: QueueFields) -> Result<QueueConfig, String> {
-        let (limits, QueueFields { name, filter, .. }) = (fields.limits(), fields);
+    fn try_from(fields: RawQueueConfig) -> Result<QueueConfig, String> {
+        let (limits, RawQueueConfig { name, filter, .. }) = (fields.limits(), fields);
         check_name(&name)?;
         if filter.starts_with('$') {
             return Err(format!("queue {name}: filter {filter:?} begins with $: write a plain filter"));
@@ -106,18 +106,18 @@ impl TryFrom<QueueFields> for QueueConfig {
         let filter = TopicFilter::parse(&filter)
             .map_err(|error| format!("queue {name}: filter {filter:?}: {error}"))?;
         let limits = limits.map_err(|reason| format!("queue {name}: {reason}"))?;
-        Ok(QueueConfig { name, terms: QueueTerms { filter, limits } })
+        Ok(QueueConfig { name, terms: QueueFilterAndLimits { filter, limits } })
     }
 }
 
-impl QueueFields {
+impl RawQueueConfig {
     fn limits(&self) -> Result<QueueLimits, String> {
         let count = |key: &str, count: Option<u64>| {
             let checked = |count| u16::try_from(count).ok().filter(|count| *count > 0);
             count.map(|count| checked(count).ok_or(format!("{key} is from 1 to {}", u16::MAX))).transpose()
         };
         let (default, max_age) =
-            (QueueLimits::default(), TimeSpan::or_secs("max_age", self.max_age, self.max_age_secs)?);
+            (QueueLimits::default(), ConfigDuration::or_secs("max_age", self.max_age, self.max_age_secs)?);
         let limits = QueueLimits {
             max_age_secs: max_age.map_or(default.max_age_secs, |age| age.as_secs()),
             max_bytes: self.max_bytes.map(|size| size.0),
@@ -141,7 +141,7 @@ impl QueueFields {
 mod tests {
     use super::*;
 
-    fn terms(keys: &str) -> Result<QueueTerms, String> {
+    fn terms(keys: &str) -> Result<QueueFilterAndLimits, String> {
         let queue = toml::from_str::<QueueConfig>(&format!("name = 'q'\nfilter = 'a'\n{keys}"));
         queue.map(|queue| queue.terms).map_err(|error| error.to_string())
     }
@@ -151,7 +151,7 @@ mod tests {
         let with_units = terms("max_age = '2h'\nmax_bytes = '1KiB'").unwrap();
         assert_eq!(terms("max_age_secs = 7200\nmax_bytes = 1024").unwrap(), with_units);
         let remembered = r#"{"filter":"a","max_age_secs":7200,"max_bytes":1024}"#;
-        assert_eq!(serde_json::from_str::<QueueTerms>(remembered).unwrap(), with_units);
+        assert_eq!(serde_json::from_str::<QueueFilterAndLimits>(remembered).unwrap(), with_units);
         assert!(serde_json::to_string(&with_units).unwrap().starts_with(remembered.trim_end_matches('}')));
     }
 

@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::ShareGroups;
-use crate::backlog::Run;
-use crate::broker::context::TurnBatch;
-use crate::cluster::host::{GroupEntry, SharedMessage};
-use crate::cluster::shared::SharedCopies;
+use crate::backlog::MessageRun;
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
+use crate::cluster::shared::SharedMessageStore;
 use crate::topic::SubscriptionFilter;
 
 /// The most messages that are taken from one group's backlog before other work runs.
@@ -19,7 +19,7 @@ const WITHOUT_MEMBERS: Duration = Duration::from_secs(10);
 impl ShareGroups {
     /// Gives the oldest messages of a group's backlog to members with room. Returns the next run (a range of messages
     /// outside memory) to load and pass to [`BrokerContext::handle_group_loaded`]. Only one task calls this.
-    pub fn give_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<Run> {
+    pub fn give_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<MessageRun> {
         // A backlog without a group name belongs to a sink, which takes its rows itself.
         share.share.as_ref()?;
         if share.queue().is_some() {
@@ -37,7 +37,7 @@ impl ShareGroups {
             }
             return None;
         };
-        let (mut batch, mut given) = (TurnBatch::new(now), 0);
+        let (mut batch, mut given) = (FlushAndMetricsBatch::new(now), 0);
         while let Some(entry) = first_of(shared, share).filter(|_| given < TURN) {
             let (place, room) = (entry.place, self.room(&group, entry.message.qos));
             let kept = SharedMessage { share: share.clone(), entry };
@@ -62,6 +62,6 @@ impl ShareGroups {
 }
 
 /// Returns the oldest message of a group's backlog, unless that has to be loaded first.
-fn first_of(shared: &SharedCopies, share: &SubscriptionFilter) -> Option<GroupEntry> {
+fn first_of(shared: &SharedMessageStore, share: &SubscriptionFilter) -> Option<GroupBacklogEntry> {
     shared.with_backlogs(|waiting| waiting.backlog(share)?.loaded_from(0).next().cloned())
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use super::ShareGroups;
-use crate::backlog::{EndReason, Exit, LossReason};
+use crate::backlog::{BacklogRemovalReason, LossReason, NoLongerOwedReason};
 use crate::broker::client::ClientState;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
@@ -17,11 +17,11 @@ use crate::topic::SubscriptionFilter;
 /// The most closed groups that are remembered, and for how long. Messages for a forgotten group are reported as lost.
 const REMEMBERED: (usize, Duration) = (1000, Duration::from_secs(10));
 
-pub(super) struct ClosedGroups(Mutex<ExpiringMap<SubscriptionFilter, ()>>);
+pub(super) struct CleanlyEndedGroups(Mutex<ExpiringMap<SubscriptionFilter, ()>>);
 
-impl Default for ClosedGroups {
-    fn default() -> ClosedGroups {
-        ClosedGroups(Mutex::new(ExpiringMap::new(REMEMBERED.0, WhenFull::ReplaceEarliest)))
+impl Default for CleanlyEndedGroups {
+    fn default() -> CleanlyEndedGroups {
+        CleanlyEndedGroups(Mutex::new(ExpiringMap::new(REMEMBERED.0, WhenFull::ReplaceEarliest)))
     }
 }
 
@@ -50,10 +50,10 @@ impl ShareGroups {
 
     /// Returns how to account for an unacknowledged message that no other member can get: as a regular end if the
     /// group's last member has left with DISCONNECT, otherwise as a possible loss.
-    pub(crate) fn exit_without_member(&self, share: &SubscriptionFilter) -> Exit {
+    pub(crate) fn exit_without_member(&self, share: &SubscriptionFilter) -> BacklogRemovalReason {
         match self.closed.0.lock().get(share, clock::now()) {
-            Some(()) => Exit::End(EndReason::SessionEnded),
-            None => Exit::PossibleLoss(LossReason::NoMember),
+            Some(()) => BacklogRemovalReason::End(NoLongerOwedReason::SessionEnded),
+            None => BacklogRemovalReason::PossibleLoss(LossReason::NoMember),
         }
     }
 }

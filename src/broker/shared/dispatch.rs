@@ -11,21 +11,27 @@ use std::time::Instant;
 use rumormq_gossip::IncarnationId;
 
 use super::ShareGroups;
-use super::offer::MemberOffer;
-use super::room::MemberCapacity;
-use crate::backlog::{BacklogReceiver, EndReason, Exit, LossReason, Publishes};
+use super::offer::GroupDeliveryAttempt;
+use super::room::GroupMemberCapacity;
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
+};
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::cluster::Peer;
 use crate::cluster::host::SharedMessage;
-use crate::cluster::wire::forward::{ForwardedShare, Share};
+use crate::cluster::wire::forward::{ForwardedGroupDelivery, OwnedGroupDelivery};
 use crate::codec::packet::QoS;
 use crate::message::{
-    ApplicationMessage, DeliveryToken, Message, PublishId, QueuedMessage, ShareOutcome, TokenOrigin,
+    ApplicationMessage, DeliveryToken, DeliveryTokenOrigin, Message, PublishId, QueuedMessage,
+    SharedDeliveryOutcome,
 };
-use crate::router::{Choice, Match, MemberCount, PeerMembers, ShareGroup, ShareTarget, Strategy};
-use crate::session::frames::Frames;
-use crate::session::{Delivered, DropReason};
+use crate::router::{
+    GroupMemberCount, GroupMemberSelector, MatchedReceivers, PeerGroupMembers, ShareGroup, ShareTarget,
+    Strategy,
+};
+use crate::session::frames::PublishFrames;
+use crate::session::{DropReason, SessionDeliveryOutcome};
 use crate::topic::{ShareName, SubscriptionFilter};
 
 /// The result of looking for a group member that takes a message.
@@ -44,14 +50,14 @@ enum MemberOfferOutcome {
 
 /// The deliveries of one publish to groups for which another node has to choose the member.
 #[derive(Default)]
-pub(crate) struct SharesToForward {
-    pub shares: Vec<(Arc<Peer>, Share)>,
+pub(crate) struct GroupDeliveriesToForward {
+    pub shares: Vec<(Arc<Peer>, OwnedGroupDelivery)>,
     pub message: Option<Arc<Message>>,
 }
 
 impl ShareGroups {
     /// Gives messages that a session could not deliver to other members.
-    pub(crate) fn pass_on(&self, messages: Vec<QueuedMessage>, batch: &mut TurnBatch) {
+    pub(crate) fn pass_on(&self, messages: Vec<QueuedMessage>, batch: &mut FlushAndMetricsBatch) {
         for queued in messages {
             // Skip the jobs of queues: a job returns to its origin when its delivery token is dropped.
             let Some(token) = queued.token.as_ref().filter(|token| !token.is_lease()) else { continue };
@@ -62,11 +68,18 @@ impl ShareGroups {
                 continue;
             };
             let key = self.choice_key(queued.message.topic(), None);
-            let delivered = Frames::with_message(&queued.message, batch.now, |frames| {
+            let delivered = PublishFrames::with_message(&queued.message, batch.now, |frames| {
                 !group.is_queue()
-                    && MemberOffer::new(self, frames, key, token, MemberCapacity::unlimited(), batch)
-                        .give_connected(&group)
-                        .is_ok()
+                    && GroupDeliveryAttempt::new(
+                        self,
+                        frames,
+                        key,
+                        token,
+                        GroupMemberCapacity::unlimited(),
+                        batch,
+                    )
+                    .give_connected(&group)
+                    .is_ok()
             });
             if delivered != Some(true) {
                 // The message's origin may be gone, so this node stores the message and becomes responsible for it.
@@ -82,12 +95,12 @@ impl ShareGroups {
     /// The message has come back from a member, which may have got it.
     fn note_unwanted_share(&self, share: &SubscriptionFilter, message: &Message, now: Instant) {
         let exit = match message.is_expired(now) {
-            true => Exit::End(EndReason::Expired),
+            true => BacklogRemovalReason::End(NoLongerOwedReason::Expired),
             false => self.exit_without_member(share),
         };
         self.context
             .blocks
-            .note_exit(exit, BacklogReceiver::Group(share), || Publishes::one(message.publish));
+            .note_exit(exit, BacklogReceiver::Group(share), || CountedPublishIds::one(message.publish));
     }
 
     /// Chooses a member for each group that a publish matches. Returns the deliveries to forward to other nodes.
@@ -96,12 +109,12 @@ impl ShareGroups {
         &self,
         application: &ApplicationMessage<'_>,
         publish: Option<PublishId>,
-        matches: &Match<Subscriber>,
+        matches: &MatchedReceivers<Subscriber>,
         from: Option<&Client>,
         message: Option<Arc<Message>>,
-        batch: &mut TurnBatch,
-    ) -> SharesToForward {
-        let mut frames = Frames::new(application, batch.now);
+        batch: &mut FlushAndMetricsBatch,
+    ) -> GroupDeliveriesToForward {
+        let mut frames = PublishFrames::new(application, batch.now);
         frames.set_message(message);
         publish.inspect(|publish| frames.set_publish(*publish));
         let key = self.choice_key(application.topic.as_str(), from);
@@ -124,7 +137,7 @@ impl ShareGroups {
                 let room = self.room(group, application.qos);
                 self.offer(
                     group,
-                    &mut MemberOffer::new(self, &mut frames, key, &group.token, room, batch),
+                    &mut GroupDeliveryAttempt::new(self, &mut frames, key, &group.token, room, batch),
                     None,
                 )
             };
@@ -134,11 +147,13 @@ impl ShareGroups {
             match outcome {
                 MemberOfferOutcome::Delivered | MemberOfferOutcome::Denied => {}
                 MemberOfferOutcome::Dropped(reason) => {
-                    batch.count_delivered(Delivered::Dropped(reason), application.qos);
+                    batch.count_delivered(SessionDeliveryOutcome::Dropped(reason), application.qos);
                     if reason == DropReason::QueueFull {
-                        let (exit, receiver) =
-                            (Exit::Loss(LossReason::Limit), BacklogReceiver::Group(&group.share));
-                        self.context.blocks.note_exit(exit, receiver, || Publishes::one(publish));
+                        let (exit, receiver) = (
+                            BacklogRemovalReason::Loss(LossReason::Limit),
+                            BacklogReceiver::Group(&group.share),
+                        );
+                        self.context.blocks.note_exit(exit, receiver, || CountedPublishIds::one(publish));
                     }
                 }
                 // No publisher waits for another site, so the message is stored before it goes there.
@@ -152,7 +167,7 @@ impl ShareGroups {
                 MemberOfferOutcome::Forward(incarnation_id, peer) => {
                     let copy =
                         if application.qos == QoS::AtMostOnce { 0 } else { keep(Some(&incarnation_id)).copy };
-                    shares.push((peer, Share { share: group.share.clone(), key, copy }));
+                    shares.push((peer, OwnedGroupDelivery { share: group.share.clone(), key, copy }));
                 }
                 MemberOfferOutcome::Waits => {
                     if keep(None).has_sealed {
@@ -162,15 +177,20 @@ impl ShareGroups {
                 }
             }
         }
-        SharesToForward { shares, message: frames.take_message() }
+        GroupDeliveriesToForward { shares, message: frames.take_message() }
     }
 
     /// Chooses another member for a message that has come back undelivered, but none on the node `except`.
-    pub(crate) fn share(&self, kept: SharedMessage, except: Option<&IncarnationId>, batch: &mut TurnBatch) {
+    pub(crate) fn share(
+        &self,
+        kept: SharedMessage,
+        except: Option<&IncarnationId>,
+        batch: &mut FlushAndMetricsBatch,
+    ) {
         let left = match self.group(&kept.share) {
             Some(group) if group.is_queue() => Some(kept),
             // Ignore the members' room: returned messages have fitted into a member's queue before, so they are few.
-            Some(group) => self.give_kept(&group, kept, MemberCapacity::unlimited(), except, batch),
+            Some(group) => self.give_kept(&group, kept, GroupMemberCapacity::unlimited(), except, batch),
             None if self.has_backlog(&kept.share) => Some(kept),
             None => return self.note_unwanted_share(&kept.share, &kept.entry.message, batch.now),
         };
@@ -185,17 +205,21 @@ impl ShareGroups {
         &self,
         group: &ShareGroup<Subscriber>,
         kept: SharedMessage,
-        room: MemberCapacity,
+        room: GroupMemberCapacity,
         except: Option<&IncarnationId>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Option<SharedMessage> {
         let (message, key) = (kept.entry.message.clone(), kept.entry.key);
         if message.is_expired(batch.now) {
             self.context.metrics.messages_dropped.with_label_values(&["expired"]).inc();
             return None;
         }
-        let outcome = Frames::with_message(&message, batch.now, |frames| {
-            self.offer(group, &mut MemberOffer::new(self, frames, key, &group.token, room, batch), except)
+        let outcome = PublishFrames::with_message(&message, batch.now, |frames| {
+            self.offer(
+                group,
+                &mut GroupDeliveryAttempt::new(self, frames, key, &group.token, room, batch),
+                except,
+            )
         });
         match outcome? {
             // Keep the message: a member may be moving to another node, and a full queue refuses only new publishes.
@@ -205,7 +229,7 @@ impl ShareGroups {
             }
             MemberOfferOutcome::Delivered | MemberOfferOutcome::Denied => {}
             MemberOfferOutcome::Dropped(reason) => {
-                batch.count_delivered(Delivered::Dropped(reason), message.qos)
+                batch.count_delivered(SessionDeliveryOutcome::Dropped(reason), message.qos)
             }
             MemberOfferOutcome::Forward(incarnation_id, peer) => {
                 self.forward_kept(kept, &incarnation_id, peer, batch.now)
@@ -229,7 +253,7 @@ impl ShareGroups {
         let copy = self.keep(kept, Some(to)).copy;
         cluster.streams.forward_share(
             peer,
-            Share { share, key, copy },
+            OwnedGroupDelivery { share, key, copy },
             message,
             || receipts.as_ref()?(),
             now,
@@ -242,10 +266,10 @@ impl ShareGroups {
         &self,
         application: &ApplicationMessage<'_>,
         publish: PublishId,
-        matches: &Match<Subscriber>,
-        share: &ForwardedShare<'_>,
-        origin: &Arc<dyn TokenOrigin>,
-        batch: &mut TurnBatch,
+        matches: &MatchedReceivers<Subscriber>,
+        share: &ForwardedGroupDelivery<'_>,
+        origin: &Arc<dyn DeliveryTokenOrigin>,
+        batch: &mut FlushAndMetricsBatch,
     ) -> bool {
         let is_it = |SubscriptionFilter { share: name, filter }: &SubscriptionFilter| {
             filter.as_str() == share.filter && name.as_ref().is_some_and(|name| name.as_str() == share.name)
@@ -264,26 +288,27 @@ impl ShareGroups {
                 return true;
             }
             let Some(closed) = self.closed_group(is_it, batch.now) else {
-                origin.report(share.copy, ShareOutcome::Returned);
+                origin.report(share.copy, SharedDeliveryOutcome::Returned);
                 return false;
             };
-            let exit = Exit::End(EndReason::SessionEnded);
+            let exit = BacklogRemovalReason::End(NoLongerOwedReason::SessionEnded);
             self.context
                 .blocks
-                .note_exit(exit, BacklogReceiver::Group(&closed), || Publishes::one(Some(publish)));
-            origin.report(share.copy, ShareOutcome::Consumed);
+                .note_exit(exit, BacklogReceiver::Group(&closed), || CountedPublishIds::one(Some(publish)));
+            origin.report(share.copy, SharedDeliveryOutcome::Consumed);
             return true;
         };
         let token = match share.copy {
             0 => group.token.clone(),
             copy => Arc::new(DeliveryToken::of_copy(group.share.clone(), origin.clone(), copy)),
         };
-        let mut frames = Frames::new(application, batch.now);
+        let mut frames = PublishFrames::new(application, batch.now);
         frames.set_publish(publish);
-        let mut offer = MemberOffer::new(self, &mut frames, share.key, &token, self.room_here(group), batch);
+        let mut offer =
+            GroupDeliveryAttempt::new(self, &mut frames, share.key, &token, self.room_here(group), batch);
         let mut result = offer.give_connected(group);
         // Members without room may now get the message, too: the origin already limits how much it sends here.
-        offer.room = MemberCapacity::unlimited();
+        offer.room = GroupMemberCapacity::unlimited();
         if result.is_err() && offer.is_full {
             result = offer.give_connected(group);
         }
@@ -303,7 +328,7 @@ impl ShareGroups {
             && share.copy == 0
             && !is_denied
         {
-            batch.count_delivered(Delivered::Dropped(reason), application.qos);
+            batch.count_delivered(SessionDeliveryOutcome::Dropped(reason), application.qos);
         }
         result.is_ok() || share.copy == 0
     }
@@ -314,7 +339,7 @@ impl ShareGroups {
     fn offer(
         &self,
         group: &ShareGroup<Subscriber>,
-        offer: &mut MemberOffer<'_, '_>,
+        offer: &mut GroupDeliveryAttempt<'_, '_>,
         except: Option<&IncarnationId>,
     ) -> MemberOfferOutcome {
         let cluster = self.context.cluster();
@@ -334,15 +359,15 @@ impl ShareGroups {
                 .is_some_and(|it| it.context.site().is_local(offer.frames.application().topic.as_str()));
         let is_near = |index| cluster.is_some_and(|cluster| cluster.context.is_near(index));
         let mut reason = DropReason::Offline;
-        let connected = |members: &MemberCount| members.connected;
-        let offline = |members: &MemberCount| members.offline;
+        let connected = |members: &GroupMemberCount| members.connected;
+        let offline = |members: &GroupMemberCount| members.offline;
         let at_most_once = offer.frames.application().qos == QoS::AtMostOnce;
-        for (count, durable) in [(connected as fn(&MemberCount) -> u32, false), (offline, true)] {
+        for (count, durable) in [(connected as fn(&GroupMemberCount) -> u32, false), (offline, true)] {
             if durable && at_most_once {
                 break;
             }
             // A member in an unreachable site is probably still connected, and may return sooner than an offline one.
-            let is_connected_afar = |it: &PeerMembers| {
+            let is_connected_afar = |it: &PeerGroupMembers| {
                 it.members.unrestricted().connected > 0
                     && !is_near(it.peer)
                     && !admits(ShareTarget::Peer(it.peer))
@@ -352,13 +377,13 @@ impl ShareGroups {
             }
             let choice = match offer.choice.strategy {
                 Strategy::RoundRobin | Strategy::Random if durable => {
-                    Choice { strategy: Strategy::Sticky, ..offer.choice }
+                    GroupMemberSelector { strategy: Strategy::Sticky, ..offer.choice }
                 }
                 _ => offer.choice,
             };
             // Members of this site come first.
             let is_here = |target| !matches!(target, ShareTarget::Peer(index) if !is_near(index));
-            let has_near = |it: &PeerMembers| {
+            let has_near = |it: &PeerGroupMembers| {
                 count(&it.members.unrestricted()) > 0
                     && is_near(it.peer)
                     && admits(ShareTarget::Peer(it.peer))
@@ -368,8 +393,9 @@ impl ShareGroups {
                     && (count(&group.members().unrestricted()) > 0 || group.peers().iter().any(has_near));
             let admits = |target| admits(target) && (!stays || is_here(target));
             // If the strategy assigns the message to one fixed member, the message waits for it even if it is full.
-            let may_get =
-                |room: &MemberCapacity, target| admits(target) && (choice.is_firm() || !room.is_full(target));
+            let may_get = |room: &GroupMemberCapacity, target| {
+                admits(target) && (choice.is_firm() || !room.is_full(target))
+            };
             let mut chosen = group.choose_node(choice, count, |target| may_get(&offer.room, target));
             if chosen == Some(ShareTarget::Here) {
                 let delivered = if durable { offer.give_offline(group) } else { offer.give_connected(group) };
@@ -386,8 +412,9 @@ impl ShareGroups {
             {
                 return MemberOfferOutcome::Forward(incarnation_id, peer);
             }
-            let is_full =
-                |it: &PeerMembers| count(&it.members) > 0 && offer.room.is_full(ShareTarget::Peer(it.peer));
+            let is_full = |it: &PeerGroupMembers| {
+                count(&it.members) > 0 && offer.room.is_full(ShareTarget::Peer(it.peer))
+            };
             if offer.is_full || group.peers().iter().any(is_full) {
                 return MemberOfferOutcome::Waits;
             }
@@ -401,7 +428,7 @@ impl ShareGroups {
 
     /// Gives the shared messages of a client whose connection has closed to other members, if these are connected.
     /// Jobs that 0.1.1 has put into the session return to their queue.
-    pub(crate) fn reassign_after_close(&self, client: &Arc<Client>, batch: &mut TurnBatch) {
+    pub(crate) fn reassign_after_close(&self, client: &Arc<Client>, batch: &mut FlushAndMetricsBatch) {
         self.note_presence(client, batch.now);
         // The client may have left the group meanwhile and still have its messages.
         let shares = client.lock().session.shares();

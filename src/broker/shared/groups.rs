@@ -8,10 +8,10 @@ use rumormq_gossip::IncarnationId;
 use super::ShareGroups;
 use crate::broker::client::{Client, ClientGuard, Subscriber};
 use crate::cluster::host::SharedMessage;
-use crate::cluster::shared::KeptShare;
+use crate::cluster::shared::SharedMessageKeepResult;
 use crate::machine::clock;
 use crate::message::QueuedMessage;
-use crate::router::{Choice, PeerMembers, ShareGroup, Strategy};
+use crate::router::{GroupMemberSelector, PeerGroupMembers, ShareGroup, Strategy};
 use crate::topic::SubscriptionFilter;
 
 impl ShareGroups {
@@ -22,7 +22,7 @@ impl ShareGroups {
 
     /// Sets the members that a group has on a peer. If one of them is connected, the messages that are queued for
     /// offline members on this node will be reassigned.
-    pub(crate) fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers) {
+    pub(crate) fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerGroupMembers) {
         let Some(name) = &share.share else { return };
         self.router.set_peer_members(name, &share.filter, members);
         if members.members.connected > 0 && self.group(share).is_some_and(|group| !group.offline.is_empty()) {
@@ -64,7 +64,11 @@ impl ShareGroups {
 
     /// Keeps a message that is sent to the node `holder`, in case it comes back undelivered. Without a holder, adds the
     /// message to its group's backlog.
-    pub(super) fn keep(&self, kept: SharedMessage, holder: Option<&IncarnationId>) -> KeptShare {
+    pub(super) fn keep(
+        &self,
+        kept: SharedMessage,
+        holder: Option<&IncarnationId>,
+    ) -> SharedMessageKeepResult {
         let kept =
             self.context.cluster().map(|cluster| cluster.shared.keep(kept, holder)).unwrap_or_default();
         if kept.dropped > 0 {
@@ -93,15 +97,15 @@ impl ShareGroups {
         group.peers().iter().any(|peer| peer.members.connected > 0 && cluster.context.reaches(peer.peer))
     }
 
-    pub(super) fn choice(&self, key: u64) -> Choice {
+    pub(super) fn choice(&self, key: u64) -> GroupMemberSelector {
         let me = self.context.cluster().map_or(0, |cluster| cluster.context.identity());
-        Choice { strategy: self.strategy, key, me }
+        GroupMemberSelector { strategy: self.strategy, key, me }
     }
 
     pub(super) fn choice_key(&self, topic: &str, from: Option<&Client>) -> u64 {
         match self.strategy {
-            Strategy::HashClient => Choice::key_of(from.map_or("", Client::id)),
-            Strategy::HashTopic => Choice::key_of(topic),
+            Strategy::HashClient => GroupMemberSelector::key_of(from.map_or("", Client::id)),
+            Strategy::HashTopic => GroupMemberSelector::key_of(topic),
             Strategy::Random | Strategy::RoundRobin | Strategy::LocalFirst | Strategy::Sticky => 0,
         }
     }

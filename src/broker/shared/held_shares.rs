@@ -10,17 +10,17 @@ use parking_lot::Mutex;
 
 use super::ShareGroups;
 use crate::broker::client::Subscriber;
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::codec::packet::QoS;
-use crate::router::{PeerMembers, ShareGroup, ShareMember};
+use crate::router::{PeerGroupMembers, ShareGroup, ShareMember};
 use crate::topic::SubscriptionFilter;
 
 /// The groups that have gained a connected member, and may still have messages in the sessions of offline members.
 #[derive(Debug, Default)]
-pub(crate) struct HeldShares(Mutex<HashMap<SubscriptionFilter, HeldShareSearch>>);
+pub(crate) struct OfflineMemberSearches(Mutex<HashMap<SubscriptionFilter, OfflineMemberSearch>>);
 
 #[derive(Clone, Copy, Debug)]
-struct HeldShareSearch {
+struct OfflineMemberSearch {
     /// When the search of the group began, or last found messages.
     since: Instant,
     next: Instant,
@@ -28,7 +28,7 @@ struct HeldShareSearch {
 
 /// The result of a search for a group's messages in the sessions of its offline members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum HeldSearchResult {
+enum OfflineMemberSearchResult {
     /// No member without a connection has messages, or there is no connected member to take them.
     Nothing,
     /// Connected members were given messages, or will get them when they have room.
@@ -43,13 +43,13 @@ const SEARCH_INTERVAL: Duration = Duration::from_secs(1);
 /// node that is down may count for days as having connected members.
 const SEARCH_GIVE_UP_AFTER: Duration = Duration::from_secs(30);
 
-impl HeldShares {
+impl OfflineMemberSearches {
     /// Has the next tick search this group's offline members for waiting messages.
     pub fn note(&self, share: &SubscriptionFilter, now: Instant) {
-        self.0.lock().insert(share.clone(), HeldShareSearch { since: now, next: now });
+        self.0.lock().insert(share.clone(), OfflineMemberSearch { since: now, next: now });
     }
 
-    fn take_due(&self, now: Instant) -> Vec<(SubscriptionFilter, HeldShareSearch)> {
+    fn take_due(&self, now: Instant) -> Vec<(SubscriptionFilter, OfflineMemberSearch)> {
         let mut groups = self.0.lock();
         if groups.is_empty() {
             return Vec::new();
@@ -59,7 +59,7 @@ impl HeldShares {
 
     fn look_again(&self, share: SubscriptionFilter, since: Instant, now: Instant) {
         if now.saturating_duration_since(since) < SEARCH_GIVE_UP_AFTER {
-            self.0.lock().entry(share).or_insert(HeldShareSearch { since, next: now + SEARCH_INTERVAL });
+            self.0.lock().entry(share).or_insert(OfflineMemberSearch { since, next: now + SEARCH_INTERVAL });
         }
     }
 }
@@ -67,7 +67,7 @@ impl HeldShares {
 impl ShareGroups {
     /// Gives messages that wait with members without a connection to connected members. Call this when a member of
     /// these shared subscriptions has connected.
-    pub(crate) fn give_held(&self, shares: &[SubscriptionFilter], batch: &mut TurnBatch) {
+    pub(crate) fn give_held(&self, shares: &[SubscriptionFilter], batch: &mut FlushAndMetricsBatch) {
         for share in shares {
             self.search_held(share.clone(), batch.now, batch);
             match share.queue() {
@@ -79,30 +79,34 @@ impl ShareGroups {
     }
 
     /// Moves messages from offline to connected members, in the groups whose next search is due.
-    pub(crate) fn reassign_held_shares(&self, batch: &mut TurnBatch) {
+    pub(crate) fn reassign_held_shares(&self, batch: &mut FlushAndMetricsBatch) {
         for (share, search) in self.held.take_due(batch.now) {
             self.search_held(share, search.since, batch);
         }
     }
 
-    fn search_held(&self, share: SubscriptionFilter, since: Instant, batch: &mut TurnBatch) {
+    fn search_held(&self, share: SubscriptionFilter, since: Instant, batch: &mut FlushAndMetricsBatch) {
         match self.take_held(&share, batch) {
-            HeldSearchResult::Nothing => {}
-            HeldSearchResult::Some => self.held.look_again(share, batch.now, batch.now),
-            HeldSearchResult::Unreachable => self.held.look_again(share, since, batch.now),
+            OfflineMemberSearchResult::Nothing => {}
+            OfflineMemberSearchResult::Some => self.held.look_again(share, batch.now, batch.now),
+            OfflineMemberSearchResult::Unreachable => self.held.look_again(share, since, batch.now),
         }
     }
 
-    fn take_held(&self, share: &SubscriptionFilter, batch: &mut TurnBatch) -> HeldSearchResult {
+    fn take_held(
+        &self,
+        share: &SubscriptionFilter,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> OfflineMemberSearchResult {
         let Some(group) = self.group(share).filter(|group| !group.offline.is_empty()) else {
-            return HeldSearchResult::Nothing;
+            return OfflineMemberSearchResult::Nothing;
         };
-        let is_connected = |peer: &PeerMembers| peer.members.connected > 0;
+        let is_connected = |peer: &PeerGroupMembers| peer.members.connected > 0;
         if group.connected.is_empty() && !group.peers().iter().any(is_connected) {
-            return HeldSearchResult::Nothing;
+            return OfflineMemberSearchResult::Nothing;
         }
         let of = HashSet::from([share.clone()]);
-        let mut found = HeldSearchResult::Nothing;
+        let mut found = OfflineMemberSearchResult::Nothing;
         // The member that disconnected last has the oldest messages.
         for member in group.offline.iter().rev() {
             if !member.subscriber.lock().session.has_shared(share) {
@@ -111,15 +115,15 @@ impl ShareGroups {
             // Stop if no connected member can take messages: the next offline member's newer ones must not overtake.
             if !self.takes_held(&group) {
                 return if group.connected.is_empty() {
-                    HeldSearchResult::Unreachable
+                    OfflineMemberSearchResult::Unreachable
                 } else {
-                    HeldSearchResult::Some
+                    OfflineMemberSearchResult::Some
                 };
             }
             let is_claimed =
                 self.context.cluster().is_some_and(|it| it.sets.is_owned_elsewhere(member.subscriber.id()));
             let mut state = member.subscriber.lock();
-            found = HeldSearchResult::Some;
+            found = OfflineMemberSearchResult::Some;
             // The member may have connected meanwhile, or its session may be moving to or from another node.
             // A snapshot may still arrive after its move has timed out.
             let is_here =
@@ -131,7 +135,7 @@ impl ShareGroups {
                 self.pass_on(taken, batch);
                 // Messages that no connected member may read have returned to this member.
                 if group.is_restricted() && member.subscriber.lock().session.has_shared(share) {
-                    return HeldSearchResult::Unreachable;
+                    return OfflineMemberSearchResult::Unreachable;
                 }
             }
         }

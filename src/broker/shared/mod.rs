@@ -23,9 +23,9 @@ use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::queues::JobQueues;
 use crate::router::{Router, Strategy};
-use closed::ClosedGroups;
-use held_shares::HeldShares;
-use rebalancing::CrowdedGroups;
+use closed::CleanlyEndedGroups;
+use held_shares::OfflineMemberSearches;
+use rebalancing::GroupsToRebalance;
 
 /// The groups of shared subscriptions.
 pub struct ShareGroups {
@@ -35,9 +35,9 @@ pub struct ShareGroups {
     delivery: Arc<Deliverer>,
     router: Arc<Router<Subscriber>>,
     strategy: Strategy,
-    held: HeldShares,
-    closed: ClosedGroups,
-    crowded: CrowdedGroups,
+    held: OfflineMemberSearches,
+    closed: CleanlyEndedGroups,
+    crowded: GroupsToRebalance,
 }
 
 impl ShareGroups {
@@ -55,9 +55,9 @@ impl ShareGroups {
             storage,
             delivery,
             router,
-            held: HeldShares::default(),
-            closed: ClosedGroups::default(),
-            crowded: CrowdedGroups::default(),
+            held: OfflineMemberSearches::default(),
+            closed: CleanlyEndedGroups::default(),
+            crowded: GroupsToRebalance::default(),
         }
     }
 }

@@ -3,46 +3,46 @@
 use std::sync::Arc;
 
 use super::ShareGroups;
-use super::rebalancing::CrowdedGroups;
-use super::room::MemberCapacity;
+use super::rebalancing::GroupsToRebalance;
+use super::room::GroupMemberCapacity;
 use crate::broker::client::Subscriber;
-use crate::broker::context::TurnBatch;
-use crate::broker::delivery::{Deliverer, DeliveryCause, Skipped};
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::delivery::{Deliverer, DeliveryCause, DeliverySkipReason};
 use crate::broker::persistence::BrokerStorage;
 use crate::codec::packet::QoS;
 use crate::message::DeliveryToken;
-use crate::router::{Choice, ShareGroup, ShareMember};
-use crate::session::frames::Frames;
-use crate::session::{Delivered, DropReason, Session};
+use crate::router::{GroupMemberSelector, ShareGroup, ShareMember};
+use crate::session::frames::PublishFrames;
+use crate::session::{DropReason, Session, SessionDeliveryOutcome};
 
 /// An attempt to give one message to one member of a group.
-pub(super) struct MemberOffer<'a, 'f> {
+pub(super) struct GroupDeliveryAttempt<'a, 'f> {
     delivery: &'a Deliverer,
     storage: &'a BrokerStorage,
-    crowded: &'a CrowdedGroups,
-    pub frames: &'a mut Frames<'f>,
-    pub choice: Choice,
+    crowded: &'a GroupsToRebalance,
+    pub frames: &'a mut PublishFrames<'f>,
+    pub choice: GroupMemberSelector,
     token: &'a Arc<DeliveryToken>,
-    batch: &'a mut TurnBatch,
+    batch: &'a mut FlushAndMetricsBatch,
     /// Only members with room get the message.
-    pub room: MemberCapacity,
+    pub room: GroupMemberCapacity,
     /// Whether a member was skipped because it may not read the message.
     pub is_denied: bool,
     /// Whether a member was skipped because it has no room.
     pub is_full: bool,
 }
 
-impl<'a, 'f> MemberOffer<'a, 'f> {
+impl<'a, 'f> GroupDeliveryAttempt<'a, 'f> {
     pub fn new(
         shares: &'a ShareGroups,
-        frames: &'a mut Frames<'f>,
+        frames: &'a mut PublishFrames<'f>,
         key: u64,
         token: &'a Arc<DeliveryToken>,
-        room: MemberCapacity,
-        batch: &'a mut TurnBatch,
+        room: GroupMemberCapacity,
+        batch: &'a mut FlushAndMetricsBatch,
     ) -> Self {
         let (delivery, storage, choice) = (&*shares.delivery, &*shares.storage, shares.choice(key));
-        MemberOffer {
+        GroupDeliveryAttempt {
             delivery,
             storage,
             crowded: &shares.crowded,
@@ -97,7 +97,7 @@ impl<'a, 'f> MemberOffer<'a, 'f> {
         self.queue(in_turn, |_, qos| qos > QoS::AtMostOnce, true)
     }
 
-    /// Like [`MemberOffer::give`], but skips members whose queues are full. With `is_firm`, stops at the first full member.
+    /// Like [`GroupDeliveryAttempt::give`], but skips members whose queues are full. With `is_firm`, stops at the first full member.
     fn queue<'m>(
         &mut self,
         members: impl Iterator<Item = &'m ShareMember<Subscriber>>,
@@ -134,9 +134,9 @@ impl<'a, 'f> MemberOffer<'a, 'f> {
             let mut state = client.lock();
             self.storage.track_group_member(client, &mut state);
             match self.delivery.deliver_copy(client, state, subscription, occasion, self.frames, self.batch) {
-                Ok(Delivered::Dropped(why)) => reason = why,
+                Ok(SessionDeliveryOutcome::Dropped(why)) => reason = why,
                 Ok(_) => return Ok(()),
-                Err(skipped) => self.is_denied |= skipped == Skipped::Denied,
+                Err(skipped) => self.is_denied |= skipped == DeliverySkipReason::Denied,
             }
         }
         Err(reason)

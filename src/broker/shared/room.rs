@@ -6,7 +6,7 @@ use smallvec::SmallVec;
 use super::ShareGroups;
 use crate::broker::client::Subscriber;
 use crate::codec::packet::QoS;
-use crate::router::{PeerIndex, PeerMembers, ShareGroup, ShareTarget};
+use crate::router::{PeerGroupMembers, PeerIndex, ShareGroup, ShareTarget};
 use crate::session::Session;
 
 /// The bytes that a group's members may have queued together, in multiples of `run_bytes` (a backlog's paging unit).
@@ -16,7 +16,7 @@ const MEMBER_MIN_DIVISOR: usize = 16;
 
 /// The limits that decide whether a group's members, here and on other nodes, may be given another message.
 #[derive(Debug)]
-pub(super) struct MemberCapacity {
+pub(super) struct GroupMemberCapacity {
     /// The bytes that the queue of a member may have, with a connection and without one.
     connected: usize,
     offline: usize,
@@ -24,10 +24,10 @@ pub(super) struct MemberCapacity {
     full: SmallVec<[PeerIndex; 4]>,
 }
 
-impl MemberCapacity {
+impl GroupMemberCapacity {
     /// Returns room for any number of messages.
-    pub fn unlimited() -> MemberCapacity {
-        MemberCapacity { connected: usize::MAX, offline: usize::MAX, full: SmallVec::new() }
+    pub fn unlimited() -> GroupMemberCapacity {
+        GroupMemberCapacity { connected: usize::MAX, offline: usize::MAX, full: SmallVec::new() }
     }
 
     /// Returns whether a member of this node has room.
@@ -44,7 +44,7 @@ impl MemberCapacity {
 
 impl ShareGroups {
     /// Returns how many bytes each of the group's members on this node may have queued.
-    pub(super) fn room_here(&self, group: &ShareGroup<Subscriber>) -> MemberCapacity {
+    pub(super) fn room_here(&self, group: &ShareGroup<Subscriber>) -> GroupMemberCapacity {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let members = group.peers().iter().map(|peer| peer.members.connected as usize).sum::<usize>();
         let (run_bytes, members) = (blocks.budget().run_bytes(), members + group.connected.len());
@@ -52,16 +52,16 @@ impl ShareGroups {
         let is_short = blocks.loose_bytes() + cluster.map_or(0, |it| it.shared.held_bytes())
             > blocks.budget().loose_max();
         let offline = if is_short { least } else { whole };
-        MemberCapacity { connected: (whole / members.max(1)).max(least), offline, full: SmallVec::new() }
+        GroupMemberCapacity { connected: (whole / members.max(1)).max(least), offline, full: SmallVec::new() }
     }
 
     /// Returns the queue limits of the group's members here, and the peers that are full, for a message with this QoS.
-    pub(super) fn room(&self, group: &ShareGroup<Subscriber>, qos: QoS) -> MemberCapacity {
+    pub(super) fn room(&self, group: &ShareGroup<Subscriber>, qos: QoS) -> GroupMemberCapacity {
         // If access rules restrict members, avoid the backlog: a message that only an offline member may read would
         // block the messages behind it.
         let may_wait = qos != QoS::AtMostOnce && !group.is_restricted();
         let Some(cluster) = self.context.cluster().filter(|it| may_wait && !it.shared.is_limited()) else {
-            return MemberCapacity::unlimited();
+            return GroupMemberCapacity::unlimited();
         };
         let mut room = self.room_here(group);
         if group.peers().is_empty() {
@@ -69,7 +69,7 @@ impl ShareGroups {
         }
         for (holder, load) in cluster.shared.loads(&group.share, room.connected.min(room.offline)) {
             let is_holder =
-                |it: &&PeerMembers| cluster.context.reached(it.peer).is_some_and(|it| it.0 == holder);
+                |it: &&PeerGroupMembers| cluster.context.reached(it.peer).is_some_and(|it| it.0 == holder);
             let Some(peer) = group.peers().iter().find(is_holder) else { continue };
             let limits = &self.context.limits().session;
             // Allow each member its in-flight messages besides its queue, so that a stuck member leaves others room.

@@ -7,7 +7,7 @@ use std::time::Instant;
 use super::SubscriptionManager;
 use super::subscription::{RequestedFilter, SubscribeProgress};
 use crate::broker::client::Client;
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::naming::JOBS;
 use crate::codec::packet::{RetainHandling, SubscriptionOptions};
 use crate::router::MatchOptions;
@@ -16,7 +16,7 @@ use crate::topic::SubscriptionFilter;
 impl SubscriptionManager {
     /// Subscribes all connected clients again to those plain filters that name a newly declared queue or history.
     pub fn renew_all_premature(self: &Arc<Self>, now: Instant) {
-        let mut batch = TurnBatch::new(now);
+        let mut batch = FlushAndMetricsBatch::new(now);
         for client in self.sessions.awake() {
             let epoch =
                 Some(client.lock()).filter(|state| state.attachment.is_some()).map(|state| state.epoch);
@@ -28,7 +28,12 @@ impl SubscriptionManager {
     }
 
     /// Subscribes a client again to each plain filter that now names a queue or a history.
-    pub(crate) fn renew_premature(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut TurnBatch) {
+    pub(crate) fn renew_premature(
+        self: &Arc<Self>,
+        client: &Arc<Client>,
+        epoch: u64,
+        batch: &mut FlushAndMetricsBatch,
+    ) {
         let candidates = Vec::from_iter(
             client
                 .lock()

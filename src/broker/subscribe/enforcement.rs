@@ -6,8 +6,8 @@ use std::time::Instant;
 use super::SubscriptionManager;
 use crate::access::Identity;
 use crate::backlog::BacklogReceiver;
-use crate::broker::client::{Client, ClientState, Close};
-use crate::broker::context::TurnBatch;
+use crate::broker::client::{BrokerCloseReason, Client, ClientState};
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::exit_of_unreadable;
 use crate::machine::clock;
 use crate::router::MatchOptions;
@@ -19,7 +19,7 @@ impl SubscriptionManager {
     /// are disconnected, because there is no other way to tell them. Returns the number of ended subscriptions. It
     /// looks at every session, so it takes some time.
     pub fn apply_rules(&self) -> usize {
-        let mut batch = TurnBatch::new(clock::now());
+        let mut batch = FlushAndMetricsBatch::new(clock::now());
         let ended = self.sessions.clients().map(|client| {
             let refuses = self.permissions.access().refuses_wide_subscriptions();
             let ended = self.apply_rules_to(&client, refuses, &mut batch);
@@ -41,7 +41,7 @@ impl SubscriptionManager {
             return;
         }
         let (mut batch, refuses) =
-            (TurnBatch::new(clock::now()), self.permissions.access().refuses_wide_subscriptions());
+            (FlushAndMetricsBatch::new(clock::now()), self.permissions.access().refuses_wide_subscriptions());
         for client in
             self.sessions.clients().filter(|it| it.has_any(|user| users.contains(user), |_| false, |_| false))
         {
@@ -56,7 +56,12 @@ impl SubscriptionManager {
 
     /// Applies the current access rules to the client's subscriptions. With `refuses`, a subscription ends if it
     /// matches topics that the client may not read. Returns the number of ended subscriptions.
-    pub(crate) fn apply_rules_to(&self, client: &Arc<Client>, refuses: bool, batch: &mut TurnBatch) -> usize {
+    pub(crate) fn apply_rules_to(
+        &self,
+        client: &Arc<Client>,
+        refuses: bool,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> usize {
         // A client that subscribes meanwhile has either finished with the former rules, or will be checked with the
         // current ones.
         let changing = client.change_subscriptions();
@@ -74,8 +79,9 @@ impl SubscriptionManager {
             }
         }
         self.routing.change_restrictions(client, changed, batch.now);
-        let ended =
-            self.end_subscriptions(client, forbidden, changing, Some(Close::Forbidden), batch.now).len();
+        let ended = self
+            .end_subscriptions(client, forbidden, changing, Some(BrokerCloseReason::Forbidden), batch.now)
+            .len();
         // A queued message may have come through a subscription that the client has ended since.
         let has_rules =
             || identity.rules().is_some() || self.permissions.access_of(&identity).acl().is_some();
@@ -87,7 +93,7 @@ impl SubscriptionManager {
 
     /// Gives the session of an edge the subscriptions of its grant, and no others.
     pub fn apply_grant(self: &Arc<Self>, client: &Arc<Client>) {
-        let (mut batch, epoch) = (TurnBatch::new(clock::now()), client.lock().epoch);
+        let (mut batch, epoch) = (FlushAndMetricsBatch::new(clock::now()), client.lock().epoch);
         self.auto_subscribe(client, epoch, &mut batch);
         self.apply_rules_to(client, false, &mut batch);
         batch.finish(&self.context.metrics);
@@ -95,7 +101,7 @@ impl SubscriptionManager {
 
     /// Removes messages from the client's queue that it may not read any more. Other members of a shared subscription
     /// may get them.
-    fn remove_unreadable(&self, client: &Client, batch: &mut TurnBatch) {
+    fn remove_unreadable(&self, client: &Client, batch: &mut FlushAndMetricsBatch) {
         let automatic = self.routing.automatic_filters(client);
         let mut state = client.lock();
         let ClientState { record, session, .. } = &mut *state;
@@ -118,7 +124,7 @@ impl SubscriptionManager {
     /// access rules may differ from those of the node that queued them.
     pub(crate) fn remove_unreadable_after_move(&self, client: &Client, now: Instant) {
         if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
-            let mut batch = TurnBatch::new(now);
+            let mut batch = FlushAndMetricsBatch::new(now);
             self.remove_unreadable(client, &mut batch);
             batch.finish(&self.context.metrics);
         }
@@ -127,7 +133,7 @@ impl SubscriptionManager {
     /// Applies the access rules of a reconnecting client, from its JWT and its connection, to its session before queued
     /// messages are sent. Subscriptions that match more than the rules allow stay, even where a new one would be
     /// refused: the client could not be told.
-    pub(crate) fn adopt_rules(&self, client_id: &str, identity: &Identity, batch: &mut TurnBatch) {
+    pub(crate) fn adopt_rules(&self, client_id: &str, identity: &Identity, batch: &mut FlushAndMetricsBatch) {
         let Some(client) = self.sessions.find(client_id) else { return };
         let mut state = client.lock();
         let former = &state.record.identity;
@@ -156,7 +162,7 @@ impl SubscriptionManager {
         self.sessions.set_token_timer(client, &mut state);
         drop(state);
         if has_rules {
-            let mut batch = TurnBatch::new(clock::now());
+            let mut batch = FlushAndMetricsBatch::new(clock::now());
             let refuses = self.permissions.access().refuses_wide_subscriptions();
             self.apply_rules_to(client, refuses, &mut batch);
             batch.finish(&self.context.metrics);

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::SubscriptionManager;
 use super::subscription::{RequestedFilter, SubscribeProgress};
 use crate::broker::client::Client;
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::naming::DIVERTED;
 use crate::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
 use crate::machine::clock;
@@ -20,7 +20,7 @@ impl SubscriptionManager {
     /// Returns `false` if the call has to be repeated: other nodes still replay earlier messages, which the urgent
     /// session may not have.
     pub fn divert(self: &Arc<Self>, client: &Arc<Client>, filters: &[String]) -> bool {
-        let mut batch = TurnBatch::new(clock::now());
+        let mut batch = FlushAndMetricsBatch::new(clock::now());
         let parsed = filters
             .iter()
             .filter_map(|text| Some((self.routing.requested_filter(client, text).ok()?.0, text)));

@@ -10,12 +10,12 @@ use super::SubscriptionManager;
 use super::subscription::{RequestedFilter, SubscribeProgress};
 use super::unsubscription::UnsubscribeProgress;
 use crate::broker::client::Client;
-use crate::broker::context::{CHANGES_A_TURN, TurnBatch};
+use crate::broker::context::{CHANGES_A_TURN, FlushAndMetricsBatch};
 use crate::codec::packet::{Subscribe, Unsubscribe};
 use crate::history::ReplayRequest;
 
 /// A partly handled SUBSCRIBE or UNSUBSCRIBE: its answer so far, and the filters that are left.
-pub(crate) enum LongRequest {
+pub(crate) enum PartialSubscriptionRequest {
     Subscribe(SubscribeProgress, vec::IntoIter<RequestedFilter<SmolStr>>),
     Unsubscribe(UnsubscribeProgress, vec::IntoIter<SmolStr>),
 }
@@ -30,8 +30,8 @@ impl SubscriptionManager {
         epoch: u64,
         subscribe: &Subscribe<'_>,
         is_forbidden: &mut dyn FnMut(&str) -> bool,
-        batch: &mut TurnBatch,
-    ) -> Option<LongRequest> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Option<PartialSubscriptionRequest> {
         let taken = subscribe.filters.iter().take(self.context.limits().max_filters_per_subscribe);
         let mut filters =
             taken.map(|&(text, options)| RequestedFilter { text, options, is_forbidden: is_forbidden(text) });
@@ -48,7 +48,7 @@ impl SubscriptionManager {
             options,
             is_forbidden,
         });
-        Some(LongRequest::Subscribe(subscribed, rest.collect::<Vec<_>>().into_iter()))
+        Some(PartialSubscriptionRequest::Subscribe(subscribed, rest.collect::<Vec<_>>().into_iter()))
     }
 
     /// Removes subscriptions and answers with UNSUBACK. Returns the rest of a request that is too long for one call.
@@ -57,34 +57,39 @@ impl SubscriptionManager {
         client: &Arc<Client>,
         epoch: u64,
         unsubscribe: &Unsubscribe<'_>,
-        batch: &mut TurnBatch,
-    ) -> Option<LongRequest> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Option<PartialSubscriptionRequest> {
         let mut filters = unsubscribe.filters.iter();
         let reasons = Vec::with_capacity(filters.len());
         let answer =
             UnsubscribeProgress { client: client.clone(), epoch, packet_id: unsubscribe.packet_id, reasons };
         let answer = self.remove_subscriptions(answer, &mut filters, batch)?;
-        Some(LongRequest::Unsubscribe(answer, filters.map(SmolStr::new).collect::<Vec<_>>().into_iter()))
+        Some(PartialSubscriptionRequest::Unsubscribe(
+            answer,
+            filters.map(SmolStr::new).collect::<Vec<_>>().into_iter(),
+        ))
     }
 }
 
-impl LongRequest {
+impl PartialSubscriptionRequest {
     /// Handles the next filters. Returns the request unless these were the last ones.
     #[cold]
     pub fn proceed(
         self,
         subscriptions: &Arc<SubscriptionManager>,
-        batch: &mut TurnBatch,
-    ) -> Option<LongRequest> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Option<PartialSubscriptionRequest> {
         Some(match self {
-            LongRequest::Subscribe(answer, mut filters) => {
+            PartialSubscriptionRequest::Subscribe(answer, mut filters) => {
                 let answer = subscriptions.add_subscriptions(answer, &mut filters, CHANGES_A_TURN, batch)?;
-                LongRequest::Subscribe(answer, filters)
+                PartialSubscriptionRequest::Subscribe(answer, filters)
             }
-            LongRequest::Unsubscribe(answer, mut filters) => LongRequest::Unsubscribe(
-                subscriptions.remove_subscriptions(answer, &mut filters, batch)?,
-                filters,
-            ),
+            PartialSubscriptionRequest::Unsubscribe(answer, mut filters) => {
+                PartialSubscriptionRequest::Unsubscribe(
+                    subscriptions.remove_subscriptions(answer, &mut filters, batch)?,
+                    filters,
+                )
+            }
         })
     }
 }

@@ -15,7 +15,7 @@ mod wills;
 
 use std::sync::Arc;
 
-use crate::broker::auth::Permissions;
+use crate::broker::auth::ClientAccessControl;
 use crate::broker::context::BrokerContext;
 use crate::broker::histories::Histories;
 use crate::broker::publish::TopicResolver;
@@ -24,14 +24,14 @@ use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
 use crate::broker::system::SystemTopics;
-pub(crate) use long_request::LongRequest;
+pub(crate) use long_request::PartialSubscriptionRequest;
 
 /// Adds and ends subscriptions.
 pub struct SubscriptionManager {
     context: Arc<BrokerContext>,
     topics: Arc<TopicResolver>,
     sessions: Arc<Sessions>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     routing: Arc<Routing>,
     retained: Arc<RetainedMessages>,
     shares: Arc<ShareGroups>,
@@ -47,7 +47,7 @@ impl SubscriptionManager {
         context: Arc<BrokerContext>,
         topics: Arc<TopicResolver>,
         sessions: Arc<Sessions>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         routing: Arc<Routing>,
         retained: Arc<RetainedMessages>,
         shares: Arc<ShareGroups>,

@@ -6,16 +6,16 @@ use std::time::Instant;
 
 use super::SubscriptionManager;
 use super::declared::reads_in_other_form;
-use crate::access::acl::Refusal;
+use crate::access::acl::AclRefusal;
 use crate::access::edge::edge_name;
-use crate::access::lane::EdgeLane;
-use crate::broker::client::{Client, Close, Subscriber};
+use crate::access::lane::EdgePriorityLane;
+use crate::broker::client::{BrokerCloseReason, Client, Subscriber};
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::context::IncidentKind;
-use crate::broker::context::TurnBatch;
 use crate::broker::naming::JOBS;
 use crate::broker::naming::{is_system, lane_of};
 use crate::broker::record::ReplayProgress;
-use crate::broker::routing::{AlreadyClaimed, EDGE_OPTIONS};
+use crate::broker::routing::{EDGE_OPTIONS, ExclusiveSubscriptionTaken};
 use crate::broker::settings::Limits;
 use crate::codec::packet::{
     Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, ReasonCodes, RetainHandling,
@@ -80,7 +80,12 @@ impl SubscribeProgress {
 impl SubscriptionManager {
     /// Adds the automatic subscriptions of a client that has just connected. Bridges get none: they would not pass the
     /// messages on, and as members of a group they would take them from others.
-    pub(crate) fn auto_subscribe(self: &Arc<Self>, client: &Arc<Client>, epoch: u64, batch: &mut TurnBatch) {
+    pub(crate) fn auto_subscribe(
+        self: &Arc<Self>,
+        client: &Arc<Client>,
+        epoch: u64,
+        batch: &mut FlushAndMetricsBatch,
+    ) {
         let automatic = self.routing.automatic(client);
         if automatic.is_empty() || client.lock().record.identity.is_node() {
             return;
@@ -99,7 +104,7 @@ impl SubscriptionManager {
         mut subscribed: SubscribeProgress,
         filters: &mut impl ExactSizeIterator<Item = RequestedFilter<impl AsRef<str>>>,
         at_most: usize,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Option<SubscribeProgress> {
         let (client, now) = (subscribed.client.clone(), batch.now);
         let changing = client.change_subscriptions();
@@ -108,7 +113,7 @@ impl SubscriptionManager {
         for RequestedFilter { text, options, is_forbidden } in filters.take(at_most) {
             batch.count_change();
             let granted = if is_forbidden {
-                self.permissions.report_denied(&client, "subscribe", text.as_ref(), Refusal::Service);
+                self.permissions.report_denied(&client, "subscribe", text.as_ref(), AclRefusal::Service);
                 Err(ReasonCode::NotAuthorized)
             } else {
                 self.subscribe_one(&mut subscribed, &limits, text.as_ref(), options, now)
@@ -177,9 +182,10 @@ impl SubscriptionManager {
         // The hub subscribes an edge node to its grant. The edge node itself may only subscribe to its urgent filters.
         let lane = lane_of(subscribed.client.id());
         if let Some(name) = edge_name(subscribed.client.id()).filter(|_| subscribed.packet_id.is_some()) {
-            let rights = self.permissions.tables.edge_rights(name).filter(|_| lane == Some(EdgeLane::Urgent));
+            let rights =
+                self.permissions.tables.edge_rights(name).filter(|_| lane == Some(EdgePriorityLane::Urgent));
             if !rights.is_some_and(|it| it.topics.urgent_downward().iter().any(|urgent| urgent == text)) {
-                self.permissions.report_denied(&subscribed.client, "subscribe", text, Refusal::NotGranted);
+                self.permissions.report_denied(&subscribed.client, "subscribe", text, AclRefusal::NotGranted);
                 return Err(ReasonCode::NotAuthorized);
             }
             (options, subscribed.identifier) = (EDGE_OPTIONS, None);
@@ -243,7 +249,7 @@ impl SubscriptionManager {
         let restriction = self.routing.restriction(&subscribed.client, &filter, qos);
         // A restricted exclusive subscription is refused: it would keep others from topics that this client cannot
         // read.
-        let disconnects = matches!(restriction, Some(Refusal::Disconnected(_)));
+        let disconnects = matches!(restriction, Some(AclRefusal::Disconnected(_)));
         if let Some(refusal) = restriction
             && (exclusive
                 || refusal.refuses_subscription()
@@ -255,13 +261,13 @@ impl SubscriptionManager {
                 && disconnects
                 && state.epoch == subscribed.epoch
             {
-                attachment.signal.close(Close::Forbidden);
+                attachment.signal.close(BrokerCloseReason::Forbidden);
             }
             return Err(ReasonCode::NotAuthorized);
         }
         if exclusive {
             let claimed = self.routing.claim_exclusive(&filter.filter, &subscribed.client, now);
-            claimed.map_err(|AlreadyClaimed| ReasonCode::QuotaExceeded)?;
+            claimed.map_err(|ExclusiveSubscriptionTaken| ReasonCode::QuotaExceeded)?;
         }
         let mut subscription = MatchOptions {
             qos,
@@ -373,7 +379,7 @@ impl SubscriptionManager {
             format!("{missed} nodes of the cluster have not confirmed the route yet")
         });
         let reason = problem.or(reason);
-        let mut batch = TurnBatch::new(now);
+        let mut batch = FlushAndMetricsBatch::new(now);
         let mut state = client.lock();
         if state.epoch != epoch {
             return;
@@ -467,7 +473,7 @@ mod tests {
             properties: &set,
             expires_at: None,
         };
-        broker.retained.retain(&application, None, crate::cluster::RetainAt::Now, now);
+        broker.retained.retain(&application, None, crate::cluster::RetainedWriteOrder::Now, now);
         let broker = Arc::new(broker);
         let ClientConnection { client, epoch, .. } = connect(&broker, None);
         let options = SubscriptionOptions {
@@ -484,11 +490,11 @@ mod tests {
         assert!(
             broker
                 .subscriptions
-                .subscribe(&client, epoch, &subscribe, &mut |_| false, &mut TurnBatch::new(now))
+                .subscribe(&client, epoch, &subscribe, &mut |_| false, &mut FlushAndMetricsBatch::new(now))
                 .is_none()
         );
         let taken = client.lock().session.outbox().len();
-        let mut batch = TurnBatch::new(now);
+        let mut batch = FlushAndMetricsBatch::new(now);
         assert!(client.lock().owes_retained);
         broker.delivery.send_retained(&client, epoch, &mut batch);
         let mut state = client.lock();
@@ -501,7 +507,7 @@ mod tests {
         let broker = Broker::new(Limits::default());
         let ClientConnection { client, .. } = connect(&broker, None);
         client.lock().owe_retained(vec![TopicFilter::parse("#").expect("a filter")]);
-        let mut batch = TurnBatch::new(Instant::now());
+        let mut batch = FlushAndMetricsBatch::new(Instant::now());
         broker.endings.end_session(&client, client.lock(), &mut batch);
         let state = client.lock();
         assert!(!state.owes_retained && state.record.owed_retained.is_empty());

@@ -9,9 +9,9 @@ use parking_lot::MutexGuard;
 use super::SubscriptionManager;
 use super::declared::reads_in_other_form;
 use crate::access::edge::edge_name;
-use crate::access::lane::EdgeLane;
-use crate::broker::client::{Client, Close};
-use crate::broker::context::{CHANGES_A_TURN, TurnBatch};
+use crate::access::lane::EdgePriorityLane;
+use crate::broker::client::{BrokerCloseReason, Client};
+use crate::broker::context::{CHANGES_A_TURN, FlushAndMetricsBatch};
 use crate::broker::naming::lane_of;
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
@@ -30,7 +30,7 @@ impl SubscriptionManager {
         &self,
         mut unsubscribed: UnsubscribeProgress,
         filters: &mut impl ExactSizeIterator<Item: AsRef<str>>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) -> Option<UnsubscribeProgress> {
         let (client, now) = (&unsubscribed.client, batch.now);
         let changing = client.change_subscriptions();
@@ -43,9 +43,9 @@ impl SubscriptionManager {
             let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
                 match edge_name(client.id()).and(lane_of(client.id())) {
                     // The hub manages the subscriptions of an edge node's ordinary session.
-                    Some(EdgeLane::Ordinary) => return Err(ReasonCode::NotAuthorized),
+                    Some(EdgePriorityLane::Ordinary) => return Err(ReasonCode::NotAuthorized),
                     // Other nodes still replay messages that need the subscription. The edge node will retry.
-                    Some(EdgeLane::Urgent) if client.lock().session.positions().is_some() => {
+                    Some(EdgePriorityLane::Urgent) if client.lock().session.positions().is_some() => {
                         return Err(ReasonCode::ImplementationSpecificError);
                     }
                     _ => {}
@@ -80,7 +80,7 @@ impl SubscriptionManager {
         client: &Arc<Client>,
         mut filters: Vec<SubscriptionFilter>,
         changing: MutexGuard<'_, ()>,
-        close: Option<Close>,
+        close: Option<BrokerCloseReason>,
         now: Instant,
     ) -> Vec<SubscriptionFilter> {
         filters.retain(|filter| self.routing.remove_subscription(client, filter, now).is_ok());
@@ -100,7 +100,8 @@ impl SubscriptionManager {
     pub(crate) fn end_lost_exclusive(&self, now: Instant) {
         for (filter, client) in self.routing.take_lost_exclusive() {
             self.context.metrics.exclusive_lost.inc();
-            let (changing, close) = (client.change_subscriptions(), Some(Close::SubscriptionLost));
+            let (changing, close) =
+                (client.change_subscriptions(), Some(BrokerCloseReason::SubscriptionLost));
             self.end_subscriptions(&client, vec![filter.into()], changing, close, now);
         }
     }

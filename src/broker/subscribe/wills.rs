@@ -4,36 +4,37 @@ use std::sync::Arc;
 
 use super::SubscriptionManager;
 use crate::access::Identity;
-use crate::access::acl::Refusal;
-use crate::access::actions::Actions;
+use crate::access::acl::AclRefusal;
+use crate::access::actions::TopicActionSet;
 use crate::access::edge::edge_name;
 use crate::access::rules::ClientAccessRules;
-use crate::broker::auth::Operation;
+use crate::broker::auth::AclOperation;
 use crate::broker::client::Client;
-use crate::broker::naming::{ClientNames, RewrittenTopic};
+use crate::broker::naming::{ClientIdAndUsername, RewrittenTopic};
 use crate::topic::Topic;
 
 impl SubscriptionManager {
     /// Checks that a client may have a will with this topic, and with the QoS and retain flag in `publish`. Rewrite
-    /// rules are applied first. The error is [`Refusal::NotAllowed`] if no valid topic results.
+    /// rules are applied first. The error is [`AclRefusal::NotAllowed`] if no valid topic results.
     pub(crate) fn check_will_topic(
         &self,
         identity: &Identity,
         client_id: &str,
         topic: Topic<'_>,
-        publish: Actions,
-    ) -> Result<(), Refusal> {
-        let check = |topic| self.permissions.check(identity, client_id, Operation::Publish(topic, publish));
+        publish: TopicActionSet,
+    ) -> Result<(), AclRefusal> {
+        let check =
+            |topic| self.permissions.check(identity, client_id, AclOperation::Publish(topic, publish));
         let access = self.permissions.access_of(identity);
         if ClientAccessRules::of(access.acl().map(Arc::as_ref), identity).is_none() {
             return Ok(());
         }
         let (topic, renamed) =
-            self.topics.rename_will(topic, ClientNames { client_id, user_name: identity.username() });
+            self.topics.rename_will(topic, ClientIdAndUsername { client_id, user_name: identity.username() });
         match &renamed {
             RewrittenTopic::Same => check(topic),
-            RewrittenTopic::To(text) => check(Topic::new(text).map_err(|_| Refusal::NotAllowed)?),
-            RewrittenTopic::Unfit => Err(Refusal::NotAllowed),
+            RewrittenTopic::To(text) => check(Topic::new(text).map_err(|_| AclRefusal::NotAllowed)?),
+            RewrittenTopic::Unfit => Err(AclRefusal::NotAllowed),
         }
     }
 
@@ -48,8 +49,10 @@ impl SubscriptionManager {
         else {
             return;
         };
-        let (topic, publish) =
-            (will.message.topic().to_owned(), Actions::publish(will.message.qos as u8, will.message.retain));
+        let (topic, publish) = (
+            will.message.topic().to_owned(),
+            TopicActionSet::publish(will.message.qos as u8, will.message.retain),
+        );
         if let Ok(Err(refusal)) = Topic::new(&topic)
             .map(|it| self.check_will_topic(&state.record.identity, client.own_id(), it, publish))
         {

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::broker::auth::Permissions;
+use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
-use crate::broker::delayed::Delayed;
+use crate::broker::delayed::DelayedMessages;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::sessions::Sessions;
@@ -13,7 +13,7 @@ use crate::router::Router;
 
 /// Current numbers of sessions, subscriptions and messages.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Census {
+pub struct BrokerGauges {
     /// Sessions with a connection.
     pub connected: usize,
     /// Sessions without a connection.
@@ -41,34 +41,34 @@ pub struct Census {
 }
 
 /// Counts the broker's current sessions, subscriptions and messages.
-pub struct CensusTaker {
+pub struct BrokerGaugeCollector {
     context: Arc<BrokerContext>,
     router: Arc<Router<Subscriber>>,
     sessions: Arc<Sessions>,
-    permissions: Arc<Permissions>,
+    permissions: Arc<ClientAccessControl>,
     retained: Arc<RetainedMessages>,
-    delayed: Arc<Delayed>,
+    delayed: Arc<DelayedMessages>,
     storage: Arc<BrokerStorage>,
 }
 
-impl CensusTaker {
+impl BrokerGaugeCollector {
     pub(crate) fn new(
         context: Arc<BrokerContext>,
         router: Arc<Router<Subscriber>>,
         sessions: Arc<Sessions>,
-        permissions: Arc<Permissions>,
+        permissions: Arc<ClientAccessControl>,
         retained: Arc<RetainedMessages>,
-        delayed: Arc<Delayed>,
+        delayed: Arc<DelayedMessages>,
         storage: Arc<BrokerStorage>,
-    ) -> CensusTaker {
-        CensusTaker { context, router, sessions, permissions, retained, delayed, storage }
+    ) -> BrokerGaugeCollector {
+        BrokerGaugeCollector { context, router, sessions, permissions, retained, delayed, storage }
     }
 
     /// Returns the current numbers. It locks every session except the compacted offline ones, so avoid it on hot paths.
-    pub fn take(&self) -> Census {
+    pub fn take(&self) -> BrokerGauges {
         let cluster = self.context.cluster().filter(|cluster| !cluster.replicas.has_declined_blocks());
         let replica = cluster.and_then(|cluster| cluster.replicas.replica_holder_of(&cluster.context.me()));
-        let mut census = Census {
+        let mut census = BrokerGauges {
             shared_groups: self.router.group_count(),
             bans: self.permissions.tables.ban_count(),
             retained_messages: self.retained.len(),
@@ -76,7 +76,7 @@ impl CensusTaker {
             delayed: self.delayed.len(),
             unsaved: self.storage.unsaved(),
             session_copies: 1 + usize::from(replica.is_some()),
-            ..Census::default()
+            ..BrokerGauges::default()
         };
         let sleeping = self.storage.sleepers.counts();
         (census.subscriptions, census.queued) = (sleeping.subscriptions, sleeping.queued);

@@ -11,9 +11,9 @@ use super::SystemTopics;
 use crate::access::Identity;
 use crate::access::client_id::{own_id, split_id};
 use crate::broker::client::Client;
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::{ConnectionRecord, protocol};
-use crate::broker::rules::ClientFields;
+use crate::broker::rules::SqlRuleClientFields;
 use crate::codec::packet::Connect;
 use crate::machine::clock;
 use crate::rules::RuleEvent;
@@ -26,14 +26,14 @@ impl SystemTopics {
         client: &Client,
         epoch: u64,
         connect: &Connect<'_>,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         if self.rules.listen_to(RuleEvent::Connected) {
             let mut state = client.lock();
             let (identity, expiry) = (state.record.identity.clone(), state.record.expiry.as_secs());
             let connection = state.record.connection_of(epoch).cloned();
             drop(state);
-            let fields = ClientFields(client.id(), &identity, connection.as_ref());
+            let fields = SqlRuleClientFields(client.id(), &identity, connection.as_ref());
             self.rules.run_client_rules(RuleEvent::Connected, fields, &[("expiry_interval", expiry.into())]);
         }
         self.announce(client.id(), "connected", batch, || {
@@ -55,10 +55,10 @@ impl SystemTopics {
         identity: &Identity,
         connection: Option<ConnectionRecord>,
         reason: &str,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         if self.rules.listen_to(RuleEvent::Disconnected) {
-            let fields = ClientFields(client_id, identity, connection.as_ref());
+            let fields = SqlRuleClientFields(client_id, identity, connection.as_ref());
             self.rules.run_client_rules(RuleEvent::Disconnected, fields, &[("reason", reason.into())]);
         }
         self.announce(client_id, "disconnected", batch, || {
@@ -80,7 +80,7 @@ impl SystemTopics {
         if has_rules == [false; 2] && (self.interval.is_zero() || !self.router.has_system_filters()) {
             return;
         }
-        let mut batch = TurnBatch::new(now);
+        let mut batch = FlushAndMetricsBatch::new(now);
         for filter in filters {
             let state = client.lock();
             let subscription = state.record.subscriptions.get(filter).copied();
@@ -94,7 +94,7 @@ impl SystemTopics {
                 [("topic", filter.to_string().into()), ("qos", subscription.map(|it| it.qos as u64).into())];
             self.rules.run_client_rules(
                 of_rules,
-                ClientFields(client.id(), &identity, connection.as_deref()),
+                SqlRuleClientFields(client.id(), &identity, connection.as_deref()),
                 &own,
             );
             self.announce(client.id(), event, &mut batch, || {
@@ -118,7 +118,13 @@ impl SystemTopics {
         batch.finish(&self.context.metrics);
     }
 
-    fn announce(&self, client_id: &str, event: &str, batch: &mut TurnBatch, payload: impl FnOnce() -> Value) {
+    fn announce(
+        &self,
+        client_id: &str,
+        event: &str,
+        batch: &mut FlushAndMetricsBatch,
+        payload: impl FnOnce() -> Value,
+    ) {
         if self.interval.is_zero() || !self.router.has_system_filters() {
             return;
         }

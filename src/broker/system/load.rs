@@ -24,12 +24,12 @@ const SPANS: [(&str, f64); 3] = [("1min", 60.0), ("5min", 300.0), ("15min", 900.
 
 /// Averages per minute, exponentially weighted.
 #[derive(Default)]
-pub struct Loads {
+pub struct SysLoadAverages {
     last: Option<(Instant, [u64; AVERAGED.len()])>,
     averages: [[f64; SPANS.len()]; AVERAGED.len()],
 }
 
-impl Loads {
+impl SysLoadAverages {
     /// Updates the averages with the current counters.
     pub fn handle_counts(&mut self, counts: &SystemCounts, now: Instant) {
         let current = AVERAGED.map(|(_, count)| count(counts));
@@ -62,8 +62,8 @@ mod tests {
 
     #[test]
     fn a_steady_flow_becomes_its_rate_a_minute() {
-        let (mut loads, start) = (Loads::default(), Instant::now());
-        let average = |loads: &Loads, name: &str| {
+        let (mut loads, start) = (SysLoadAverages::default(), Instant::now());
+        let average = |loads: &SysLoadAverages, name: &str| {
             loads.averages().find(|(known, _)| known == name).map(|(_, average)| average).expect("a name")
         };
         for step in 0..=60 {

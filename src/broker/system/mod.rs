@@ -24,20 +24,20 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::context::{BrokerContext, TurnBatch};
+use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::{Deliverer, DeliveryCause};
-use crate::broker::publish::{PublishSource, Publishing};
+use crate::broker::publish::{PublishPipeline, PublishSource};
 use crate::broker::rules::RuleRunner;
 use crate::broker::sessions::Sessions;
 use crate::codec::packet::QoS;
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::Router;
-use crate::session::frames::Frames;
+use crate::session::frames::PublishFrames;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
-pub use census::{Census, CensusTaker};
-use load::Loads;
-use values::SystemValues;
+pub use census::{BrokerGaugeCollector, BrokerGauges};
+use load::SysLoadAverages;
+use values::SysTopicValues;
 
 /// The values below `$SYS`, and when they were looked up.
 pub struct SystemTopics {
@@ -46,8 +46,8 @@ pub struct SystemTopics {
     sessions: Arc<Sessions>,
     rules: Arc<RuleRunner>,
     delivery: Arc<Deliverer>,
-    publishing: Arc<Publishing>,
-    census: Arc<CensusTaker>,
+    publishing: Arc<PublishPipeline>,
+    census: Arc<BrokerGaugeCollector>,
     /// Time between two updates. If it is zero, there are none.
     interval: Duration,
     started: Instant,
@@ -62,12 +62,12 @@ type SiteState = (String, &'static str);
 struct SystemTopicsState {
     /// When to publish the values next.
     next: Instant,
-    loads: Loads,
+    loads: SysLoadAverages,
     clients_maximum: usize,
     /// The topics of the other sites with the values that were last published.
     sites: Vec<SiteState>,
     /// The latest values, and when they were looked up.
-    values: Option<(Instant, Arc<SystemValues>)>,
+    values: Option<(Instant, Arc<SysTopicValues>)>,
 }
 
 impl SystemTopics {
@@ -79,14 +79,14 @@ impl SystemTopics {
         sessions: Arc<Sessions>,
         rules: Arc<RuleRunner>,
         delivery: Arc<Deliverer>,
-        publishing: Arc<Publishing>,
-        census: Arc<CensusTaker>,
+        publishing: Arc<PublishPipeline>,
+        census: Arc<BrokerGaugeCollector>,
         interval: Duration,
     ) -> SystemTopics {
         let started = clock::now();
         let state = SystemTopicsState {
             next: started + interval,
-            loads: Loads::default(),
+            loads: SysLoadAverages::default(),
             clients_maximum: 0,
             sites: Vec::new(),
             values: None,
@@ -111,7 +111,7 @@ impl SystemTopics {
     }
 
     /// Publishes changed site states, and the `$SYS` values if their interval has passed.
-    pub(crate) fn publish_system(&self, batch: &mut TurnBatch) {
+    pub(crate) fn publish_system(&self, batch: &mut FlushAndMetricsBatch) {
         self.publish_site_states(batch);
         let mut state = self.state.lock();
         if self.interval.is_zero() || state.next > batch.now {
@@ -133,7 +133,7 @@ impl SystemTopics {
     }
 
     /// Publishes a topic and its value for subscribers on all nodes.
-    fn submit_system(&self, value: (&str, &str), batch: &mut TurnBatch) {
+    fn submit_system(&self, value: (&str, &str), batch: &mut FlushAndMetricsBatch) {
         // Messages of the broker are never refused.
         let _ = message(value).map(|message| self.publishing.submit(PublishSource::System, message, batch));
     }
@@ -144,7 +144,7 @@ impl SystemTopics {
         client: &Arc<Client>,
         epoch: u64,
         filter: &TopicFilter,
-        batch: &mut TurnBatch,
+        batch: &mut FlushAndMetricsBatch,
     ) {
         let (values, sites) = self.present_values(batch.now);
         let key = SubscriptionFilter { share: None, filter: filter.clone() };
@@ -154,7 +154,7 @@ impl SystemTopics {
             let state = client.lock();
             let subscription = state.record.subscriptions.get(&key).copied();
             let Some(subscription) = subscription.filter(|_| state.epoch == epoch) else { return };
-            let frames = &mut Frames::new(&message, batch.now);
+            let frames = &mut PublishFrames::new(&message, batch.now);
             let _ = self.delivery.deliver_copy(
                 client,
                 state,
@@ -178,7 +178,7 @@ impl SystemTopics {
 
     /// Returns the `$SYS` values, refreshed if older than the interval or `None` if disabled, and the states of other
     /// sites.
-    fn present_values(&self, now: Instant) -> (Option<Arc<SystemValues>>, Vec<SiteState>) {
+    fn present_values(&self, now: Instant) -> (Option<Arc<SysTopicValues>>, Vec<SiteState>) {
         let mut state = self.state.lock();
         let fresh = |at: Instant| now.saturating_duration_since(at) < self.interval;
         let values = match &state.values {
@@ -197,7 +197,7 @@ impl SystemTopics {
         state: &mut SystemTopicsState,
         counts: counts::SystemCounts,
         now: Instant,
-    ) -> Arc<SystemValues> {
+    ) -> Arc<SysTopicValues> {
         state.clients_maximum = state.clients_maximum.max(counts.clients);
         let uptime = now.saturating_duration_since(self.started);
         let values = Arc::new(self.values(&counts, state.clients_maximum, &state.loads, uptime));

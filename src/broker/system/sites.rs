@@ -1,7 +1,7 @@
 //! `$SYS/sites/NAME/state`: `1` while another site can be reached, and `0` while it is unreachable.
 
 use super::SystemTopics;
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::topic::Topic;
@@ -9,7 +9,7 @@ use crate::topic::Topic;
 impl SystemTopics {
     /// Publishes `$SYS/sites/NAME/state` for each site whose reachability has changed. A forgotten site's payload is
     /// empty.
-    pub(super) fn publish_site_states(&self, batch: &mut TurnBatch) {
+    pub(super) fn publish_site_states(&self, batch: &mut FlushAndMetricsBatch) {
         let Some(cluster) = self.context.cluster().filter(|it| it.context.has_sites()) else { return };
         let statuses = cluster.context.sites.statuses();
         let states = statuses.iter().map(|it| {

@@ -4,16 +4,16 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use super::SystemTopics;
 use super::counts::SystemCounts;
-use super::load::Loads;
+use super::load::SysLoadAverages;
 use crate::machine::clock;
 
 /// The `$SYS` topics with their values at one moment.
-pub struct SystemValues {
+pub struct SysTopicValues {
     of_node: Vec<(String, String)>,
     of_cluster: Vec<(String, String)>,
 }
 
-impl SystemValues {
+impl SysTopicValues {
     /// Returns Mosquitto's topics, for subscribers of this node.
     pub fn of_node(&self) -> impl Iterator<Item = (&str, &str)> {
         self.of_node.iter().map(|(topic, value)| (topic.as_str(), value.as_str()))
@@ -31,9 +31,9 @@ impl SystemTopics {
         &self,
         counts: &SystemCounts,
         maximum: usize,
-        loads: &Loads,
+        loads: &SysLoadAverages,
         uptime: Duration,
-    ) -> SystemValues {
+    ) -> SysTopicValues {
         let census = self.census.take();
         let disconnected = counts.clients.saturating_sub(counts.connected);
         let stored = census.retained_messages + census.queued + census.inflight;
@@ -94,7 +94,7 @@ impl SystemTopics {
         .map(|(name, value)| (format!("$SYS/brokers/{node}/{name}"), value))
         .collect();
         of_cluster.push(("$SYS/brokers".to_owned(), self.context.live_nodes().join(",")));
-        SystemValues { of_node, of_cluster }
+        SysTopicValues { of_node, of_cluster }
     }
 }
 

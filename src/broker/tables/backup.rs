@@ -2,15 +2,15 @@
 
 use rumormq_gossip::Stamp;
 
-use super::catalog::{ClusterTableRow, ConflictRule, Imported, TableSpec};
+use super::catalog::{ClusterTableRow, ClusterTableSpec, ConflictRule, Imported};
 use super::revisions::REVISION;
 use super::users::USER;
 use super::{BansFull, ClusterTables, UserRefused};
-use crate::team::{OPERATOR, OperatorRefused, REMOVAL};
+use crate::team::{OPERATOR, OperatorChangeError, REMOVAL};
 
 /// The kind of a key in a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BackupKey {
+pub enum BackupKeyKind {
     /// The cluster's configuration.
     Revision,
     /// A right that was taken away. Only backups of format 4 have these.
@@ -23,7 +23,7 @@ pub enum BackupKey {
 
 /// The reason why a user or a ban is not taken from a backup.
 #[derive(Debug, thiserror::Error)]
-pub enum AccessNotRestored {
+pub enum UserOrBanRestoreError {
     /// The key belongs to no table that this release can import.
     #[error("the backup has something that this version does not know: upgrade the nodes first")]
     Unknown,
@@ -38,23 +38,23 @@ pub enum AccessNotRestored {
     User(#[from] UserRefused),
     /// The operator is refused.
     #[error(transparent)]
-    Operator(#[from] OperatorRefused),
+    Operator(#[from] OperatorChangeError),
 }
 
-impl BackupKey {
+impl BackupKeyKind {
     /// Returns the kind of a key with this value.
-    pub fn of(key: &str, value: &str) -> BackupKey {
+    pub fn of(key: &str, value: &str) -> BackupKeyKind {
         match key {
-            _ if value.is_empty() || key.starts_with(REMOVAL) => BackupKey::Withdrawal,
-            _ if key.starts_with(REVISION) => BackupKey::Revision,
-            _ if key.starts_with(USER) => BackupKey::User,
-            _ => BackupKey::Other,
+            _ if value.is_empty() || key.starts_with(REMOVAL) => BackupKeyKind::Withdrawal,
+            _ if key.starts_with(REVISION) => BackupKeyKind::Revision,
+            _ if key.starts_with(USER) => BackupKeyKind::User,
+            _ => BackupKeyKind::Other,
         }
     }
 
     /// Returns whether the summary of a backup counts the key among "users and bans".
     pub fn is_counted(self) -> bool {
-        matches!(self, BackupKey::User | BackupKey::Other)
+        matches!(self, BackupKeyKind::User | BackupKeyKind::Other)
     }
 }
 
@@ -67,7 +67,7 @@ impl ClusterTables {
     /// Returns the value to write to a backup for a key, or `None` to leave the key out. An empty value records that a
     /// right was taken away.
     pub fn export(&self, key: &str) -> Option<String> {
-        let ((table, name), (value, stamp)) = (TableSpec::of(key)?, self.stored(key)?);
+        let ((table, name), (value, stamp)) = (ClusterTableSpec::of(key)?, self.stored(key)?);
         let exported = (table.backup?.export)(self, ClusterTableRow { key, name, value: &value, stamp });
         exported
             .filter(|it| !it.is_empty())
@@ -79,9 +79,9 @@ impl ClusterTables {
     ///
     /// # Errors
     /// The row cannot be read, or its table is full.
-    pub fn import(&self, key: &str, value: &str) -> Result<bool, AccessNotRestored> {
-        let (table, name) = TableSpec::of(key).ok_or(AccessNotRestored::Unknown)?;
-        let import = table.backup.ok_or(AccessNotRestored::Unknown)?.import;
+    pub fn import(&self, key: &str, value: &str) -> Result<bool, UserOrBanRestoreError> {
+        let (table, name) = ClusterTableSpec::of(key).ok_or(UserOrBanRestoreError::Unknown)?;
+        let import = table.backup.ok_or(UserOrBanRestoreError::Unknown)?.import;
         let is_vacant = self
             .stored(key)
             .is_none_or(|(own, _)| own.is_empty() && table.winner == ConflictRule::AnyLaterWrite);
@@ -115,12 +115,12 @@ impl ClusterTables {
 
     pub(super) fn import_operator(&self, row: ClusterTableRow<'_>) -> Imported {
         let entries = row.text().and_then(|value| self.team.operators.restore(row.key, &value));
-        Ok(entries.ok_or(AccessNotRestored::Unknown)??)
+        Ok(entries.ok_or(UserOrBanRestoreError::Unknown)??)
     }
 
     /// Imports the removal of an operator, unless this cluster has written its own operator of the same name.
     pub(super) fn import_operator_removal(&self, row: ClusterTableRow<'_>) -> Imported {
-        let (name, _) = row.name.split_once('/').ok_or(AccessNotRestored::Unknown)?;
+        let (name, _) = row.name.split_once('/').ok_or(UserOrBanRestoreError::Unknown)?;
         row.imported_if(!self.is_changed_here(&format!("{OPERATOR}{name}")))
     }
 }

@@ -1,7 +1,7 @@
 //! The table of bans. `ban/TARGET` has a [`Ban`].
 
 use super::catalog::{ClusterTableRow, Imported};
-use super::{AccessNotRestored, ClusterTables, to_json};
+use super::{ClusterTables, UserOrBanRestoreError, to_json};
 use crate::access::bans::{Ban, BanTarget};
 use crate::machine::clock;
 
@@ -102,7 +102,7 @@ impl ClusterTables {
     pub(super) fn import_ban(&self, row: ClusterTableRow<'_>) -> Imported {
         let has_ended = serde_json::from_slice::<Ban>(row.value)?.has_ended(clock::cluster_ms());
         if !has_ended {
-            self.check_room_for_ban(&BanTarget::parse(row.name).ok_or(AccessNotRestored::Unknown)?)?;
+            self.check_room_for_ban(&BanTarget::parse(row.name).ok_or(UserOrBanRestoreError::Unknown)?)?;
         }
         row.imported_if(!has_ended)
     }

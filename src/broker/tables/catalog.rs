@@ -3,23 +3,23 @@
 use rumormq_gossip::Stamp;
 
 use super::{
-    AccessNotRestored, ClusterTables, bans, edges, invitations, queues, revisions, user_rights, users,
+    ClusterTables, UserOrBanRestoreError, bans, edges, invitations, queues, revisions, user_rights, users,
 };
 use crate::backlog::LossReport;
 use crate::cluster::sets::TAKEN;
 use crate::team::{self, TeamEntry};
 
-/// The time for which [`Withdrawal::Month`] keeps a key, in milliseconds.
+/// The time for which [`TombstoneRetention::Month`] keeps a key, in milliseconds.
 pub(super) const MONTH_MS: u64 = 30 * 24 * 3600 * 1000;
 
 /// The declaration of one replicated table.
-pub(super) struct TableSpec {
+pub(super) struct ClusterTableSpec {
     /// The beginning of the table's keys.
     pub prefix: &'static str,
     pub winner: ConflictRule,
-    pub withdrawal: Withdrawal,
+    pub withdrawal: TombstoneRetention,
     /// `None` if backups leave the table out.
-    pub backup: Option<BackupSpec>,
+    pub backup: Option<TableBackupHandlers>,
     /// Applies a row to the table. Returns when the row expires, in milliseconds since 1970.
     pub apply: fn(&ClusterTables, ClusterTableRow<'_>) -> Option<u64>,
 }
@@ -50,49 +50,50 @@ pub(super) enum ConflictRule {
 
 /// How long a table keeps the tombstone of a deleted key.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Withdrawal {
+pub(super) enum TombstoneRetention {
     Forever,
     /// 30 days. For tables in which an old value grants no right if it comes back after that.
     Month,
 }
 
 /// The entries to write for a row of a backup.
-pub(super) type Imported = Result<Vec<TeamEntry>, AccessNotRestored>;
+pub(super) type Imported = Result<Vec<TeamEntry>, UserOrBanRestoreError>;
 
 /// The functions that export a table's rows to a backup, and import them.
 #[derive(Clone, Copy)]
-pub(super) struct BackupSpec {
+pub(super) struct TableBackupHandlers {
     /// Returns a row's value for a backup, or `None` if the row no longer counts.
     pub export: fn(&ClusterTables, ClusterTableRow<'_>) -> Option<String>,
     /// Checks a row of a backup whose key this cluster lacks.
     pub import: fn(&ClusterTables, ClusterTableRow<'_>) -> Imported,
 }
 
-const VERBATIM: BackupSpec =
-    BackupSpec { export: |_, row| row.text(), import: |_, row| row.imported_if(true) };
-const OF_RIGHTS: BackupSpec = BackupSpec { import: ClusterTables::import_rights, ..VERBATIM };
+const VERBATIM: TableBackupHandlers =
+    TableBackupHandlers { export: |_, row| row.text(), import: |_, row| row.imported_if(true) };
+const OF_RIGHTS: TableBackupHandlers =
+    TableBackupHandlers { import: ClusterTables::import_rights, ..VERBATIM };
 
 /// All replicated tables. A key belongs to the first table whose prefix it has.
 #[rustfmt::skip]
-const TABLES: &[TableSpec] = {
-    use {ClusterTables as T, ConflictRule::*, Withdrawal::*};
+const TABLES: &[ClusterTableSpec] = {
+    use {ClusterTables as T, ConflictRule::*, TombstoneRetention::*};
     &[
         table(users::USER, LaterChangeOrWithdrawal, Forever, T::apply_user)
-            .in_backups(BackupSpec { import: T::import_user, ..VERBATIM }),
+            .in_backups(TableBackupHandlers { import: T::import_user, ..VERBATIM }),
         table(user_rights::ROLES_OF, LaterChangeOrWithdrawal, Forever, T::apply_rights).in_backups(OF_RIGHTS),
         table(user_rights::RIGHTS, LaterChange, Forever, T::apply_rights).in_backups(OF_RIGHTS),
-        table(bans::BAN, LaterChange, Forever, T::apply_ban).in_backups(BackupSpec { import: T::import_ban, ..VERBATIM }),
+        table(bans::BAN, LaterChange, Forever, T::apply_ban).in_backups(TableBackupHandlers { import: T::import_ban, ..VERBATIM }),
         table(edges::EDGE, LaterChangeOrWithdrawal, Forever, T::apply_edge)
-            .in_backups(BackupSpec { export: T::export_edge, ..VERBATIM }),
+            .in_backups(TableBackupHandlers { export: T::export_edge, ..VERBATIM }),
         table(team::OPERATOR, LaterChange, Forever, apply_to_team)
-            .in_backups(BackupSpec { export: |it, row| it.team.operators.back_up(row.key), import: T::import_operator }),
+            .in_backups(TableBackupHandlers { export: |it, row| it.team.operators.back_up(row.key), import: T::import_operator }),
         table(team::REMOVAL, LaterChange, Forever, apply_to_team)
-            .in_backups(BackupSpec { import: T::import_operator_removal, ..VERBATIM }),
+            .in_backups(TableBackupHandlers { import: T::import_operator_removal, ..VERBATIM }),
         table(team::PASSWORD, LaterChange, Month, apply_to_team),
         table(team::LOGOUT, AnyLaterWrite, Month, apply_to_team),
         table(team::AUDIT, AnyLaterWrite, Month, apply_to_team),
         table(revisions::REVISION, LaterChange, Forever, T::apply_revision)
-            .in_backups(BackupSpec { export: T::export_revision, import: T::import_revision }),
+            .in_backups(TableBackupHandlers { export: T::export_revision, import: T::import_revision }),
         table(revisions::REPLACED, AnyLaterWrite, Month, T::apply_revision),
         // An import may bring a purged queue back, because the imported jobs need it.
         table(queues::QUEUE, AnyLaterWrite, Month, T::apply_queue).in_backups(VERBATIM),
@@ -106,20 +107,20 @@ const TABLES: &[TableSpec] = {
 const fn table(
     prefix: &'static str,
     winner: ConflictRule,
-    withdrawal: Withdrawal,
+    withdrawal: TombstoneRetention,
     apply: fn(&ClusterTables, ClusterTableRow<'_>) -> Option<u64>,
-) -> TableSpec {
-    TableSpec { prefix, winner, withdrawal, backup: None, apply }
+) -> ClusterTableSpec {
+    ClusterTableSpec { prefix, winner, withdrawal, backup: None, apply }
 }
 
-impl TableSpec {
+impl ClusterTableSpec {
     /// Returns the table of a key, and the key without its prefix.
-    pub fn of(key: &str) -> Option<(&'static TableSpec, &str)> {
+    pub fn of(key: &str) -> Option<(&'static ClusterTableSpec, &str)> {
         TABLES.iter().find_map(|table| Some((table, key.strip_prefix(table.prefix)?)))
     }
 
-    const fn in_backups(self, backup: BackupSpec) -> TableSpec {
-        TableSpec { backup: Some(backup), ..self }
+    const fn in_backups(self, backup: TableBackupHandlers) -> ClusterTableSpec {
+        ClusterTableSpec { backup: Some(backup), ..self }
     }
 }
 

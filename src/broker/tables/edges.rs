@@ -1,6 +1,6 @@
 //! The edges of this cluster, their grants and their secrets. All nodes have them, in the replicated set.
 //!
-//! `edge/NAME` has an [`EdgeRecord`], and `edge/NAME/DIGEST` an [`EnrolmentRecord`] for the secret with this digest. Each
+//! `edge/NAME` has an [`EdgeRecord`], and `edge/NAME/DIGEST` an [`EdgeEnrolmentRecord`] for the secret with this digest. Each
 //! enrolment has its own key, so if two edge nodes use one enrolment token during a partition, both uses are kept.
 
 use std::collections::BTreeMap;
@@ -42,7 +42,7 @@ struct EdgeRecord {
 /// The first use of an enrolment token by an edge node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-struct EnrolmentRecord {
+struct EdgeEnrolmentRecord {
     token: String,
     at_ms: u64,
     /// Whether two edge nodes have connected with this enrolment's secret.
@@ -53,7 +53,7 @@ struct EnrolmentRecord {
 struct RegisteredEdge {
     record: EdgeRecord,
     /// The enrolments, by the digest of the edge node's secret.
-    enrolments: BTreeMap<String, EnrolmentRecord>,
+    enrolments: BTreeMap<String, EdgeEnrolmentRecord>,
 }
 
 #[derive(Debug, Default)]
@@ -82,7 +82,7 @@ pub struct EdgeRights {
 
 /// An edge that is not revoked.
 #[derive(Clone, Debug)]
-pub struct KnownEdge {
+pub struct UnrevokedEdge {
     pub name: String,
     pub grant: String,
     /// When the edge's enrolment token was made, in milliseconds since 1970.
@@ -95,7 +95,7 @@ pub struct KnownEdge {
 
 /// The reason why an edge is not added.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum EdgeRefused {
+pub enum AddEdgeError {
     /// The name or the grant is not valid.
     #[error("{0}")]
     Invalid(String),
@@ -115,7 +115,7 @@ impl RegisteredEdge {
     }
 
     /// Returns the enrolments that were made with the edge's current enrolment token. Only the earliest may connect.
-    fn boxes(&self) -> impl Iterator<Item = (&String, &EnrolmentRecord)> {
+    fn boxes(&self) -> impl Iterator<Item = (&String, &EdgeEnrolmentRecord)> {
         self.enrolments.iter().filter(|(_, it)| self.is_in_force() && it.token == self.record.token)
     }
 
@@ -177,10 +177,10 @@ impl ClusterTables {
     ///
     /// # Errors
     /// The name is not valid, or there is no such grant.
-    pub fn topics_by_grant(&self, name: &str, grant: &str) -> Result<EdgeTopics, EdgeRefused> {
-        check_name(name).map_err(EdgeRefused::Invalid)?;
+    pub fn topics_by_grant(&self, name: &str, grant: &str) -> Result<EdgeTopics, AddEdgeError> {
+        check_name(name).map_err(AddEdgeError::Invalid)?;
         let unknown = || {
-            EdgeRefused::Invalid(format!("there is no [[grant]] with the name {grant:?}: apply one first"))
+            AddEdgeError::Invalid(format!("there is no [[grant]] with the name {grant:?}: apply one first"))
         };
         Ok(self.edges.grant(grant).ok_or_else(unknown)?.topics_of(name))
     }
@@ -189,16 +189,16 @@ impl ClusterTables {
     ///
     /// # Errors
     /// There is such an edge, unless it is to be replaced, or there are too many.
-    pub fn add_edge(&self, name: &str, grant: &str, token: &str, replaces: bool) -> Result<(), EdgeRefused> {
+    pub fn add_edge(&self, name: &str, grant: &str, token: &str, replaces: bool) -> Result<(), AddEdgeError> {
         self.topics_by_grant(name, grant)?;
         let register = &self.edges;
         let _deciding = register.deciding.lock();
         let edges = register.edges.read();
         let former = edges.get(name).filter(|it| it.is_in_force()).map(|it| it.record.generation);
         match former.is_some() {
-            true if !replaces => return Err(EdgeRefused::Exists),
+            true if !replaces => return Err(AddEdgeError::Exists),
             false if edges.values().filter(|it| it.is_in_force()).count() >= EDGES_MAX => {
-                return Err(EdgeRefused::Full);
+                return Err(AddEdgeError::Full);
             }
             _ => drop(edges),
         }
@@ -228,7 +228,7 @@ impl ClusterTables {
         let former = self.edges.edges.read().get(name).map(secrets);
         self.write(&format!("{EDGE}{name}"), Some(record));
         for secret in former.into_iter().flatten() {
-            self.write(&format!("{EDGE}{name}/{secret}"), None::<&EnrolmentRecord>);
+            self.write(&format!("{EDGE}{name}/{secret}"), None::<&EdgeEnrolmentRecord>);
         }
     }
 
@@ -259,7 +259,7 @@ impl ClusterTables {
         let is_unused =
             |entry: &RegisteredEdge| entry.secret().is_none() && is_equal(&entry.record.token, &token);
         if register.edges.read().get(name).is_some_and(is_unused) {
-            let enrolment = EnrolmentRecord { token, at_ms: clock::cluster_ms(), is_cloned: false };
+            let enrolment = EdgeEnrolmentRecord { token, at_ms: clock::cluster_ms(), is_cloned: false };
             self.write(&format!("{EDGE}{name}/{secret}"), Some(&enrolment));
             tracing::info!(edge = name, "an edge node has enrolled");
         }
@@ -273,7 +273,7 @@ impl ClusterTables {
         if let Some(enrolment) = enrolment.filter(|it| !it.is_cloned) {
             self.write(
                 &format!("{EDGE}{name}/{secret}"),
-                Some(&EnrolmentRecord { is_cloned: true, ..enrolment }),
+                Some(&EdgeEnrolmentRecord { is_cloned: true, ..enrolment }),
             );
             tracing::error!(
                 edge = name,
@@ -283,7 +283,7 @@ impl ClusterTables {
     }
 
     /// Returns the edges that are not revoked, by name.
-    pub fn edges(&self) -> Vec<KnownEdge> {
+    pub fn edges(&self) -> Vec<UnrevokedEdge> {
         let register = &self.edges;
         let grants = register.grants.read().clone();
         let known = |(name, entry): (&String, &RegisteredEdge)| {
@@ -294,7 +294,13 @@ impl ClusterTables {
                 _ if grants.iter().all(|it| it.name != grant) => Some("its grant is not in force"),
                 _ => None,
             };
-            KnownEdge { name: name.clone(), grant, added_ms, is_enrolled: entry.secret().is_some(), fault }
+            UnrevokedEdge {
+                name: name.clone(),
+                grant,
+                added_ms,
+                is_enrolled: entry.secret().is_some(),
+                fault,
+            }
         };
         register.edges.read().iter().filter(|(_, entry)| entry.is_in_force()).map(known).collect()
     }

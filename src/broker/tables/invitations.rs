@@ -2,7 +2,7 @@
 //!
 //! `invitation/ID` has an [`InvitationRecord`], and `invitation/ID/CLAIM` a use of it. Each use has a key of its own, so
 //! the uses on both sides of a partition are all there afterwards.
-//! `invitation-unknown-to/ID` has the [`UninformedMembers`].
+//! `invitation-unknown-to/ID` has the [`MembersUnawareOfInvitation`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::ClusterTables;
 use super::catalog::ClusterTableRow;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 pub(super) const INVITATION: &str = "invitation/";
 pub(super) const UNINFORMED: &str = "invitation-unknown-to/";
@@ -40,14 +40,14 @@ struct InvitationUse {
 
 /// The members that have been down or unreachable since an invitation was made. They cannot have revoked it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct UninformedMembers {
+struct MembersUnawareOfInvitation {
     names: BTreeSet<String>,
     expires_ms: u64,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct InvitationRegister {
-    uninformed: RwLock<BTreeMap<String, UninformedMembers>>,
+    uninformed: RwLock<BTreeMap<String, MembersUnawareOfInvitation>>,
     records: RwLock<BTreeMap<String, InvitationRecord>>,
     /// The uses of invitations, by `ID/CLAIM`: the invitation's identifier, and that of the use.
     uses: RwLock<BTreeMap<String, InvitationUse>>,
@@ -80,7 +80,7 @@ impl ClusterTables {
 
     /// Notes on all nodes which members do not know an invitation.
     pub fn write_uninformed(&self, id: &str, names: BTreeSet<String>, expires_ms: u64) {
-        self.write(&format!("{UNINFORMED}{id}"), Some(&UninformedMembers { names, expires_ms }));
+        self.write(&format!("{UNINFORMED}{id}"), Some(&MembersUnawareOfInvitation { names, expires_ms }));
     }
 
     /// Returns whether a member may know an invitation, and so may have revoked it.
@@ -95,7 +95,7 @@ impl ClusterTables {
             all.iter().filter(|(_, it)| it.names.contains(me)).map(|(id, it)| (id.clone(), it.clone())),
         );
         drop(all);
-        for (id, UninformedMembers { mut names, expires_ms }) in missed {
+        for (id, MembersUnawareOfInvitation { mut names, expires_ms }) in missed {
             names.remove(me);
             self.write_uninformed(&id, names, expires_ms);
         }

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
-use super::catalog::{ClusterTableRow, MONTH_MS, TableSpec, Withdrawal};
+use super::catalog::{ClusterTableRow, ClusterTableSpec, MONTH_MS, TombstoneRetention};
 
 /// The most tombstones of deleted keys that are kept without expiry. Beyond this number, the oldest are forgotten.
 const WITHDRAWALS_MAX: usize = 1_000_000;
@@ -15,7 +15,7 @@ const TIDY_EVERY: Duration = Duration::from_secs(1);
 const AGAIN_MS: u64 = 60_000;
 
 #[derive(Debug, Default)]
-pub(super) struct Lifetimes {
+pub(super) struct ClusterTableKeyLifetimes {
     /// The stamp of each entry that expires, and when it does, in milliseconds since 1970.
     expiring: HashMap<Box<str>, (Stamp, u64)>,
     /// The deleted keys whose tombstones never expire, each with the stamp of its deletion.
@@ -25,16 +25,16 @@ pub(super) struct Lifetimes {
     tidied: Option<Instant>,
 }
 
-impl Lifetimes {
+impl ClusterTableKeyLifetimes {
     pub fn insert(
         &mut self,
-        table: &TableSpec,
+        table: &ClusterTableSpec,
         ClusterTableRow { key, value, stamp, .. }: ClusterTableRow<'_>,
         mut expires_ms: Option<u64>,
     ) {
         match (value, table.withdrawal) {
-            ([], Withdrawal::Forever) => _ = self.withdrawals.insert(key.into(), stamp),
-            ([], Withdrawal::Month) => expires_ms = Some(stamp.ms().saturating_add(MONTH_MS)),
+            ([], TombstoneRetention::Forever) => _ = self.withdrawals.insert(key.into(), stamp),
+            ([], TombstoneRetention::Month) => expires_ms = Some(stamp.ms().saturating_add(MONTH_MS)),
             _ => self.backed_up.extend(table.backup.map(|_| key.into())),
         }
         self.expiring.extend(expires_ms.map(|at| (key.into(), (stamp, at))));
@@ -83,10 +83,10 @@ impl Lifetimes {
 mod tests {
     use super::*;
 
-    fn with(entries: &[(&str, &str, Option<u64>)]) -> Lifetimes {
-        let mut lifetimes = Lifetimes::default();
+    fn with(entries: &[(&str, &str, Option<u64>)]) -> ClusterTableKeyLifetimes {
+        let mut lifetimes = ClusterTableKeyLifetimes::default();
         for ((key, value, expires_ms), at_ms) in entries.iter().zip(1..) {
-            let (table, name) = TableSpec::of(key).unwrap();
+            let (table, name) = ClusterTableSpec::of(key).unwrap();
             lifetimes.insert(
                 table,
                 ClusterTableRow { key, name, value: value.as_bytes(), stamp: Stamp::at_ms(at_ms) },
@@ -96,7 +96,7 @@ mod tests {
         lifetimes
     }
 
-    fn expired(lifetimes: &mut Lifetimes, now_ms: u64) -> Vec<String> {
+    fn expired(lifetimes: &mut ClusterTableKeyLifetimes, now_ms: u64) -> Vec<String> {
         let expired = lifetimes.poll_expired(Instant::now() + Duration::from_millis(now_ms), now_ms);
         expired.unwrap().into_iter().map(|(key, _)| key).collect()
     }

@@ -28,14 +28,14 @@ use serde::Serialize;
 use crate::access::bans::{BanTarget, Bans};
 use crate::broker::context::BrokerContext;
 use crate::machine::clock;
-use crate::team::{Team, TeamEntry};
-pub use backup::{AccessNotRestored, BackupKey};
+use crate::team::{OperatorsAndAuditLog, TeamEntry};
+pub use backup::{BackupKeyKind, UserOrBanRestoreError};
 pub use bans::BansFull;
-use catalog::{ClusterTableRow, TableSpec};
-pub use edges::{EdgeRefused, EdgeRights, KnownEdge};
+use catalog::{ClusterTableRow, ClusterTableSpec};
+pub use edges::{AddEdgeError, EdgeRights, UnrevokedEdge};
 pub use invitations::InvitationRecord;
-pub use revisions::Revision;
-pub use user_rights::{UserEdit, UserRights, UsersRefused};
+pub use revisions::ClusterConfigRevision;
+pub use user_rights::{UserEdit, UserEditError, UserRights};
 pub use users::UserRefused;
 
 /// This node's view of the replicated tables.
@@ -45,13 +45,13 @@ pub struct ClusterTables {
     /// Bans whose clients may still be connected.
     new_bans: Mutex<Vec<BanTarget>>,
     users: Mutex<users::UserTable>,
-    pub(super) rights: user_rights::RightsRegister,
-    revisions: revisions::RevisionTable,
+    pub(super) rights: user_rights::UserRightsTable,
+    revisions: revisions::ConfigRevisionTable,
     queues: queues::KnownQueues,
     edges: edges::EdgeRegister,
     invitations: invitations::InvitationRegister,
-    team: Team,
-    lifetimes: Mutex<lifetimes::Lifetimes>,
+    team: OperatorsAndAuditLog,
+    lifetimes: Mutex<lifetimes::ClusterTableKeyLifetimes>,
 }
 
 impl ClusterTables {
@@ -76,7 +76,7 @@ impl ClusterTables {
     /// Applies the latest value of a key to its table. `None` means that the key has expired.
     pub(crate) fn handle_entry(&self, key: &[u8], entry: Option<(&[u8], Stamp)>) {
         let Ok(key) = str::from_utf8(key) else { return };
-        let Some((table, name)) = TableSpec::of(key) else { return };
+        let Some((table, name)) = ClusterTableSpec::of(key) else { return };
         let (value, stamp) = entry.unwrap_or_default();
         let row = ClusterTableRow { key, name, value, stamp };
         let expires_ms = (table.apply)(self, row);
@@ -102,7 +102,7 @@ impl ClusterTables {
     }
 
     /// Returns the operators and the audit log.
-    pub fn team(&self) -> &Team {
+    pub fn team(&self) -> &OperatorsAndAuditLog {
         &self.team
     }
 
@@ -117,7 +117,7 @@ impl ClusterTables {
     }
 
     fn write_encoded(&self, key: &str, value: &[u8]) {
-        debug_assert!(TableSpec::of(key).is_some(), "{key} belongs to no table");
+        debug_assert!(ClusterTableSpec::of(key).is_some(), "{key} belongs to no table");
         match self.context.cluster() {
             Some(cluster) => cluster.sets.write_access(key.as_bytes(), value, clock::now()),
             None => self.handle_entry(key.as_bytes(), Some((value, Stamp::at_ms(clock::cluster_ms())))),

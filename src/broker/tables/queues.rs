@@ -9,16 +9,16 @@ use parking_lot::RwLock;
 
 use super::ClusterTables;
 use super::catalog::ClusterTableRow;
-use crate::broker::settings::{QueueConfig, QueueTerms};
-use crate::thin::ThinCollect;
+use crate::broker::settings::{QueueConfig, QueueFilterAndLimits};
+use crate::thin::CollectBTree;
 
 /// The prefix of the keys of queues.
 pub(super) const QUEUE: &str = "queue/";
 
 #[derive(Debug, Default)]
 pub(super) struct KnownQueues {
-    declared: RwLock<BTreeMap<String, QueueTerms>>,
-    remembered: RwLock<BTreeMap<String, QueueTerms>>,
+    declared: RwLock<BTreeMap<String, QueueFilterAndLimits>>,
+    remembered: RwLock<BTreeMap<String, QueueFilterAndLimits>>,
 }
 
 impl ClusterTables {
@@ -31,14 +31,14 @@ impl ClusterTables {
     }
 
     /// Returns the settings of a queue that is declared on this node, or that the cluster remembers.
-    pub fn queue(&self, name: &str) -> Option<QueueTerms> {
+    pub fn queue(&self, name: &str) -> Option<QueueFilterAndLimits> {
         let KnownQueues { declared, remembered } = &self.queues;
         let own = declared.read().get(name).cloned();
         own.or_else(|| remembered.read().get(name).cloned())
     }
 
     /// Returns all declared and remembered queues by name, each with whether it is declared on this node.
-    pub fn queues(&self) -> BTreeMap<String, (QueueTerms, bool)> {
+    pub fn queues(&self) -> BTreeMap<String, (QueueFilterAndLimits, bool)> {
         let KnownQueues { declared, remembered } = &self.queues;
         let (remembered, declared) = (remembered.read().clone(), declared.read().clone());
         let all = remembered.into_iter().map(|(name, terms)| (name, (terms, false)));
@@ -63,6 +63,6 @@ impl ClusterTables {
 
     /// Has all nodes forget a queue that is no longer declared.
     pub fn forget_queue(&self, name: &str) {
-        self.write(&format!("{QUEUE}{name}"), None::<&QueueTerms>);
+        self.write(&format!("{QUEUE}{name}"), None::<&QueueFilterAndLimits>);
     }
 }

@@ -26,7 +26,7 @@ pub(super) const REPLACED: &str = "revision/";
 /// One version of the cluster's configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Revision {
+pub struct ClusterConfigRevision {
     /// When the revision was made, in milliseconds since 1970. Always later than the revisions that it replaces.
     pub at_ms: u64,
     /// The author of the revision.
@@ -50,13 +50,13 @@ pub struct Revision {
 
 /// The revisions that a node has, by their identifiers.
 #[derive(Debug, Default)]
-pub(super) struct RevisionTable {
-    all: Mutex<BTreeMap<String, Arc<Revision>>>,
-    replaced: Mutex<BTreeMap<String, Arc<Revision>>>,
+pub(super) struct ConfigRevisionTable {
+    all: Mutex<BTreeMap<String, Arc<ClusterConfigRevision>>>,
+    replaced: Mutex<BTreeMap<String, Arc<ClusterConfigRevision>>>,
     changed: Notify,
 }
 
-impl Revision {
+impl ClusterConfigRevision {
     /// The most revisions that are kept, with the one in force.
     pub const KEPT: usize = 50;
 
@@ -71,7 +71,7 @@ impl Revision {
     }
 }
 
-impl RevisionTable {
+impl ConfigRevisionTable {
     /// Stores the revision in an entry of the replicated set. An empty value removes the revision.
     pub fn show(&self, key: &[u8], value: &[u8]) {
         let Ok(key) = std::str::from_utf8(key) else { return };
@@ -87,7 +87,7 @@ impl RevisionTable {
         self.changed.notify_one();
     }
 
-    fn current(&self) -> Vec<Arc<Revision>> {
+    fn current(&self) -> Vec<Arc<ClusterConfigRevision>> {
         let all = self.all.lock();
         let is_replaced = |id: &String| all.values().any(|later| later.replaces.contains(id));
         all.iter().rev().filter(|(id, _)| !is_replaced(id)).map(|(_, revision)| revision.clone()).collect()
@@ -107,14 +107,14 @@ impl ClusterTables {
 
     /// Imports a revision into a cluster that has none. It keeps its identifier, so any revision that has replaced it still wins.
     pub(super) fn import_revision(&self, row: ClusterTableRow<'_>) -> Imported {
-        let Revision { text, by, at_ms, node, .. } = serde_json::from_slice(row.value)?;
-        let revision = Revision {
+        let ClusterConfigRevision { text, by, at_ms, node, .. } = serde_json::from_slice(row.value)?;
+        let revision = ClusterConfigRevision {
             text,
             by,
             at_ms,
             node,
             changes: "imported from a backup".to_owned(),
-            ..Revision::default()
+            ..ClusterConfigRevision::default()
         };
         let key = &format!("{REVISION}{}", revision.id());
         ClusterTableRow { key, value: &super::to_json(&revision), ..row }
@@ -122,7 +122,7 @@ impl ClusterTables {
     }
 
     /// Returns the revision in force, followed by concurrent, older revisions that nothing has replaced yet.
-    pub fn revisions(&self) -> Vec<Arc<Revision>> {
+    pub fn revisions(&self) -> Vec<Arc<ClusterConfigRevision>> {
         self.revisions.current()
     }
 
@@ -132,26 +132,27 @@ impl ClusterTables {
     }
 
     /// Returns the revisions that are kept, the latest first.
-    pub fn kept_revisions(&self) -> Vec<Arc<Revision>> {
+    pub fn kept_revisions(&self) -> Vec<Arc<ClusterConfigRevision>> {
         let mut all = self.revisions.replaced.lock().clone();
         all.extend(self.revisions.all.lock().clone());
         all.into_values().rev().collect()
     }
 
     /// Replaces all revisions by a new one, on all nodes. The draft gets its time, its node and its predecessors here.
-    pub fn revise(&self, draft: Revision) {
+    pub fn revise(&self, draft: ClusterConfigRevision) {
         let known = self.revisions.all.lock().clone();
         let at_ms = known
             .values()
             .map(|revision| revision.at_ms.saturating_add(1))
             .fold(clock::cluster_ms(), u64::max);
         let node = self.context.node_name().to_owned();
-        let revision = Revision { at_ms, node, replaces: known.keys().cloned().collect(), ..draft };
+        let revision =
+            ClusterConfigRevision { at_ms, node, replaces: known.keys().cloned().collect(), ..draft };
         self.write_revision(&revision);
     }
 
     /// Adds a revision on all nodes, in place of those that it replaces.
-    pub fn write_revision(&self, revision: &Revision) {
+    pub fn write_revision(&self, revision: &ClusterConfigRevision) {
         let mut known = self.revisions.all.lock().clone();
         known.retain(|id, _| revision.replaces.contains(id));
         self.write(&format!("{REVISION}{}", revision.id()), Some(&revision));
@@ -159,8 +160,15 @@ impl ClusterTables {
             self.write(&format!("{REPLACED}{id}"), Some(&former));
             self.write(&format!("{REVISION}{id}"), None::<&()>);
         }
-        let oldest: Vec<_> =
-            self.revisions.replaced.lock().keys().rev().skip(Revision::KEPT - 1).cloned().collect();
+        let oldest: Vec<_> = self
+            .revisions
+            .replaced
+            .lock()
+            .keys()
+            .rev()
+            .skip(ClusterConfigRevision::KEPT - 1)
+            .cloned()
+            .collect();
         oldest.iter().for_each(|id| self.write(&format!("{REPLACED}{id}"), None::<&()>));
     }
 }
@@ -171,14 +179,19 @@ mod tests {
 
     #[test]
     fn the_later_side_of_a_split_wins_in_any_order() {
-        let made = |at_ms, node: &str, replaces: &[&Revision]| {
+        let made = |at_ms, node: &str, replaces: &[&ClusterConfigRevision]| {
             let replaces = replaces.iter().map(|it| it.id()).collect();
-            Revision { at_ms, node: node.to_owned(), replaces, ..Revision::default() }
+            ClusterConfigRevision {
+                at_ms,
+                node: node.to_owned(),
+                replaces,
+                ..ClusterConfigRevision::default()
+            }
         };
         let base = made(1, "a", &[]);
         let (one, other) = (made(2, "a", &[&base]), made(3, "b", &[&base]));
         for order in [[&base, &one, &other], [&other, &one, &base], [&one, &base, &other]] {
-            let revisions = RevisionTable::default();
+            let revisions = ConfigRevisionTable::default();
             for revision in order {
                 let value = serde_json::to_vec(revision).expect("JSON");
                 revisions.show(format!("{REVISION}{}", revision.id()).as_bytes(), &value);

@@ -3,7 +3,7 @@
 //! Each of the three has a key of its own in the replicated set, `rights/ASPECT/NAME`. So a change sends only that
 //! value, and new roles on one side of a partition do not enable a user that the other side has disabled.
 //!
-//! A removed user may still be connected, or log in with a certificate. So `rights/removed/NAME` keeps its [`Restrictions`].
+//! A removed user may still be connected, or log in with a certificate. So `rights/removed/NAME` keeps its [`RemovedUserRestrictions`].
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -29,10 +29,10 @@ const ROLES_MAX: usize = 32;
 
 /// The roles, limits and disabled flags of all users that have any. No other lock is taken under its locks.
 #[derive(Debug, Default)]
-pub(in crate::broker) struct RightsRegister {
+pub(in crate::broker) struct UserRightsTable {
     /// Counts the changes of user rights. `Permissions` also increments it when the access rules change.
     pub generation: Arc<AtomicU64>,
-    removed: RwLock<HashMap<Arc<str>, Restrictions>>,
+    removed: RwLock<HashMap<Arc<str>, RemovedUserRestrictions>>,
     users: RwLock<HashMap<Arc<str>, UserRights>>,
     /// The users whose sessions do not have their present rights yet.
     changed: Mutex<HashSet<Arc<str>>>,
@@ -53,7 +53,7 @@ pub struct UserRights {
 
 /// The limits that outlive the removal of a user, until an operator gives the name a password or roles again.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-struct Restrictions {
+struct RemovedUserRestrictions {
     /// The removed user's roles. Only their denying access rules still apply.
     roles: Roles,
     max_connections: Option<u32>,
@@ -75,7 +75,7 @@ pub struct UserEdit {
 
 /// The reason why users are not changed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum UsersRefused {
+pub enum UserEditError {
     /// A user cannot be added.
     #[error(transparent)]
     User(#[from] UserRefused),
@@ -147,8 +147,8 @@ impl ClusterTables {
     pub(super) fn withdraw_rights(&self, name: &str, disables: bool) {
         let roles = self.rights_of(name).map(|it| it.roles).filter(|it| !it.is_empty());
         let roles = roles.or_else(|| Some(self.rights.restrictions(name)?.roles)).unwrap_or_default();
-        let restrictions = Restrictions { roles, max_connections: self.max_connections_of(name) };
-        if restrictions != Restrictions::default() {
+        let restrictions = RemovedUserRestrictions { roles, max_connections: self.max_connections_of(name) };
+        if restrictions != RemovedUserRestrictions::default() {
             self.write(&key(REMOVED, name), Some(&restrictions));
         }
         self.write_rights(&UserEdit {
@@ -179,11 +179,11 @@ impl ClusterTables {
     }
 }
 
-impl RightsRegister {
+impl UserRightsTable {
     /// Sets one aspect of a user's rights. An empty value removes it. Returns whether the rights have changed.
     fn apply(&self, aspect: &str, name: &str, value: &[u8]) -> bool {
         if aspect == REMOVED {
-            let Ok(next) = serde_json::from_slice::<Restrictions>(value) else {
+            let Ok(next) = serde_json::from_slice::<RemovedUserRestrictions>(value) else {
                 return self.removed.write().remove(name).is_some();
             };
             self.had_limit.fetch_or(next.max_connections.is_some(), Ordering::Release);
@@ -210,7 +210,7 @@ impl RightsRegister {
         true
     }
 
-    fn restrictions(&self, name: &str) -> Option<Restrictions> {
+    fn restrictions(&self, name: &str) -> Option<RemovedUserRestrictions> {
         self.removed.read().get(name).cloned()
     }
 
@@ -258,7 +258,7 @@ impl UserEdit {
     }
 
     /// Validates the edit. It allows names that a password file cannot have, as certificates and JWTs may have them.
-    pub(super) fn check(&self) -> Result<(), UsersRefused> {
+    pub(super) fn check(&self) -> Result<(), UserEditError> {
         let roles = self.roles.as_deref().unwrap_or_default();
         let reason = match () {
             () if !(1..=1024).contains(&self.name.len()) || self.name.contains(char::is_control) => {
@@ -273,7 +273,7 @@ impl UserEdit {
             }
             () => return Ok(()),
         };
-        Err(UsersRefused::Invalid { name: self.name.chars().take(100).collect(), reason })
+        Err(UserEditError::Invalid { name: self.name.chars().take(100).collect(), reason })
     }
 
     /// Returns the replicated keys that the edit changes, with their new values. `None` deletes a key.

@@ -7,15 +7,15 @@ use serde::{Deserialize, Serialize};
 
 use super::ClusterTables;
 use super::catalog::{ClusterTableRow, Imported};
-use super::user_rights::{UserEdit, UsersRefused};
-use crate::access::AddedUsers;
-use crate::access::password::file::{Fault, User};
+use super::user_rights::{UserEdit, UserEditError};
+use crate::access::RuntimeAddedUsers;
+use crate::access::password::file::{PasswordLineError, UserVerifiers};
 
 pub(super) const USER: &str = "user/";
 
 #[derive(Debug, Default)]
 pub(super) struct UserTable {
-    added: AddedUsers,
+    added: RuntimeAddedUsers,
     /// Whether the table has changes that authentication has not picked up yet.
     changed: bool,
 }
@@ -32,7 +32,7 @@ struct SavedUser {
 pub enum UserRefused {
     /// The name or a verifier is not valid.
     #[error(transparent)]
-    Invalid(#[from] Fault),
+    Invalid(#[from] PasswordLineError),
     /// The table of users is full. The number is the limit `max_users`.
     #[error("there can be {0} added users: remove some with `rumormq users remove`, or raise max_users")]
     Full(usize),
@@ -59,7 +59,7 @@ impl ClusterTables {
     ///
     /// # Errors
     /// A change is not valid, or there would be too many users. Then none is changed.
-    pub fn change_users(&self, edits: Vec<UserEdit>) -> Result<(), UsersRefused> {
+    pub fn change_users(&self, edits: Vec<UserEdit>) -> Result<(), UserEditError> {
         edits.iter().try_for_each(UserEdit::check)?;
         self.check_new_users(
             edits.iter().filter(|it| !it.verifiers.is_empty()).map(|it| (&*it.name, &it.verifiers[..])),
@@ -91,7 +91,7 @@ impl ClusterTables {
     ) -> Result<(), UserRefused> {
         let (max, added, mut new) = (self.context.limits().max_users, self.users(), HashSet::new());
         for (name, verifiers) in users {
-            User::parse(name, verifiers)?;
+            UserVerifiers::parse(name, verifiers)?;
 
             if !added.contains_key(name) && new.insert(name) && added.len() + new.len() > max {
                 return Err(UserRefused::Full(max));
@@ -114,21 +114,21 @@ impl ClusterTables {
     }
 
     /// Returns a user that was added.
-    pub fn added_user(&self, name: &str) -> Option<Arc<User>> {
+    pub fn added_user(&self, name: &str) -> Option<Arc<UserVerifiers>> {
         self.users.lock().added.users.get(name).cloned()
     }
 
     /// Calls `visit` with each user that was added, in no order.
-    pub fn for_each_added_user(&self, mut visit: impl FnMut(&str, &User)) {
+    pub fn for_each_added_user(&self, mut visit: impl FnMut(&str, &UserVerifiers)) {
         self.users().iter().for_each(|(name, user)| visit(name, user));
     }
 
-    fn users(&self) -> Arc<HashMap<Arc<str>, Arc<User>>> {
+    fn users(&self) -> Arc<HashMap<Arc<str>, Arc<UserVerifiers>>> {
         self.users.lock().added.users.clone()
     }
 
     /// Returns the added users if they have changed since the last call.
-    pub(crate) fn take_changed_users(&self) -> Option<AddedUsers> {
+    pub(crate) fn take_changed_users(&self) -> Option<RuntimeAddedUsers> {
         let mut users = self.users.lock();
         std::mem::take(&mut users.changed).then(|| users.added.clone())
     }
@@ -136,7 +136,7 @@ impl ClusterTables {
     pub(super) fn apply_user(&self, ClusterTableRow { name, value, .. }: ClusterTableRow<'_>) -> Option<u64> {
         let user = serde_json::from_slice::<SavedUser>(value)
             .ok()
-            .and_then(|it| User::parse(name, &it.verifiers).ok());
+            .and_then(|it| UserVerifiers::parse(name, &it.verifiers).ok());
         let mut users = self.users.lock();
         // The map is cloned only while authentication shares it, so a series of changes costs one clone.
         let map = Arc::make_mut(&mut users.added.users);

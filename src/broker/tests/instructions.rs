@@ -10,7 +10,7 @@ use rumormq_gossip::{
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use crate::access::acl::Acl;
-use crate::access::{Access, AccessConfig};
+use crate::access::{AccessConfig, AccessControl};
 use crate::broker::{Extras, Limits, UserEdit};
 use crate::router::Router;
 use crate::router::tests::plain;
@@ -127,7 +127,8 @@ fn connect_user(users: usize) -> Round {
     let acl = Acl::parse("role device\ntopic readwrite t\ntopic write devices/%u/#").expect("rules");
     let config =
         AccessConfig { passwords: Some(Arc::default()), acl: Some(Arc::new(acl)), ..AccessConfig::default() };
-    let broker = Arc::new(Broker::with_access(Limits::default(), Extras::default(), Access::new(config)));
+    let broker =
+        Arc::new(Broker::with_access(Limits::default(), Extras::default(), AccessControl::new(config)));
     let hash = format!(
         "$sha256$${}",
         BASE64_STANDARD.encode(ring::digest::digest(&ring::digest::SHA256, b"secret"))
@@ -247,7 +248,7 @@ fn receive_forward() -> Round {
             expires_at: None,
         };
         inbound.begin(Instant::now());
-        let to = Addressees::plain(1);
+        let to = ForwardRecipients::plain(1);
         inbound.deliver(PublishId { origin: 1, number }, &application, None, to);
         inbound.finish();
         subscriber.client.lock().output().recycle();

@@ -20,7 +20,7 @@ fn broker_with_disk() -> Arc<Broker> {
 
 /// Does what the writer does with one batch.
 fn save(broker: &Broker, succeeds: bool) {
-    let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut StoreChanges::default());
+    let saving = broker.storage.take_unsaved(&mut ReplicaFullSync::default(), &mut StoreChanges::default());
     broker.storage.note_disk(succeeds);
     match succeeds {
         true => broker.storage.release_waiting(saving.waiting),

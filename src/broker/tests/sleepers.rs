@@ -84,7 +84,7 @@ fn a_publish_to_all_is_saved_in_turns_between_which_sessions_wake_and_get_more()
     while bundling.as_mut().poll(&mut context).is_pending() {}
     drop(bundling);
 
-    let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut changes);
+    let saving = broker.storage.take_unsaved(&mut ReplicaFullSync::default(), &mut changes);
     let values = |name| changes.iter().filter(move |it| it.0 == StoreTable(name)).filter_map(|it| it.2);
     let mut entries = values("queued").count();
     for mut bundle in values("bundles") {
@@ -135,8 +135,10 @@ fn short_queues_share_blocks_and_keep_their_order() {
     for client in &clients {
         let image = client.lock().session.image();
         assert!(image.runs.len() <= 1);
-        let messages =
-            image.without_runs(blocks, crate::machine::clock::Clocks::read()).expect("all are here").messages;
+        let messages = image
+            .without_runs(blocks, crate::machine::clock::InstantWallConverter::read())
+            .expect("all are here")
+            .messages;
         let commands = messages.values().map(|it| (it.message.topic(), it.message.payload()[0]));
         assert!(commands.eq((0..3).map(|round| (client.id(), round))));
     }

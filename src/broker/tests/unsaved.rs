@@ -1,7 +1,7 @@
 //! QoS 1 messages leave before they are saved, and their publishers wait for the subscriber or for the disk.
 
 use super::*;
-use crate::broker::persistence::CollectedBatch;
+use crate::broker::persistence::CollectedSaveBatch;
 use crate::custody::id_reserve::RESERVED;
 use crate::store::StoreTable;
 
@@ -21,9 +21,9 @@ fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {
 }
 
 /// Collects a batch, and returns it with the number of messages that it adds.
-pub fn collect(broker: &Broker) -> (CollectedBatch, usize) {
+pub fn collect(broker: &Broker) -> (CollectedSaveBatch, usize) {
     let mut changes = StoreChanges::default();
-    let saving = broker.storage.take_unsaved(&mut FullSync::default(), &mut changes);
+    let saving = broker.storage.take_unsaved(&mut ReplicaFullSync::default(), &mut changes);
     (
         saving,
         changes
@@ -33,7 +33,7 @@ pub fn collect(broker: &Broker) -> (CollectedBatch, usize) {
     )
 }
 
-pub fn release(broker: &Broker, saving: CollectedBatch) {
+pub fn release(broker: &Broker, saving: CollectedSaveBatch) {
     broker.storage.gate.note_safe(saving.number);
     broker.storage.release_waiting(saving.waiting);
 }

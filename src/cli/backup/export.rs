@@ -8,15 +8,15 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::file::{BackupCoverage, BackupEntryCounts, BackupWriter};
+use super::file::{BackupEntryCounts, BackupNodeCoverage, BackupWriter};
 use super::file::{FORMAT, FORMAT_WITH_HISTORIES, FORMAT_WITH_WITHDRAWALS};
-use super::sessions::SessionSaver;
-use super::source::{BackupSource, cluster};
+use super::sessions::BackupSessionWriter;
+use super::source::{BackupSourceNode, cluster};
 use crate::admin::next_page;
 use crate::admin::view::HistoriesView;
 use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
-use crate::broker::BackupKey;
-use crate::cli::client::{AskedNode, AskedNodes, parse};
+use crate::broker::BackupKeyKind;
+use crate::cli::client::{NodeApiEndpoint, RequestNodeScope, parse};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::{print, tell};
 use crate::cluster::shared::BacklogKey;
@@ -24,21 +24,21 @@ use crate::machine::clock;
 
 /// Arguments of `rumormq export`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Export {
+pub(in crate::cli) struct ExportBackupArgs {
     /// The file to write, which must not exist yet; - for standard output
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// The nodes whose sessions are saved
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: AskedNodes,
+    scope: RequestNodeScope,
     /// Also save the records of histories. Releases before 0.1.2 cannot read such a backup
     #[arg(long)]
     histories: bool,
     #[command(flatten)]
-    target: AskedNode,
+    target: NodeApiEndpoint,
 }
 
-impl Export {
+impl ExportBackupArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let before = cluster(&self.target)?;
         let sources = self.sources(&before);
@@ -57,7 +57,7 @@ impl Export {
             .save(&sources, &before, &file)
             .inspect_err(|_| _ = (!self.is_piped()).then(|| fs::remove_file(&self.file)))?;
         if let Some(note) = note {
-            let why = if self.scope == AskedNodes::Node {
+            let why = if self.scope == RequestNodeScope::Node {
                 "--scope node asks one node"
             } else {
                 "a node is down or unreachable"
@@ -95,7 +95,7 @@ impl Export {
     /// Writes the whole file. Returns its entries, and a note if nodes are missing.
     fn save(
         &self,
-        sources: &[BackupSource],
+        sources: &[BackupSourceNode],
         before: &ClusterView,
         file: &File,
     ) -> Result<(BackupEntryCounts, Option<String>), CommandFailure> {
@@ -103,9 +103,9 @@ impl Export {
         let access: Vec<BackupPage> =
             pages(&sources[0], BackupList::Access, None).collect::<Result<_, _>>()?;
         let mut keys =
-            access.iter().flat_map(|page| &page.access).map(|it| BackupKey::of(&it.key, &it.value));
+            access.iter().flat_map(|page| &page.access).map(|it| BackupKeyKind::of(&it.key, &it.value));
         let format = match self.histories {
-            _ if keys.any(|it| it == BackupKey::Withdrawal) => FORMAT_WITH_WITHDRAWALS,
+            _ if keys.any(|it| it == BackupKeyKind::Withdrawal) => FORMAT_WITH_WITHDRAWALS,
             true => FORMAT_WITH_HISTORIES,
             false => FORMAT,
         };
@@ -114,9 +114,9 @@ impl Export {
         for page in pages(&sources[0], BackupList::Retained, None).chain(access.into_iter().map(Ok)) {
             writer.add(&page?).map_err(failed)?;
         }
-        let mut sessions = SessionSaver::new(|page: &BackupPage| writer.add(page).map_err(failed));
+        let mut sessions = BackupSessionWriter::new(|page: &BackupPage| writer.add(page).map_err(failed));
         sources.iter().try_for_each(|source| sessions.save(source, None))?;
-        if self.scope == AskedNodes::Cluster {
+        if self.scope == RequestNodeScope::Cluster {
             sessions.save_moved(&self.target, || Ok(self.sources(&cluster(&self.target)?)))?;
         }
         for source in sources.iter().filter(|_| self.histories) {
@@ -139,16 +139,16 @@ impl Export {
     }
 
     /// Returns the nodes in the scope that are not away. The first is the node that is asked.
-    fn sources(&self, view: &ClusterView) -> Vec<BackupSource> {
+    fn sources(&self, view: &ClusterView) -> Vec<BackupSourceNode> {
         let present =
             view.members.iter().filter(|it| matches!(it.state, MemberState::Alive | MemberState::Suspect));
         let others = present
             .map(|it| &it.name)
-            .filter(|name| self.scope == AskedNodes::Cluster && **name != view.node);
+            .filter(|name| self.scope == RequestNodeScope::Cluster && **name != view.node);
         [&view.node]
             .into_iter()
             .chain(others)
-            .map(|name| BackupSource::new(name, &self.target, view))
+            .map(|name| BackupSourceNode::new(name, &self.target, view))
             .collect()
     }
 
@@ -159,7 +159,7 @@ impl Export {
 
 /// Fetches the pages of a list, from a cursor on.
 fn pages(
-    source: &BackupSource,
+    source: &BackupSourceNode,
     list: BackupList,
     cursor: Option<String>,
 ) -> impl Iterator<Item = Result<BackupPage, CommandFailure>> {
@@ -173,11 +173,11 @@ fn pages(
 
 /// Returns which members were asked and which were not. A node that has left has no sessions.
 fn coverage(
-    sources: &[BackupSource],
+    sources: &[BackupSourceNode],
     views: [&ClusterView; 2],
     silent: impl Iterator<Item = String>,
-) -> BackupCoverage {
-    let mut coverage = BackupCoverage::default();
+) -> BackupNodeCoverage {
+    let mut coverage = BackupNodeCoverage::default();
     coverage.nodes.extend(sources.iter().map(|source| source.name.clone()));
     let members = views.iter().flat_map(|view| &view.members).filter(|it| it.state != MemberState::Left);
     coverage.missing.extend(

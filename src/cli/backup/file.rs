@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::admin::view::BackupPage;
-use crate::broker::BackupKey;
+use crate::broker::BackupKeyKind;
 use crate::text_file::{TextFileKind, TextLines};
 
 /// The version of the format that is written without histories.
@@ -33,29 +33,29 @@ const EMPTY_LINES_MAX: usize = 1000;
 
 /// The content of the first or the last line. A page has neither.
 #[derive(Deserialize)]
-struct Marks {
+struct BackupHeaderOrTrailer {
     rumormq_backup: Option<u32>,
-    rumormq_backup_end: Option<EndMark>,
+    rumormq_backup_end: Option<BackupTrailer>,
 }
 
 #[derive(Serialize, Deserialize)]
-struct EndMark {
+struct BackupTrailer {
     pages: u64,
     sha256: String,
     #[serde(flatten)]
-    coverage: BackupCoverage,
+    coverage: BackupNodeCoverage,
 }
 
 /// The nodes of the cluster that a backup was made of.
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct BackupCoverage {
+pub(super) struct BackupNodeCoverage {
     /// The nodes whose sessions are in the backup.
     pub nodes: BTreeSet<String>,
     /// The nodes whose sessions are not.
     pub missing: BTreeSet<String>,
 }
 
-impl BackupCoverage {
+impl BackupNodeCoverage {
     /// Returns a note for the operator if nodes are missing.
     pub fn note(&self) -> Option<String> {
         let missing: Vec<_> =
@@ -78,7 +78,8 @@ impl BackupEntryCounts {
         // An entry without a client has a further part of a backlog.
         self.sessions += page.sessions.iter().filter(|it| !it.client.is_empty()).count();
         self.retained += page.retained.len();
-        self.access += page.access.iter().filter(|it| BackupKey::of(&it.key, &it.value).is_counted()).count();
+        self.access +=
+            page.access.iter().filter(|it| BackupKeyKind::of(&it.key, &it.value).is_counted()).count();
     }
 }
 
@@ -90,14 +91,14 @@ impl fmt::Display for BackupEntryCounts {
 }
 
 /// The checksum of pages. It covers their values, so it does not depend on how the JSON is laid out.
-struct Checksum {
+struct BackupChecksum {
     pages: u64,
     hash: digest::Context,
 }
 
-impl Checksum {
-    fn new() -> Checksum {
-        Checksum { pages: 0, hash: digest::Context::new(&digest::SHA256) }
+impl BackupChecksum {
+    fn new() -> BackupChecksum {
+        BackupChecksum { pages: 0, hash: digest::Context::new(&digest::SHA256) }
     }
 
     fn add(&mut self, page: &BackupPage) {
@@ -125,7 +126,7 @@ impl Checksum {
 /// Writes a backup.
 pub(super) struct BackupWriter<W> {
     to: W,
-    checksum: Checksum,
+    checksum: BackupChecksum,
     entries: BackupEntryCounts,
 }
 
@@ -133,7 +134,7 @@ impl<W: Write> BackupWriter<W> {
     /// Writes the first line.
     pub fn begin(mut to: W, exported_ms: u64, format: u32) -> io::Result<BackupWriter<W>> {
         writeln!(to, r#"{{"rumormq_backup":{format},"exported_ms":{exported_ms}}}"#)?;
-        Ok(BackupWriter { to, checksum: Checksum::new(), entries: BackupEntryCounts::default() })
+        Ok(BackupWriter { to, checksum: BackupChecksum::new(), entries: BackupEntryCounts::default() })
     }
 
     /// Writes a page, unless it is empty. Refuses a page that no import would read.
@@ -149,8 +150,8 @@ impl<W: Write> BackupWriter<W> {
     }
 
     /// Writes the end mark. Returns the number of entries.
-    pub fn finish(mut self, coverage: BackupCoverage) -> io::Result<BackupEntryCounts> {
-        let mark = EndMark { pages: self.checksum.pages, sha256: self.checksum.hex(), coverage };
+    pub fn finish(mut self, coverage: BackupNodeCoverage) -> io::Result<BackupEntryCounts> {
+        let mark = BackupTrailer { pages: self.checksum.pages, sha256: self.checksum.hex(), coverage };
         writeln!(self.to, "{}", json!({ "rumormq_backup_end": mark }))?;
         self.to.flush()?;
         Ok(self.entries)
@@ -159,7 +160,7 @@ impl<W: Write> BackupWriter<W> {
 
 /// The reason why a file is not a whole backup. Lines are counted from 1.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum ReadError {
+pub(super) enum BackupReadError {
     #[error(transparent)]
     Text(#[from] io::Error),
     #[error(
@@ -190,7 +191,7 @@ pub(super) enum ReadError {
 #[derive(Debug, Default)]
 pub(super) struct BackupSummary {
     pub entries: BackupEntryCounts,
-    pub coverage: BackupCoverage,
+    pub coverage: BackupNodeCoverage,
     /// Whether the file has a backup of format 1.
     pub is_unchecked: bool,
 }
@@ -209,7 +210,7 @@ enum BackupReadState {
     /// In a backup of format 1.
     Unmarked,
     /// In a backup that must end with a mark.
-    Marked(Box<Checksum>),
+    Marked(Box<BackupChecksum>),
     /// After an end mark.
     Ended,
 }
@@ -230,37 +231,37 @@ impl<R: Read> BackupReader<R> {
     }
 
     /// Reads all remaining lines, and returns what is known of the file.
-    pub fn finish(mut self) -> Result<BackupSummary, ReadError> {
+    pub fn finish(mut self) -> Result<BackupSummary, BackupReadError> {
         while self.next_page()?.is_some() {}
         Ok(self.summary)
     }
 
     /// Returns the JSON of the next page, or `None` at the end of a whole file.
-    pub fn next_page(&mut self) -> Result<Option<String>, ReadError> {
+    pub fn next_page(&mut self) -> Result<Option<String>, BackupReadError> {
         while let Some(text) = self.next_text()? {
             let former = std::mem::replace(&mut self.line, self.lines.number());
-            let marks = self.parse::<Marks>(&text);
+            let marks = self.parse::<BackupHeaderOrTrailer>(&text);
             match (marks, &self.state) {
-                (Ok(Marks { rumormq_backup: Some(_), .. }), BackupReadState::Marked(_)) => {
-                    return Err(ReadError::NoEndMark(former));
+                (Ok(BackupHeaderOrTrailer { rumormq_backup: Some(_), .. }), BackupReadState::Marked(_)) => {
+                    return Err(BackupReadError::NoEndMark(former));
                 }
-                (Ok(Marks { rumormq_backup: Some(format), .. }), _) => self.begin(format)?,
-                (_, BackupReadState::Start) => return Err(ReadError::NoBackup(self.line)),
-                (_, BackupReadState::Ended) => return Err(ReadError::Misplaced(self.line)),
-                (Ok(Marks { rumormq_backup_end: Some(mark), .. }), _) => self.end(mark)?,
+                (Ok(BackupHeaderOrTrailer { rumormq_backup: Some(format), .. }), _) => self.begin(format)?,
+                (_, BackupReadState::Start) => return Err(BackupReadError::NoBackup(self.line)),
+                (_, BackupReadState::Ended) => return Err(BackupReadError::Misplaced(self.line)),
+                (Ok(BackupHeaderOrTrailer { rumormq_backup_end: Some(mark), .. }), _) => self.end(mark)?,
                 (Ok(_), _) => return self.count(&text).map(|()| Some(text)),
                 (Err(error), _) => return Err(error),
             }
         }
         match self.state {
-            BackupReadState::Start => Err(ReadError::NoBackup(1)),
-            BackupReadState::Marked(_) => Err(ReadError::NoEndMark(self.line)),
+            BackupReadState::Start => Err(BackupReadError::NoBackup(1)),
+            BackupReadState::Marked(_) => Err(BackupReadError::NoEndMark(self.line)),
             BackupReadState::Unmarked | BackupReadState::Ended => Ok(None),
         }
     }
 
     /// Returns the next line that is not empty. The first one is short, so that another huge file is refused at once.
-    fn next_text(&mut self) -> Result<Option<String>, ReadError> {
+    fn next_text(&mut self) -> Result<Option<String>, BackupReadError> {
         let kind = if matches!(self.state, BackupReadState::Start) {
             TextFileKind::LINE
         } else {
@@ -273,37 +274,37 @@ impl<R: Read> BackupReader<R> {
                     if error.kind() == io::ErrorKind::FileTooLarge
                         && matches!(self.state, BackupReadState::Start) =>
                 {
-                    return Err(ReadError::NoBackup(self.lines.number() + 1));
+                    return Err(BackupReadError::NoBackup(self.lines.number() + 1));
                 }
                 read => return Ok(read?),
             }
         }
-        Err(ReadError::EmptyLines(self.lines.number()))
+        Err(BackupReadError::EmptyLines(self.lines.number()))
     }
 
     /// Parses a line. The error does not quote it, because it has secrets and may be huge.
-    fn parse<'a, T: Deserialize<'a>>(&self, text: &'a str) -> Result<T, ReadError> {
+    fn parse<'a, T: Deserialize<'a>>(&self, text: &'a str) -> Result<T, BackupReadError> {
         serde_json::from_str(text).map_err(|error| match error.is_eof() {
-            true => ReadError::BrokenOff(self.line),
-            false => ReadError::Malformed { line: self.line, column: error.column() },
+            true => BackupReadError::BrokenOff(self.line),
+            false => BackupReadError::Malformed { line: self.line, column: error.column() },
         })
     }
 
-    fn begin(&mut self, format: u32) -> Result<(), ReadError> {
+    fn begin(&mut self, format: u32) -> Result<(), BackupReadError> {
         self.state = match format {
             ..=1 => BackupReadState::Unmarked,
-            FORMAT..=FORMAT_WITH_WITHDRAWALS => BackupReadState::Marked(Box::new(Checksum::new())),
-            _ => return Err(ReadError::Newer(self.line)),
+            FORMAT..=FORMAT_WITH_WITHDRAWALS => BackupReadState::Marked(Box::new(BackupChecksum::new())),
+            _ => return Err(BackupReadError::Newer(self.line)),
         };
         self.summary.is_unchecked |= matches!(self.state, BackupReadState::Unmarked);
         Ok(())
     }
 
-    fn count(&mut self, text: &str) -> Result<(), ReadError> {
+    fn count(&mut self, text: &str) -> Result<(), BackupReadError> {
         let page: BackupPage = self.parse(text)?;
         // Other JSON is read as an empty page, which no export writes.
         if page == BackupPage::default() {
-            return Err(ReadError::Misplaced(self.line));
+            return Err(BackupReadError::Misplaced(self.line));
         }
         if let BackupReadState::Marked(checksum) = &mut self.state {
             checksum.add(&page);
@@ -312,17 +313,17 @@ impl<R: Read> BackupReader<R> {
         Ok(())
     }
 
-    fn end(&mut self, mark: EndMark) -> Result<(), ReadError> {
+    fn end(&mut self, mark: BackupTrailer) -> Result<(), BackupReadError> {
         let line = self.line;
         let BackupReadState::Marked(checksum) = std::mem::replace(&mut self.state, BackupReadState::Ended)
         else {
-            return Err(ReadError::Misplaced(line));
+            return Err(BackupReadError::Misplaced(line));
         };
         if mark.pages != checksum.pages {
-            return Err(ReadError::Pages { line, written: mark.pages, read: checksum.pages });
+            return Err(BackupReadError::Pages { line, written: mark.pages, read: checksum.pages });
         }
         if !mark.sha256.eq_ignore_ascii_case(&checksum.hex()) {
-            return Err(ReadError::Checksum(line));
+            return Err(BackupReadError::Checksum(line));
         }
         self.summary.coverage.nodes.extend(mark.coverage.nodes);
         self.summary.coverage.missing.extend(mark.coverage.missing);

@@ -10,13 +10,13 @@ use clap::Args;
 use super::PAGE_TIME;
 use super::file::{BackupEntryCounts, BackupReader, BackupSummary};
 use crate::admin::view::{ImportedView, RestoredView};
-use crate::cli::client::{AskedNode, parse};
+use crate::cli::client::{NodeApiEndpoint, parse};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::{print, tell};
 
 /// Arguments of `rumormq import backup`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct ImportBackup {
+pub(in crate::cli) struct ImportBackupArgs {
     /// A file that `rumormq export` has written; - for standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -27,10 +27,10 @@ pub(in crate::cli) struct ImportBackup {
     #[arg(long)]
     partial: bool,
     #[command(flatten)]
-    target: AskedNode,
+    target: NodeApiEndpoint,
 }
 
-impl ImportBackup {
+impl ImportBackupArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let path = self.file.display();
         let failed = |error| CommandFailure::File { path: self.file.clone(), error };

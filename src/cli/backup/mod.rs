@@ -11,11 +11,11 @@ mod tests;
 
 use std::time::Duration;
 
-pub(super) use export::Export;
+pub(super) use export::ExportBackupArgs;
 #[cfg(any(test, fuzzing))]
 pub(crate) use file::fuzz;
 pub(super) use file::{FORMAT, FORMAT_WITH_WITHDRAWALS};
-pub(super) use import::ImportBackup;
+pub(super) use import::ImportBackupArgs;
 
 /// Longest time for a page in addition to that of other answers.
 const PAGE_TIME: Duration = Duration::from_secs(60);

@@ -5,10 +5,10 @@ use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
 use super::PAGE_TIME;
-use super::source::BackupSource;
+use super::source::BackupSourceNode;
 use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{PageCursor, next_page};
-use crate::cli::client::{AskedNode, parse};
+use crate::cli::client::{NodeApiEndpoint, parse};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::tell;
 
@@ -16,18 +16,18 @@ use crate::cli::remote::ask::tell;
 const FOUND_WITHIN: Duration = Duration::from_secs(10);
 
 /// Writes each session once.
-pub(super) struct SessionSaver<W> {
+pub(super) struct BackupSessionWriter<W> {
     write: W,
     saved: HashSet<String>,
 }
 
-impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> SessionSaver<W> {
+impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W> {
     pub fn new(write: W) -> Self {
-        SessionSaver { write, saved: HashSet::new() }
+        BackupSessionWriter { write, saved: HashSet::new() }
     }
 
     /// Saves the sessions of a node, or `only` that of one client.
-    pub fn save(&mut self, node: &BackupSource, only: Option<&str>) -> Result<(), CommandFailure> {
+    pub fn save(&mut self, node: &BackupSourceNode, only: Option<&str>) -> Result<(), CommandFailure> {
         let (mut cursor, mut unfinished) = (only.map(|id| next_page(&format!("{id}\0"))), None);
         loop {
             let mut page = node.page(BackupList::Sessions, cursor)?;
@@ -51,8 +51,8 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> SessionSaver<W> {
     /// Saves the sessions that are claimed and not saved yet. `nodes` returns the present nodes.
     pub fn save_moved(
         &mut self,
-        target: &AskedNode,
-        nodes: impl Fn() -> Result<Vec<BackupSource>, CommandFailure>,
+        target: &NodeApiEndpoint,
+        nodes: impl Fn() -> Result<Vec<BackupSourceNode>, CommandFailure>,
     ) -> Result<(), CommandFailure> {
         let claimed =
             || parse::<HashSet<String>>(&target.ask_after(PAGE_TIME, "/api/v1/backup/clients", &[])?);

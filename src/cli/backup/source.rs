@@ -2,26 +2,26 @@
 
 use super::PAGE_TIME;
 use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView};
-use crate::cli::client::{AskedNode, parse, percent_encoded, unparse};
+use crate::cli::client::{NodeApiEndpoint, parse, percent_encoded, unparse};
 use crate::cli::failure::CommandFailure;
 
 /// A node whose pages are saved.
-pub(super) struct BackupSource {
+pub(super) struct BackupSourceNode {
     pub name: String,
     /// The node that the command was given.
-    through: AskedNode,
+    through: NodeApiEndpoint,
     /// The path at which that node gives the pages.
     path: String,
 }
 
-impl BackupSource {
+impl BackupSourceNode {
     /// Creates the source for a member of the cluster that `through` has shown in `view`.
-    pub fn new(name: &str, through: &AskedNode, view: &ClusterView) -> BackupSource {
+    pub fn new(name: &str, through: &NodeApiEndpoint, view: &ClusterView) -> BackupSourceNode {
         let path = match name == view.node {
             true => "/api/v1/backup".to_owned(),
             false => format!("/api/v1/backup/nodes/{}", percent_encoded(name)),
         };
-        BackupSource { name: name.to_owned(), through: through.clone(), path }
+        BackupSourceNode { name: name.to_owned(), through: through.clone(), path }
     }
 
     /// Asks for a page.
@@ -32,6 +32,6 @@ impl BackupSource {
 }
 
 /// Returns a node's view of its cluster.
-pub(super) fn cluster(target: &AskedNode) -> Result<ClusterView, CommandFailure> {
+pub(super) fn cluster(target: &NodeApiEndpoint) -> Result<ClusterView, CommandFailure> {
     parse(&target.ask("/api/v1/cluster", &[])?)
 }

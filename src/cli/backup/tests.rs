@@ -1,6 +1,6 @@
 use std::io::{self, Read};
 
-use super::file::{BackupCoverage, BackupEntryCounts, BackupReader, BackupSummary, BackupWriter};
+use super::file::{BackupEntryCounts, BackupNodeCoverage, BackupReader, BackupSummary, BackupWriter};
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RetainedBackup, SessionBackup};
 
 /// A backup with the pages of [`written`], as it is stored. Later versions must accept its checksum.
@@ -30,7 +30,7 @@ fn written(node: &str, missing: &str) -> String {
     let mut writer = BackupWriter::begin(&mut file, 7, super::FORMAT).expect("written");
     pages.iter().for_each(|page| writer.add(page).expect("written"));
     writer
-        .finish(BackupCoverage { nodes: [node.into()].into(), missing: [missing.into()].into() })
+        .finish(BackupNodeCoverage { nodes: [node.into()].into(), missing: [missing.into()].into() })
         .expect("written");
     String::from_utf8(file).expect("text")
 }

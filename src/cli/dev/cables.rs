@@ -33,12 +33,12 @@ const CHUNK: usize = 64 * 1024;
 const DATAGRAM_BUFFER: usize = 4 << 20;
 
 /// All cables.
-pub(super) struct Cables {
-    plugs: Arc<[Plug]>,
+pub(super) struct DevClusterLinkProxy {
+    plugs: Arc<[NodeProxyEndpoint]>,
     /// The pairs that have no cable in the network's shape.
-    absent: Pairs,
+    absent: UnorderedNodePairs,
     /// The cables that are cut or absent.
-    cut: watch::Sender<Pairs>,
+    cut: watch::Sender<UnorderedNodePairs>,
     /// The rate, delay and loss of all cables.
     pub network: Arc<EmulatedNetwork>,
     /// The WAN links between the sites.
@@ -48,7 +48,7 @@ pub(super) struct Cables {
 }
 
 /// The address at which other nodes reach a node.
-struct Plug {
+struct NodeProxyEndpoint {
     address: SocketAddr,
     /// The address at which the node itself listens.
     node: SocketAddr,
@@ -59,26 +59,26 @@ struct Plug {
 
 /// Pairs of nodes, in any order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Pairs(BTreeSet<(u16, u16)>);
+struct UnorderedNodePairs(BTreeSet<(u16, u16)>);
 
-impl Cables {
+impl DevClusterLinkProxy {
     /// Creates a plug for each node. `nodes` are the addresses at which they listen.
     pub(super) async fn lay(
         nodes: impl Iterator<Item = SocketAddr>,
         shape: CableLayout,
         lines: WanLinkQuality,
         profile: NetworkProfile,
-    ) -> io::Result<Cables> {
+    ) -> io::Result<DevClusterLinkProxy> {
         let (mut plugs, mut listeners) = (Vec::new(), Vec::new());
         for node in nodes {
             let (listener, udp) = open().await?;
             SockRef::from(&udp).set_recv_buffer_size(DATAGRAM_BUFFER)?;
             let address = udp.local_addr()?;
-            plugs.push(Plug { address, node, udp, process: RwLock::default() });
+            plugs.push(NodeProxyEndpoint { address, node, udp, process: RwLock::default() });
             listeners.push(listener);
         }
-        let (plugs, lines): (Arc<[Plug]>, _) = (plugs.into(), Arc::new(lines));
-        let absent = Pairs(shape.absent_cables(plugs.len() as u16).collect());
+        let (plugs, lines): (Arc<[NodeProxyEndpoint]>, _) = (plugs.into(), Arc::new(lines));
+        let absent = UnorderedNodePairs(shape.absent_cables(plugs.len() as u16).collect());
         let (cut, network) = (watch::Sender::new(absent.clone()), Arc::new(EmulatedNetwork::new(profile)?));
         let mut carriers = JoinSet::new();
         spawn_in(&mut carriers, deliver(plugs.clone(), network.clone()));
@@ -96,7 +96,7 @@ impl Cables {
                 ),
             );
         }
-        Ok(Cables { plugs, absent, cut, network, lines, _carriers: carriers })
+        Ok(DevClusterLinkProxy { plugs, absent, cut, network, lines, _carriers: carriers })
     }
 
     /// Returns the address of a node's plug.
@@ -135,7 +135,7 @@ impl Cables {
     }
 }
 
-impl Pairs {
+impl UnorderedNodePairs {
     fn insert(&mut self, one: u16, other: u16) {
         self.0.insert((one.min(other), one.max(other)));
     }
@@ -161,9 +161,9 @@ async fn open() -> io::Result<(TcpListener, UdpSocket)> {
 }
 
 async fn carry_datagrams(
-    plugs: Arc<[Plug]>,
+    plugs: Arc<[NodeProxyEndpoint]>,
     to: u16,
-    cut: watch::Receiver<Pairs>,
+    cut: watch::Receiver<UnorderedNodePairs>,
     network: Arc<EmulatedNetwork>,
 ) {
     let plug = &plugs[usize::from(to)];
@@ -179,7 +179,7 @@ async fn carry_datagrams(
 }
 
 /// Drives the network, and gives the nodes the datagrams that have crossed it.
-async fn deliver(plugs: Arc<[Plug]>, network: Arc<EmulatedNetwork>) {
+async fn deliver(plugs: Arc<[NodeProxyEndpoint]>, network: Arc<EmulatedNetwork>) {
     loop {
         let CableDatagram { from, to, bytes } = network.drive().await;
         let _ = plugs[usize::from(from.unwrap_or(to))].udp.send_to(&bytes, plugs[usize::from(to)].node).await;
@@ -187,10 +187,10 @@ async fn deliver(plugs: Arc<[Plug]>, network: Arc<EmulatedNetwork>) {
 }
 
 async fn carry_connections(
-    plugs: Arc<[Plug]>,
+    plugs: Arc<[NodeProxyEndpoint]>,
     listener: TcpListener,
     to: u16,
-    cut: watch::Receiver<Pairs>,
+    cut: watch::Receiver<UnorderedNodePairs>,
     network: Arc<EmulatedNetwork>,
     lines: Arc<WanLinkQuality>,
 ) {
@@ -216,7 +216,7 @@ async fn carry_connections(
 }
 
 /// Returns the node that has opened a connection to a plug.
-async fn dialler(plugs: Arc<[Plug]>, source: SocketAddr, to: u16) -> Option<u16> {
+async fn dialler(plugs: Arc<[NodeProxyEndpoint]>, source: SocketAddr, to: u16) -> Option<u16> {
     let look = move || {
         let socket = owner::socket_of(source, plugs[usize::from(to)].address)?;
         let mut nodes = (0..).zip(plugs.iter());
@@ -232,7 +232,7 @@ async fn carry(
     from: Option<u16>,
     to: u16,
     node: SocketAddr,
-    mut cut: watch::Receiver<Pairs>,
+    mut cut: watch::Receiver<UnorderedNodePairs>,
     network: &EmulatedNetwork,
     line: Option<&WanLinkQuality>,
 ) -> io::Result<()> {
@@ -251,7 +251,7 @@ async fn carry(
     stream.set_nodelay(true)?;
     onward.set_nodelay(true)?;
     let (there, back) = (stream.split(), onward.split());
-    let is_cut = |cut: &Pairs| cut.has(from, to);
+    let is_cut = |cut: &UnorderedNodePairs| cut.has(from, to);
     tokio::select! {
         ended = carry_direction(there.0, forward, line, back.1.as_ref(), cut.clone(), is_cut) => ended,
         ended = carry_direction(back.0, backward, line, there.1.as_ref(), cut, is_cut) => ended,
@@ -264,8 +264,8 @@ async fn carry_direction(
     direction: StreamDirection<'_>,
     line: Option<&WanLinkQuality>,
     to: &TcpStream,
-    cut: watch::Receiver<Pairs>,
-    is_cut: impl Fn(&Pairs) -> bool,
+    cut: watch::Receiver<UnorderedNodePairs>,
+    is_cut: impl Fn(&UnorderedNodePairs) -> bool,
 ) -> io::Result<()> {
     let (crossing, crossed) = tokio::io::duplex(CHUNK);
     let onward = async move {
@@ -287,8 +287,8 @@ async fn carry_direction(
 async fn pump(
     mut from: impl AsyncReadExt + Unpin,
     to: &TcpStream,
-    mut cut: watch::Receiver<Pairs>,
-    is_cut: impl Fn(&Pairs) -> bool,
+    mut cut: watch::Receiver<UnorderedNodePairs>,
+    is_cut: impl Fn(&UnorderedNodePairs) -> bool,
 ) -> io::Result<()> {
     let mut bytes = vec![0; CHUNK];
     loop {
@@ -321,7 +321,7 @@ mod tests {
 
     #[test]
     fn pairs_have_no_order() {
-        let mut pairs = Pairs::default();
+        let mut pairs = UnorderedNodePairs::default();
         pairs.insert(2, 0);
         assert!(pairs.has(Some(0), 2) && pairs.has(Some(2), 0));
         assert!(!pairs.has(Some(0), 1) && !pairs.has(None, 2));
@@ -332,7 +332,7 @@ mod tests {
     async fn bytes_under_way_when_a_cable_is_cut_arrive_after_mending() {
         let (one, two) = (open().await.unwrap(), open().await.unwrap());
         let address = |node: &(TcpListener, UdpSocket)| node.1.local_addr().unwrap();
-        let cables = Cables::lay(
+        let cables = DevClusterLinkProxy::lay(
             [address(&one), address(&two)].into_iter(),
             CableLayout::Full,
             WanLinkQuality::new(9),
@@ -370,7 +370,9 @@ mod tests {
         let nodes = [&one, &two].map(|node| node.1.local_addr().unwrap());
         let wifi = NetworkProfile { loss_percent: 0.0, ..NetworkProfile::named("wifi").unwrap() };
         let cables =
-            Cables::lay(nodes.into_iter(), CableLayout::Full, WanLinkQuality::new(9), wifi).await.unwrap();
+            DevClusterLinkProxy::lay(nodes.into_iter(), CableLayout::Full, WanLinkQuality::new(9), wifi)
+                .await
+                .unwrap();
         let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
         let (began, sent, mut received) = (std::time::Instant::now(), vec![7; 100_000], Vec::new());
@@ -384,7 +386,7 @@ mod tests {
     async fn a_lossy_cable_drops_a_share_of_datagrams_and_makes_tcp_retransmit() {
         let (one, two) = (open().await.unwrap(), open().await.unwrap());
         let nodes = [&one, &two].map(|node| node.1.local_addr().unwrap());
-        let cables = Cables::lay(
+        let cables = DevClusterLinkProxy::lay(
             nodes.into_iter(),
             CableLayout::Chain,
             WanLinkQuality::new(9),

@@ -12,7 +12,7 @@ pub(super) const HELP: &str = "cut N disconnects node N from all others, cut N M
 
 /// A command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ConsoleCommand {
+pub(super) enum DevConsoleCommand {
     /// Cuts a node, given by its index, off from all others.
     CutOff(u16),
     /// Cuts the cable between two nodes.
@@ -33,9 +33,9 @@ pub(super) enum ConsoleCommand {
     Start(u16),
 }
 
-impl ConsoleCommand {
+impl DevConsoleCommand {
     /// Parses a line. `nodes` is the number of nodes. Returns `None` for an empty line.
-    pub(super) fn parse(line: &str, nodes: u16) -> Option<Result<ConsoleCommand, String>> {
+    pub(super) fn parse(line: &str, nodes: u16) -> Option<Result<DevConsoleCommand, String>> {
         let words: Vec<&str> = line.split_whitespace().collect();
         let index = |word: &str| match word.trim_start_matches("node").parse::<u16>() {
             Ok(number) if (1..=nodes).contains(&number) => Ok(number - 1),
@@ -45,21 +45,21 @@ impl ConsoleCommand {
             |word: &str| word.parse().map_err(|_| format!("{word} is not a number from 0 to {}", u16::MAX));
         match words[..] {
             [] => None,
-            ["cut", "line"] => Some(Ok(ConsoleCommand::CutWanLink)),
-            ["slow", time] => Some(number(time).map(ConsoleCommand::Slow)),
-            ["thin", rate] => Some(number(rate).map(ConsoleCommand::Thin)),
-            ["cut", node] => Some(index(node).map(ConsoleCommand::CutOff)),
+            ["cut", "line"] => Some(Ok(DevConsoleCommand::CutWanLink)),
+            ["slow", time] => Some(number(time).map(DevConsoleCommand::Slow)),
+            ["thin", rate] => Some(number(rate).map(DevConsoleCommand::Thin)),
+            ["cut", node] => Some(index(node).map(DevConsoleCommand::CutOff)),
             ["cut", one, other] if one == other => Some(Err("a node has no cable to itself".to_owned())),
             ["cut", one, other] => {
-                Some(index(one).and_then(|one| index(other).map(|other| ConsoleCommand::Cut(one, other))))
+                Some(index(one).and_then(|one| index(other).map(|other| DevConsoleCommand::Cut(one, other))))
             }
             ["lose", share] => Some(match share.trim_end_matches('%').parse() {
-                Ok(percent @ 0..=100) => Ok(ConsoleCommand::Lose(percent)),
+                Ok(percent @ 0..=100) => Ok(DevConsoleCommand::Lose(percent)),
                 _ => Err(format!("{share} is not a percentage from 0 to 100")),
             }),
-            ["heal"] => Some(Ok(ConsoleCommand::Heal)),
-            ["kill", node] => Some(index(node).map(ConsoleCommand::Kill)),
-            ["start", node] => Some(index(node).map(ConsoleCommand::Start)),
+            ["heal"] => Some(Ok(DevConsoleCommand::Heal)),
+            ["kill", node] => Some(index(node).map(DevConsoleCommand::Kill)),
+            ["start", node] => Some(index(node).map(DevConsoleCommand::Start)),
             _ => Some(Err(HELP.to_owned())),
         }
     }
@@ -90,13 +90,13 @@ mod tests {
 
     #[test]
     fn commands_are_parsed_and_mistakes_are_explained() {
-        assert_eq!(ConsoleCommand::parse("cut 3", 3), Some(Ok(ConsoleCommand::CutOff(2))));
-        assert_eq!(ConsoleCommand::parse(" cut  node1 2 ", 3), Some(Ok(ConsoleCommand::Cut(0, 1))));
-        assert_eq!(ConsoleCommand::parse("lose 20", 3), Some(Ok(ConsoleCommand::Lose(20))));
-        assert_eq!(ConsoleCommand::parse("heal", 3), Some(Ok(ConsoleCommand::Heal)));
-        assert_eq!(ConsoleCommand::parse("kill 2", 3), Some(Ok(ConsoleCommand::Kill(1))));
-        assert_eq!(ConsoleCommand::parse("start 2", 3), Some(Ok(ConsoleCommand::Start(1))));
-        assert_eq!(ConsoleCommand::parse("  ", 3), None);
+        assert_eq!(DevConsoleCommand::parse("cut 3", 3), Some(Ok(DevConsoleCommand::CutOff(2))));
+        assert_eq!(DevConsoleCommand::parse(" cut  node1 2 ", 3), Some(Ok(DevConsoleCommand::Cut(0, 1))));
+        assert_eq!(DevConsoleCommand::parse("lose 20", 3), Some(Ok(DevConsoleCommand::Lose(20))));
+        assert_eq!(DevConsoleCommand::parse("heal", 3), Some(Ok(DevConsoleCommand::Heal)));
+        assert_eq!(DevConsoleCommand::parse("kill 2", 3), Some(Ok(DevConsoleCommand::Kill(1))));
+        assert_eq!(DevConsoleCommand::parse("start 2", 3), Some(Ok(DevConsoleCommand::Start(1))));
+        assert_eq!(DevConsoleCommand::parse("  ", 3), None);
         for (line, words) in [
             ("cut 4", "1 to 3"),
             ("cut 0", "1 to 3"),
@@ -108,7 +108,7 @@ mod tests {
             ("cut", "heal repairs all links"),
             ("help", "heal repairs all links"),
         ] {
-            let Some(Err(said)) = ConsoleCommand::parse(line, 3) else { panic!("{line} is no order") };
+            let Some(Err(said)) = DevConsoleCommand::parse(line, 3) else { panic!("{line} is no order") };
             assert!(said.contains(words), "{line}: {said}");
         }
     }

@@ -6,14 +6,14 @@ use std::path::PathBuf;
 
 /// A temporary directory, which is removed with what is in it when this is dropped.
 #[derive(Debug)]
-pub(super) struct DataDirs(PathBuf);
+pub(super) struct TempDataDirs(PathBuf);
 
-impl DataDirs {
+impl TempDataDirs {
     /// Creates the directory. Only this user can read it.
-    pub(super) fn create() -> io::Result<DataDirs> {
+    pub(super) fn create() -> io::Result<TempDataDirs> {
         let path = std::env::temp_dir().join(format!("rumormq-dev-{}", std::process::id()));
         std::fs::DirBuilder::new().mode(0o700).create(&path)?;
-        Ok(DataDirs(path))
+        Ok(TempDataDirs(path))
     }
 
     /// Returns the path of a file beside the directories.
@@ -27,7 +27,7 @@ impl DataDirs {
     }
 }
 
-impl Drop for DataDirs {
+impl Drop for TempDataDirs {
     fn drop(&mut self) {
         // Files that cannot be deleted do no harm.
         let _ = std::fs::remove_dir_all(&self.0);

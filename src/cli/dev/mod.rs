@@ -24,11 +24,11 @@ use tokio::process::{Child, Command};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
-use self::cables::Cables;
-use self::console::ConsoleCommand;
-use self::data::DataDirs;
+use self::cables::DevClusterLinkProxy;
+use self::console::DevConsoleCommand;
+use self::data::TempDataDirs;
 use self::lines::WanLinkQuality as SiteWanLinks;
-use self::ports::Ports;
+use self::ports::DevClusterPorts;
 use self::shape::CableLayout;
 use super::failure::CommandFailure;
 use super::run::{StopSignals, runtime_with};
@@ -38,9 +38,9 @@ use std::sync::atomic::Ordering;
 
 /// Arguments of `rumormq dev`.
 #[derive(Debug, Args)]
-pub(super) struct Dev {
+pub(super) struct DevArgs {
     /// Number of nodes; each joins the previous one [default: 3, or the usual number on the --network]
-    #[arg(long = "nodes", value_name = "N", value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_NODES)))]
+    #[arg(long = "nodes", value_name = "N", value_parser = clap::value_parser!(u16).range(1..=i64::from(DevClusterPorts::MAX_NODES)))]
     nodes_in_site: Option<u16>,
     /// The number of nodes in all sites.
     #[arg(skip)]
@@ -58,7 +58,7 @@ pub(super) struct Dev {
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u16).range(0..=20))]
     edges: u16,
     /// MQTT port of the first node; the others follow, with cluster ports 6000 above, WebSocket ports 6200 above and HTTP ports 16200 above
-    #[arg(long, value_name = "PORT", default_value_t = 1883, value_parser = clap::value_parser!(u16).range(1..=i64::from(Ports::MAX_BASE)))]
+    #[arg(long, value_name = "PORT", default_value_t = 1883, value_parser = clap::value_parser!(u16).range(1..=i64::from(DevClusterPorts::MAX_BASE)))]
     base_port: u16,
     /// Connect some sensors and subscribers to each node and record their readings, so that there is something to see
     #[arg(long)]
@@ -72,16 +72,16 @@ const CONFIG_FILE: &str = "rumormq.toml";
 /// Longest time for the nodes to stop.
 const STOP_MAX: Duration = Duration::from_secs(15);
 
-impl Dev {
+impl DevArgs {
     pub(super) fn execute(mut self) -> Result<(), CommandFailure> {
         self.nodes = self.nodes_in_site.unwrap_or(self.network.nodes) * self.sites;
-        if self.nodes + self.edges > Ports::MAX_NODES {
+        if self.nodes + self.edges > DevClusterPorts::MAX_NODES {
             return Err(CommandFailure::Children(format!(
                 "all sites and edges together may have {} nodes",
-                Ports::MAX_NODES
+                DevClusterPorts::MAX_NODES
             )));
         }
-        let ports = Ports::new(self.base_port);
+        let ports = DevClusterPorts::new(self.base_port);
         if let Some((what, address, error)) = ports.taken(self.nodes + self.edges) {
             return Err(CommandFailure::Children(format!(
                 "cannot use {address} for {what}: {error}; stop what uses it, or give another --base-port (MQTT ports count \
@@ -91,9 +91,9 @@ impl Dev {
         runtime_with(None)?.block_on(self.serve(ports))
     }
 
-    async fn serve(&self, ports: Ports) -> Result<(), CommandFailure> {
+    async fn serve(&self, ports: DevClusterPorts) -> Result<(), CommandFailure> {
         let mut stop = StopSignals::new(false)?;
-        let data = DataDirs::create()
+        let data = TempDataDirs::create()
             .map_err(|error| CommandFailure::System("cannot make a directory for the nodes' data", error))?;
         let hub = if self.edges > 0 { edges::HUB } else { "" };
         // A node changes to QUIC when its kernel counts lost segments, and the kernel sees no emulated loss.
@@ -125,7 +125,7 @@ impl Dev {
     /// Returns when all nodes have ended, or when one does not start.
     async fn start_and_watch(&self, nodes: &mut NodeProcesses) -> Result<(), CommandFailure> {
         let ports = nodes.ports;
-        let cables = Cables::lay(
+        let cables = DevClusterLinkProxy::lay(
             (0..self.nodes).map(|index| ports.cluster(index)),
             self.shape,
             SiteWanLinks::new(self.nodes / self.sites),
@@ -158,35 +158,35 @@ impl Dev {
         }
     }
 
-    async fn obey(&self, line: &str, nodes: &mut NodeProcesses, cables: &Cables) {
-        let done = match ConsoleCommand::parse(line, self.nodes + self.edges) {
+    async fn obey(&self, line: &str, nodes: &mut NodeProcesses, cables: &DevClusterLinkProxy) {
+        let done = match DevConsoleCommand::parse(line, self.nodes + self.edges) {
             None => return,
             Some(Err(mistake)) => mistake,
             Some(Ok(
-                ConsoleCommand::CutOff(node) | ConsoleCommand::Cut(node, _) | ConsoleCommand::Cut(_, node),
+                DevConsoleCommand::CutOff(node)
+                | DevConsoleCommand::Cut(node, _)
+                | DevConsoleCommand::Cut(_, node),
             )) if node >= self.nodes => "an edge has no cable: kill it, or its hub".to_owned(),
-            Some(Ok(ConsoleCommand::CutOff(node))) => {
+            Some(Ok(DevConsoleCommand::CutOff(node))) => {
                 cables.cut_off(node);
                 format!("node{} is partitioned from all others; its clients still reach it", node + 1)
             }
-            Some(Ok(ConsoleCommand::Cut(one, other))) => {
+            Some(Ok(DevConsoleCommand::Cut(one, other))) => {
                 cables.cut(one, other);
                 format!("node{} and node{} do not reach each other any more", one + 1, other + 1)
             }
-            Some(Ok(ConsoleCommand::CutWanLink | ConsoleCommand::Slow(_) | ConsoleCommand::Thin(_)))
-                if self.sites == 1 =>
-            {
-                "there is no WAN link: start with --sites 2".to_owned()
-            }
-            Some(Ok(ConsoleCommand::CutWanLink)) => {
+            Some(Ok(
+                DevConsoleCommand::CutWanLink | DevConsoleCommand::Slow(_) | DevConsoleCommand::Thin(_),
+            )) if self.sites == 1 => "there is no WAN link: start with --sites 2".to_owned(),
+            Some(Ok(DevConsoleCommand::CutWanLink)) => {
                 cables.cut_wan_links();
                 "the sites do not reach each other any more".to_owned()
             }
-            Some(Ok(ConsoleCommand::Slow(time))) => {
+            Some(Ok(DevConsoleCommand::Slow(time))) => {
                 cables.lines.round_trip_ms.store(time, Ordering::Relaxed);
                 format!("a round trip between sites takes {time} ms")
             }
-            Some(Ok(ConsoleCommand::Thin(rate))) => {
+            Some(Ok(DevConsoleCommand::Thin(rate))) => {
                 cables.lines.rate.store(rate, Ordering::Relaxed);
                 if rate == 0 {
                     "WAN links have no rate limit".to_owned()
@@ -194,22 +194,22 @@ impl Dev {
                     format!("WAN links carry {rate} kbit/s")
                 }
             }
-            Some(Ok(ConsoleCommand::Lose(percent))) => {
+            Some(Ok(DevConsoleCommand::Lose(percent))) => {
                 cables.network.set_loss(percent.into());
                 format!("the cables lose {percent} % of the packets")
             }
-            Some(Ok(ConsoleCommand::Heal)) => {
+            Some(Ok(DevConsoleCommand::Heal)) => {
                 cables.repair();
                 "all links work again".to_owned()
             }
-            Some(Ok(ConsoleCommand::Kill(node))) => match nodes.kill(node) {
+            Some(Ok(DevConsoleCommand::Kill(node))) => match nodes.kill(node) {
                 true => format!("node{} is killed; start {0} brings it back with its data", node + 1),
                 false => format!("node{} does not run", node + 1),
             },
-            Some(Ok(ConsoleCommand::Start(node))) if nodes.running.contains_key(&node) => {
+            Some(Ok(DevConsoleCommand::Start(node))) if nodes.running.contains_key(&node) => {
                 format!("node{} runs", node + 1)
             }
-            Some(Ok(ConsoleCommand::Start(node))) => match nodes.start(node, cables).await {
+            Some(Ok(DevConsoleCommand::Start(node))) => match nodes.start(node, cables).await {
                 Ok(()) => format!("node{} is back", node + 1),
                 Err(error) => error.to_string(),
             },
@@ -217,7 +217,7 @@ impl Dev {
         print(&format!("dev   | {done}\n"));
     }
 
-    fn print_how_to_use(&self, ports: Ports, listens: bool) {
+    fn print_how_to_use(&self, ports: DevClusterPorts, listens: bool) {
         let last = self.nodes - 1;
         let mut text = String::from("\nThe cluster is up:\n");
         for index in 0..self.nodes {
@@ -276,8 +276,8 @@ impl Dev {
 
 /// The node processes.
 struct NodeProcesses {
-    ports: Ports,
-    data: DataDirs,
+    ports: DevClusterPorts,
+    data: TempDataDirs,
     has_sites: bool,
     has_config: bool,
     /// The nodes from this index on are edges.
@@ -307,7 +307,7 @@ impl NodeProcesses {
     }
 
     /// Starts a node, and waits until it listens.
-    async fn start(&mut self, index: u16, cables: &Cables) -> Result<(), CommandFailure> {
+    async fn start(&mut self, index: u16, cables: &DevClusterLinkProxy) -> Result<(), CommandFailure> {
         let name = format!("{}@127.0.0.1", self.short_name(index));
         let mut child = start_process(&name, index, self, cables)
             .map_err(|error| CommandFailure::System("cannot start a process for a node", error))?;
@@ -399,7 +399,12 @@ fn name(index: u16) -> String {
     format!("node{}@127.0.0.1", index + 1)
 }
 
-fn start_process(name: &str, index: u16, nodes: &NodeProcesses, cables: &Cables) -> io::Result<Child> {
+fn start_process(
+    name: &str,
+    index: u16,
+    nodes: &NodeProcesses,
+    cables: &DevClusterLinkProxy,
+) -> io::Result<Child> {
     let NodeProcesses { ports, data, has_sites, has_config, .. } = nodes;
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["run", "--until-stdin-ends", "--node", name]);

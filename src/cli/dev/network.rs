@@ -1,4 +1,4 @@
-//! The rate, delay and loss of the cables: an [`Emulator`] on the real clock.
+//! The rate, delay and loss of the cables: an [`NetworkEmulator`] on the real clock.
 //!
 //! A node's TCP connection ends in this process, which loses and retransmits segments of its own. So the node feels the delays,
 //! but its kernel counts no loss.
@@ -12,18 +12,20 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{Notify, Semaphore, mpsc};
 use tokio::time::{Instant, timeout_at};
 
-use crate::emulation::{Emulator, EmulatorOutput, EndId, NetworkProfile, NodePair, StreamEvent, WINDOW};
+use crate::emulation::{
+    EmulatorOutput, EndId, NetworkEmulator, NetworkProfile, NodePair, StreamEvent, WINDOW,
+};
 
 /// The network that all cables belong to.
 pub(super) struct EmulatedNetwork {
     pub profile: NetworkProfile,
     began: Instant,
-    traffic: Mutex<UnderWay>,
+    traffic: Mutex<InFlightTraffic>,
     changed: Notify,
 }
 
-struct UnderWay {
-    emulator: Emulator<CableDatagram>,
+struct InFlightTraffic {
+    emulator: NetworkEmulator<CableDatagram>,
     /// The events for each end of a stream. The window bounds them.
     ends: BTreeMap<EndId, mpsc::UnboundedSender<StreamEvent>>,
     next_end: EndId,
@@ -46,7 +48,11 @@ pub(super) struct StreamDirection<'a> {
 impl EmulatedNetwork {
     pub fn new(profile: NetworkProfile) -> io::Result<EmulatedNetwork> {
         let seed = getrandom::u64().map_err(|error| io::Error::other(error.to_string()))?;
-        let traffic = UnderWay { emulator: Emulator::new(profile, seed), ends: BTreeMap::new(), next_end: 0 };
+        let traffic = InFlightTraffic {
+            emulator: NetworkEmulator::new(profile, seed),
+            ends: BTreeMap::new(),
+            next_end: 0,
+        };
         Ok(EmulatedNetwork {
             profile,
             began: Instant::now(),
@@ -87,7 +93,7 @@ impl EmulatedNetwork {
     pub async fn drive(&self) -> CableDatagram {
         loop {
             let deadline = {
-                let UnderWay { emulator, ends, .. } = &mut *self.traffic.lock();
+                let InFlightTraffic { emulator, ends, .. } = &mut *self.traffic.lock();
                 while let Some(delivery) = emulator.poll(self.began.elapsed(), |_, _| true) {
                     match delivery {
                         EmulatorOutput::Datagram(datagram) => return datagram,
@@ -103,7 +109,7 @@ impl EmulatedNetwork {
         }
     }
 
-    fn change<T>(&self, change: impl FnOnce(&mut UnderWay, Duration) -> T) -> T {
+    fn change<T>(&self, change: impl FnOnce(&mut InFlightTraffic, Duration) -> T) -> T {
         let result = change(&mut self.traffic.lock(), self.began.elapsed());
         self.changed.notify_one();
         result

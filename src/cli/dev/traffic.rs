@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
-use super::ports::Ports;
+use super::ports::DevClusterPorts;
 use crate::codec;
 use crate::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, RetainHandling,
@@ -35,7 +35,7 @@ max_bytes = "16MiB"
 "#;
 
 /// Starts the clients. They end when the result is dropped.
-pub(super) fn start(ports: Ports, nodes: u16, network: NetworkProfile) -> JoinSet<Infallible> {
+pub(super) fn start(ports: DevClusterPorts, nodes: u16, network: NetworkProfile) -> JoinSet<Infallible> {
     let pause =
         PAUSE.max(network.time_for(READING_ALLOWANCE * ROOMS.len() * usize::from(nodes * (nodes - 1))));
     let mut clients = JoinSet::new();

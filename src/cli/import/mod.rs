@@ -14,18 +14,18 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 
-use super::backup::ImportBackup;
+use super::backup::ImportBackupArgs;
 use super::failure::CommandFailure;
 use super::remote::ask::print;
 use crate::text_file::{self, TextFileKind};
 #[cfg(any(test, fuzzing))]
 pub(crate) use mosquitto::fuzz as fuzz_mosquitto;
-use rules::SecurityProfile;
-use users::{Algorithm, ImportedUser};
+use rules::EmqxSecurityProfile;
+use users::{ImportedHashAlgorithm, ImportedUser};
 
 /// Arguments of `rumormq import`.
 #[derive(Debug, Args)]
-pub(super) struct Import {
+pub(super) struct ImportArgs {
     #[command(subcommand)]
     from: ImportSubcommand,
 }
@@ -36,31 +36,31 @@ enum ImportSubcommand {
     ///
     /// Clients and topics that have a session or a retained message keep it, so an import can be repeated. An
     /// incomplete or damaged file changes nothing.
-    Backup(ImportBackup),
+    Backup(ImportBackupArgs),
     /// Convert EMQX's users and acl.conf to a password file and an ACL file
     ///
     /// Give all files at once. Each access rule and user that cannot be converted is listed, with advice; nothing becomes
     /// allowed that was not before.
-    Emqx(Emqx),
+    Emqx(ImportEmqxArgs),
     /// Make a configuration and a data directory for a node that replaces a Mosquitto broker
     ///
     /// The command converts the listeners, users, access rules and bridges, and the retained messages and sessions of
     /// mosquitto.db. Each line that cannot be converted is listed; nothing becomes allowed that was not before, and no old
     /// file is changed.
-    Mosquitto(mosquitto::Mosquitto),
+    Mosquitto(mosquitto::ImportMosquittoArgs),
 }
 
 #[derive(Debug, Args)]
-struct Emqx {
+struct ImportEmqxArgs {
     /// User files (CSV or JSON, in the format of the dashboard and the API), and acl.conf
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// The algorithm of the passwords' hashes, if it is `plain` or `pbkdf2:MAC:ITERATIONS`; all others are recognised
     #[arg(long)]
-    algorithm: Option<Algorithm>,
+    algorithm: Option<ImportedHashAlgorithm>,
     /// The EMQX_SECURITY_PROFILE that EMQX ran with, if access rules depend on it; without it, such rules only deny
     #[arg(long, value_name = "PROFILE")]
-    security_profile: Option<SecurityProfile>,
+    security_profile: Option<EmqxSecurityProfile>,
     /// The password file to write, which must not exist yet
     #[arg(long, value_name = "FILE", default_value = "users")]
     password_file: PathBuf,
@@ -69,7 +69,7 @@ struct Emqx {
     acl_file: PathBuf,
 }
 
-impl Import {
+impl ImportArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
         match self.from {
             ImportSubcommand::Backup(backup) => backup.execute(),
@@ -100,7 +100,7 @@ struct ImportedContent {
     notes: String,
 }
 
-impl Emqx {
+impl ImportEmqxArgs {
     fn execute(self) -> Result<(), CommandFailure> {
         let mut found = ImportedContent::default();
         for path in &self.files {
@@ -140,7 +140,7 @@ impl ImportedContent {
         &mut self,
         path: &Path,
         text: String,
-        algorithm: Option<Algorithm>,
+        algorithm: Option<ImportedHashAlgorithm>,
     ) -> Result<(), CommandFailure> {
         let usage = |error: String| CommandFailure::Usage(format!("{}: {error}", path.display()));
         let begin = text.trim_start();
@@ -166,7 +166,7 @@ impl ImportedContent {
         &mut self,
         path: &Path,
         record: &ImportedUser,
-        algorithm: Option<Algorithm>,
+        algorithm: Option<ImportedHashAlgorithm>,
     ) -> Result<(), String> {
         self.records += 1;
         if self.records > TextFileKind::MAX_USERS {
@@ -191,7 +191,7 @@ impl ImportedContent {
         Ok(())
     }
 
-    fn add(&mut self, record: &ImportedUser, algorithm: Option<Algorithm>) -> Result<(), String> {
+    fn add(&mut self, record: &ImportedUser, algorithm: Option<ImportedHashAlgorithm>) -> Result<(), String> {
         if self.names.contains(&record.name) {
             return Err("another user has the same name".to_owned());
         }
@@ -206,7 +206,7 @@ impl ImportedContent {
     }
 
     /// Returns the content of the ACL file, if it needs any.
-    fn acl(&mut self, profile: Option<SecurityProfile>) -> Result<Option<String>, CommandFailure> {
+    fn acl(&mut self, profile: Option<EmqxSecurityProfile>) -> Result<Option<String>, CommandFailure> {
         if self.cheap > 0 {
             let _ = writeln!(
                 self.notes,

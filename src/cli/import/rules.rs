@@ -11,16 +11,16 @@ mod tests;
 
 use std::fmt::Write;
 
-use super::terms::{TermError, parse};
+use super::terms::{ErlangTermError, parse};
 use crate::access::acl::is_well_worded;
 use crate::access::emqx_topic::EmqxTopic;
 use crate::access::pattern::has_names;
-use crate::access::rule_filter::RuleFilter;
+use crate::access::rule_filter::AccessRuleFilter;
 use crate::topic::TopicFilter;
-use emqx::{ClientSelector, EmqxAccess, EmqxClients, EmqxRule};
-use notes::{ImportLoss, Notes};
+use emqx::{ClientSelector, EmqxAccess, EmqxClientCondition, EmqxRule};
+use notes::{AclImportDifference, AclImportNotes};
 
-pub(super) use emqx::SecurityProfile;
+pub(super) use emqx::EmqxSecurityProfile;
 
 /// Most bytes of rules that are written or left out. A rule for many clients and many topics needs a line for each pair.
 const BYTES_MAX: usize = 128 << 20;
@@ -30,15 +30,18 @@ const COMPARED_MAX: usize = 1000;
 
 /// The result of the conversion.
 #[derive(Debug, Default)]
-pub(super) struct Translation {
+pub(super) struct EmqxAclTranslation {
     /// The lines of the ACL file.
     pub acl: String,
     /// Notes on the actions that are no longer allowed.
-    pub notes: Notes,
+    pub notes: AclImportNotes,
 }
 
 /// Converts the rules. `profile` is the one that EMQX ran with, if it is known.
-pub(super) fn translate(text: &str, profile: Option<SecurityProfile>) -> Result<Translation, TermError> {
+pub(super) fn translate(
+    text: &str,
+    profile: Option<EmqxSecurityProfile>,
+) -> Result<EmqxAclTranslation, ErlangTermError> {
     let terms = parse(text)?;
     let mut writer = AclWriter::default();
     writer.result.acl.push_str("\norder first-match\n");
@@ -53,7 +56,7 @@ pub(super) fn translate(text: &str, profile: Option<SecurityProfile>) -> Result<
         writer.write(&rule)?;
     }
     if !is_complete {
-        writer.result.notes.add(text.lines().count(), ImportLoss::NoMatch);
+        writer.result.notes.add(text.lines().count(), AclImportDifference::NoMatch);
     }
     writer.note_withheld();
     Ok(writer.result)
@@ -61,15 +64,15 @@ pub(super) fn translate(text: &str, profile: Option<SecurityProfile>) -> Result<
 
 #[derive(Default)]
 struct AclWriter<'a> {
-    result: Translation,
+    result: EmqxAclTranslation,
     /// Number of bytes that count for [`BYTES_MAX`].
     bytes: usize,
     /// The rules that deny reading, and those that allow it for a filter with wildcards, in their order.
-    reading: Vec<ReadRule<'a>>,
+    reading: Vec<ReadAccessRule<'a>>,
 }
 
 /// A rule about reading.
-struct ReadRule<'a> {
+struct ReadAccessRule<'a> {
     line: usize,
     allows: bool,
     /// All clients that it may apply to.
@@ -80,18 +83,18 @@ struct ReadRule<'a> {
 }
 
 impl<'a> AclWriter<'a> {
-    fn write(&mut self, rule: &EmqxRule<'a>) -> Result<(), TermError> {
+    fn write(&mut self, rule: &EmqxRule<'a>) -> Result<(), ErlangTermError> {
         let mut lines = String::new();
         for &topic in &rule.topics {
             let Some(reach) = reach(topic) else {
-                self.result.notes.add(rule.line, ImportLoss::Invalid(topic.text.to_owned()));
+                self.result.notes.add(rule.line, AclImportDifference::Invalid(topic.text.to_owned()));
                 continue;
             };
             let before = lines.len();
             for clients in &rule.clients {
                 self.bytes += 32 + topic.text.len() + clients.who.name().map_or(0, str::len);
                 if self.bytes > BYTES_MAX {
-                    return Err(TermError::new(
+                    return Err(ErlangTermError::new(
                         rule.line,
                         "the rules need more than the 128 MiB of an ACL file",
                     ));
@@ -113,7 +116,7 @@ impl<'a> AclWriter<'a> {
         &mut self,
         lines: &mut String,
         rule: &EmqxRule<'_>,
-        clients: &EmqxClients<'_>,
+        clients: &EmqxClientCondition<'_>,
         topic: EmqxTopic<'_>,
     ) {
         let is_eq = topic.is_exact && topic.text.contains(['+', '#']);
@@ -121,9 +124,9 @@ impl<'a> AclWriter<'a> {
         if !clients.is_exact || filter.is_none() {
             let (topic, for_clients) = (topic.text.to_owned(), !clients.is_exact);
             let loss = if rule.allows {
-                ImportLoss::LeftOut { topic, for_clients }
+                AclImportDifference::LeftOut { topic, for_clients }
             } else {
-                ImportLoss::Widened { topic, for_clients }
+                AclImportDifference::Widened { topic, for_clients }
             };
             self.result.notes.add(rule.line, loss);
             if rule.allows {
@@ -156,39 +159,39 @@ impl<'a> AclWriter<'a> {
         let (line, allows, notes) = (rule.line, rule.allows, &mut self.result.notes);
         let has_placeholders = topic.has_placeholders();
         if has_placeholders && rule.clients.iter().any(|clients| clients.who == ClientSelector::Everybody) {
-            notes.add(line, ImportLoss::Names);
+            notes.add(line, AclImportDifference::Names);
         }
         if allows && !topic.is_exact {
             if topic.text.starts_with(['+', '#']) {
-                notes.add(line, ImportLoss::System);
+                notes.add(line, AclImportDifference::System);
             }
             if rule.access.reads && topic.text.trim_end_matches("/#").ends_with('+') {
-                notes.add(line, ImportLoss::SingleLevel);
+                notes.add(line, AclImportDifference::SingleLevel);
             }
         }
         let has_wildcards = topic.text.contains(['+', '#']);
         let is_relevant = if allows { has_wildcards } else { !(topic.is_exact && has_wildcards) };
         if rule.access.reads && is_relevant {
             let who = if let [clients] = &rule.clients[..] { clients.who } else { ClientSelector::Everybody };
-            self.reading.push(ReadRule { line, allows, who, reach, has_placeholders });
+            self.reading.push(ReadAccessRule { line, allows, who, reach, has_placeholders });
         }
     }
 
     /// Notes the denials that a wider subscription gets round in EMQX, because a later rule allows that subscription.
     fn note_withheld(&mut self) {
-        let mut later: Vec<&ReadRule<'_>> = Vec::new();
+        let mut later: Vec<&ReadAccessRule<'_>> = Vec::new();
         for rule in self.reading.iter().rev() {
             if rule.allows {
                 later.push(rule);
                 continue;
             }
-            let denied = RuleFilter { filter: rule.reach.clone(), includes_system: true };
-            let is_wider = |allow: &&ReadRule<'_>| {
+            let denied = AccessRuleFilter { filter: rule.reach.clone(), includes_system: true };
+            let is_wider = |allow: &&ReadAccessRule<'_>| {
                 let is_within = !rule.has_placeholders && denied.covers(&allow.reach);
                 !rule.who.excludes(allow.who) && denied.overlaps(&allow.reach) && !is_within
             };
             if later.len() > COMPARED_MAX || later.iter().any(is_wider) {
-                self.result.notes.add(rule.line, ImportLoss::Withheld);
+                self.result.notes.add(rule.line, AclImportDifference::Withheld);
             }
         }
     }

@@ -3,9 +3,9 @@
 
 /// A term.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Term {
-    Tuple(Vec<Term>),
-    List(Vec<Term>),
+pub(super) enum ErlangTerm {
+    Tuple(Vec<ErlangTerm>),
+    List(Vec<ErlangTerm>),
     Atom(String),
     /// A string, or a binary with a string.
     Text(String),
@@ -13,20 +13,20 @@ pub(super) enum Term {
 }
 
 /// A term that ends with a full stop, and the line in which it begins.
-pub(super) type LocatedTerm = (usize, Term);
+pub(super) type LocatedTerm = (usize, ErlangTerm);
 
 /// The text is not a valid sequence of rules.
 #[derive(Debug, PartialEq, thiserror::Error)]
 #[error("line {line}: {fault}")]
-pub(super) struct TermError {
+pub(super) struct ErlangTermError {
     line: usize,
     fault: &'static str,
 }
 
-impl TermError {
+impl ErlangTermError {
     /// Creates the error for a line.
-    pub fn new(line: usize, fault: &'static str) -> TermError {
-        TermError { line, fault }
+    pub fn new(line: usize, fault: &'static str) -> ErlangTermError {
+        ErlangTermError { line, fault }
     }
 }
 
@@ -34,8 +34,8 @@ impl TermError {
 const DEPTH_MAX: usize = 16;
 
 /// Parses terms that each end with a full stop.
-pub(super) fn parse(text: &str) -> Result<Vec<LocatedTerm>, TermError> {
-    let mut reader = TermReader { text, rest: text, counted: 0, line: 1 };
+pub(super) fn parse(text: &str) -> Result<Vec<LocatedTerm>, ErlangTermError> {
+    let mut reader = ErlangTermReader { text, rest: text, counted: 0, line: 1 };
     let mut statements = Vec::new();
     while reader.peek().is_some() {
         let line = reader.line();
@@ -46,7 +46,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<LocatedTerm>, TermError> {
     Ok(statements)
 }
 
-struct TermReader<'a> {
+struct ErlangTermReader<'a> {
     text: &'a str,
     rest: &'a str,
     /// The number of bytes whose line ends were counted.
@@ -54,7 +54,7 @@ struct TermReader<'a> {
     line: usize,
 }
 
-impl TermReader<'_> {
+impl ErlangTermReader<'_> {
     fn line(&mut self) -> usize {
         let read = self.text.len() - self.rest.len();
         self.line += self.text[self.counted..read].matches('\n').count();
@@ -62,8 +62,8 @@ impl TermReader<'_> {
         self.line
     }
 
-    fn fail<T>(&mut self, fault: &'static str) -> Result<T, TermError> {
-        Err(TermError { line: self.line(), fault })
+    fn fail<T>(&mut self, fault: &'static str) -> Result<T, ErlangTermError> {
+        Err(ErlangTermError { line: self.line(), fault })
     }
 
     /// Returns the next character after blanks and comments.
@@ -84,19 +84,19 @@ impl TermReader<'_> {
         rest.is_some()
     }
 
-    fn expect(&mut self, sign: &str, fault: &'static str) -> Result<(), TermError> {
+    fn expect(&mut self, sign: &str, fault: &'static str) -> Result<(), ErlangTermError> {
         if self.takes(sign) { Ok(()) } else { self.fail(fault) }
     }
 
-    fn term(&mut self, depth: usize) -> Result<Term, TermError> {
+    fn term(&mut self, depth: usize) -> Result<ErlangTerm, ErlangTermError> {
         if depth == 0 {
             return self.fail("brackets are nested too deeply");
         }
         match self.peek() {
-            Some('{') => Ok(Term::Tuple(self.sequence("{", "}", depth)?)),
-            Some('[') => Ok(Term::List(self.sequence("[", "]", depth)?)),
-            Some('"') => Ok(Term::Text(self.quoted('"')?)),
-            Some('\'') => Ok(Term::Atom(self.quoted('\'')?)),
+            Some('{') => Ok(ErlangTerm::Tuple(self.sequence("{", "}", depth)?)),
+            Some('[') => Ok(ErlangTerm::List(self.sequence("[", "]", depth)?)),
+            Some('"') => Ok(ErlangTerm::Text(self.quoted('"')?)),
+            Some('\'') => Ok(ErlangTerm::Atom(self.quoted('\'')?)),
             Some('<') => {
                 self.expect("<<", "a binary begins with <<")?;
                 if self.peek() != Some('"') {
@@ -108,21 +108,21 @@ impl TermReader<'_> {
                     return self.fail("a binary with characters beyond ASCII needs /utf8 behind its string");
                 }
                 self.expect(">>", "a binary ends with >>")?;
-                Ok(Term::Text(text))
+                Ok(ErlangTerm::Text(text))
             }
             Some(c) if c.is_ascii_alphanumeric() || c == '-' => {
                 let is_part = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '@' | '-');
                 let end = self.rest.find(|c| !is_part(c)).unwrap_or(self.rest.len());
                 let (word, rest) = self.rest.split_at(end);
                 self.rest = rest;
-                Ok(word.parse().map_or_else(|_| Term::Atom(word.to_owned()), Term::Number))
+                Ok(word.parse().map_or_else(|_| ErlangTerm::Atom(word.to_owned()), ErlangTerm::Number))
             }
             Some(_) => self.fail("a rule is like {allow, {username, \"alice\"}, publish, [\"home/#\"]}."),
             None => self.fail("the file ends within a rule"),
         }
     }
 
-    fn sequence(&mut self, begin: &str, end: &str, depth: usize) -> Result<Vec<Term>, TermError> {
+    fn sequence(&mut self, begin: &str, end: &str, depth: usize) -> Result<Vec<ErlangTerm>, ErlangTermError> {
         let mut terms = Vec::new();
         self.takes(begin);
         while !self.takes(end) {
@@ -134,7 +134,7 @@ impl TermReader<'_> {
         Ok(terms)
     }
 
-    fn quoted(&mut self, quote: char) -> Result<String, TermError> {
+    fn quoted(&mut self, quote: char) -> Result<String, ErlangTermError> {
         let mut text = String::new();
         let mut chars = self.rest.char_indices().skip(1);
         while let Some((at, c)) = chars.next() {
@@ -161,13 +161,17 @@ mod tests {
     #[test]
     fn rules_are_read_with_their_lines() {
         let text = "%% {allow, all}.\n\n{allow, {'and', [{user, <<\"a%b\"/utf8>>}]}, % here\n [\"x\\\"y\", 1, []]}.\n{deny,all}.";
-        let atom = |name: &str| Term::Atom(name.to_owned());
-        let user = Term::Tuple(vec![atom("user"), Term::Text("a%b".to_owned())]);
-        let who = Term::Tuple(vec![atom("and"), Term::List(vec![user])]);
-        let topics = Term::List(vec![Term::Text("x\"y".to_owned()), Term::Number(1), Term::List(vec![])]);
+        let atom = |name: &str| ErlangTerm::Atom(name.to_owned());
+        let user = ErlangTerm::Tuple(vec![atom("user"), ErlangTerm::Text("a%b".to_owned())]);
+        let who = ErlangTerm::Tuple(vec![atom("and"), ErlangTerm::List(vec![user])]);
+        let topics = ErlangTerm::List(vec![
+            ErlangTerm::Text("x\"y".to_owned()),
+            ErlangTerm::Number(1),
+            ErlangTerm::List(vec![]),
+        ]);
         let rules = vec![
-            (3, Term::Tuple(vec![atom("allow"), who, topics])),
-            (5, Term::Tuple(vec![atom("deny"), atom("all")])),
+            (3, ErlangTerm::Tuple(vec![atom("allow"), who, topics])),
+            (5, ErlangTerm::Tuple(vec![atom("deny"), atom("all")])),
         ];
         assert_eq!(parse(text), Ok(rules));
     }

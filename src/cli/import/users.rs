@@ -33,7 +33,7 @@ pub(super) struct ImportedUser {
 
 /// The algorithm of the hashes, if they do not state it themselves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Algorithm {
+pub(super) enum ImportedHashAlgorithm {
     /// The hash is the password itself.
     Plain,
     /// PBKDF2 with this number of iterations.
@@ -42,25 +42,25 @@ pub(super) enum Algorithm {
 
 /// The verifier of a password.
 #[derive(Debug)]
-pub(super) struct Verifier {
+pub(super) struct ImportedPasswordVerifier {
     /// The text for the password file.
     pub text: String,
     /// Whether an attacker who has the file can try many passwords in a short time.
     pub is_cheap: bool,
 }
 
-impl FromStr for Algorithm {
+impl FromStr for ImportedHashAlgorithm {
     type Err = &'static str;
 
-    fn from_str(text: &str) -> Result<Algorithm, &'static str> {
+    fn from_str(text: &str) -> Result<ImportedHashAlgorithm, &'static str> {
         const FORM: &str =
             "must be `plain` or `pbkdf2:MAC:ITERATIONS`, where MAC is sha, sha256, sha384 or sha512";
         if text == "plain" {
-            return Ok(Algorithm::Plain);
+            return Ok(ImportedHashAlgorithm::Plain);
         }
         let (mac, iterations) =
             text.strip_prefix("pbkdf2:").and_then(|rest| rest.split_once(':')).ok_or(FORM)?;
-        Ok(Algorithm::Pbkdf2(Sha::named(mac).ok_or(FORM)?, iterations.parse().map_err(|_| FORM)?))
+        Ok(ImportedHashAlgorithm::Pbkdf2(Sha::named(mac).ok_or(FORM)?, iterations.parse().map_err(|_| FORM)?))
     }
 }
 
@@ -142,13 +142,13 @@ pub(super) fn read_json(
     add: impl FnMut(ImportedUser) -> Result<(), String>,
 ) -> Result<(), String> {
     let mut json = serde_json::Deserializer::from_str(text);
-    json.deserialize_seq(UserList(add)).and_then(|()| json.end()).map_err(|error| error.to_string())
+    json.deserialize_seq(UserListVisitor(add)).and_then(|()| json.end()).map_err(|error| error.to_string())
 }
 
 /// Parses one user at a time. As values, all of them would take ten times the memory of their text.
-struct UserList<F>(F);
+struct UserListVisitor<F>(F);
 
-impl<'de, F: FnMut(ImportedUser) -> Result<(), String>> Visitor<'de> for UserList<F> {
+impl<'de, F: FnMut(ImportedUser) -> Result<(), String>> Visitor<'de> for UserListVisitor<F> {
     type Value = ();
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -188,11 +188,14 @@ fn json_record(number: usize, user: &Value) -> ImportedUser {
 
 impl ImportedUser {
     /// Returns the verifier for a password file. The error says what to do instead.
-    pub fn verifier(&self, algorithm: Option<Algorithm>) -> Result<Verifier, String> {
+    pub fn verifier(
+        &self,
+        algorithm: Option<ImportedHashAlgorithm>,
+    ) -> Result<ImportedPasswordVerifier, String> {
         check_name(&self.name).map_err(|error| error.to_string())?;
         let hash = match (&self.password, algorithm) {
             (Some(password), _) => return hashed(password),
-            (None, Some(Algorithm::Plain)) => return hashed(&self.hash),
+            (None, Some(ImportedHashAlgorithm::Plain)) => return hashed(&self.hash),
             (None, _) if self.hash.starts_with("$2") => self
                 .hash
                 .parse()
@@ -200,16 +203,18 @@ impl ImportedUser {
             (None, algorithm) => self.hash_of_hex(algorithm)?,
         };
         let is_cheap = algorithm.is_none() && !self.hash.starts_with('$');
-        Ok(Verifier { text: hash.to_string(), is_cheap })
+        Ok(ImportedPasswordVerifier { text: hash.to_string(), is_cheap })
     }
 
-    fn hash_of_hex(&self, algorithm: Option<Algorithm>) -> Result<PasswordHash, String> {
+    fn hash_of_hex(&self, algorithm: Option<ImportedHashAlgorithm>) -> Result<PasswordHash, String> {
         const UNKNOWN: &str = "its password_hash has no format of EMQX; if it is the password itself, use \
                                `--algorithm plain`";
         let hash = decode_hex(&self.hash).ok_or(UNKNOWN)?;
         let salt = self.salt.as_bytes();
         let hash = match algorithm {
-            Some(Algorithm::Pbkdf2(sha, iterations)) => PasswordHash::pbkdf2(sha, iterations, salt, &hash),
+            Some(ImportedHashAlgorithm::Pbkdf2(sha, iterations)) => {
+                PasswordHash::pbkdf2(sha, iterations, salt, &hash)
+            }
             _ if hash.len() == MD5_LEN => {
                 return Err("its password is hashed with MD5, which is not secure; set a new one with \
                             `rumormq passwd`"
@@ -223,12 +228,12 @@ impl ImportedUser {
 
 const MD5_LEN: usize = 16;
 
-fn hashed(password: &str) -> Result<Verifier, String> {
+fn hashed(password: &str) -> Result<ImportedPasswordVerifier, String> {
     if password.is_empty() {
         return Err("it has no password; set one with `rumormq passwd`".to_owned());
     }
     let text = PasswordVerifier::hash(password.as_bytes()).map_err(|error| error.to_string())?;
-    Ok(Verifier { text, is_cheap: false })
+    Ok(ImportedPasswordVerifier { text, is_cheap: false })
 }
 
 fn decode_hex(text: &str) -> Option<Vec<u8>> {
@@ -313,11 +318,11 @@ mod tests {
                 Some(pbkdf2),
                 Ok("$pbkdf2-sha256$i=8$"),
             ),
-            ("wonderland", "", Some(Algorithm::Plain), Ok("$argon2id$")),
+            ("wonderland", "", Some(ImportedHashAlgorithm::Plain), Ok("$argon2id$")),
             ("wonderland", "", None, Err("`--algorithm plain`")),
             ("5d41402abc4b2a76b9719d911017c592", "", None, Err("MD5")),
             ("$2b$10$x", "", None, Err("bcrypt hash is broken")),
-            ("", "", Some(Algorithm::Plain), Err("no password")),
+            ("", "", Some(ImportedHashAlgorithm::Plain), Err("no password")),
         ] {
             let record = ImportedUser {
                 name: "alice".into(),

@@ -32,12 +32,12 @@ const SUBJECTS: [&str; 9] =
 
 /// A layer that drops events above the limit.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Limiter(Arc<Mutex<HashMap<LogCause, LogLineCount>>>);
+pub(super) struct LogRateLimiter(Arc<Mutex<HashMap<LogRateLimitKey, LogLineCount>>>);
 
 /// The line of the source code, a hash of the field `cause`, which has few values, and a hash of the subject; `None`
 /// for all subjects together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct LogCause {
+struct LogRateLimitKey {
     file: Option<&'static str>,
     line: Option<u32>,
     cause: u64,
@@ -55,7 +55,7 @@ struct LogLineCount {
 
 /// The dropped lines of a cause.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Suppressed {
+pub(super) struct SuppressedLogLines {
     /// The number of lines.
     pub(super) lines: u64,
     /// The level of the lines.
@@ -64,15 +64,15 @@ pub(super) struct Suppressed {
     pub(super) message: String,
 }
 
-impl Limiter {
+impl LogRateLimiter {
     /// Returns the dropped lines of windows that have ended, and begins new windows.
-    pub(super) fn poll(&self, now: Instant) -> Vec<Suppressed> {
+    pub(super) fn poll(&self, now: Instant) -> Vec<SuppressedLogLines> {
         let mut suppressed = Vec::new();
         self.0.lock().retain(|_, count| {
             let is_over = now.duration_since(count.since) >= WINDOW;
             if is_over && count.suppressed > 0 {
                 let message = std::mem::take(&mut count.message);
-                suppressed.push(Suppressed { lines: count.suppressed, level: count.level, message });
+                suppressed.push(SuppressedLogLines { lines: count.suppressed, level: count.level, message });
             }
             !is_over
         });
@@ -84,13 +84,13 @@ impl Limiter {
         let metadata = event.metadata();
         let mut seen = LogEventFields::default();
         event.record(&mut seen);
-        let all = LogCause {
+        let all = LogRateLimitKey {
             file: metadata.file(),
             line: metadata.line(),
             cause: seen.cause.finish(),
             about: None,
         };
-        let one = LogCause { about: Some(seen.about.finish()), ..all };
+        let one = LogRateLimitKey { about: Some(seen.about.finish()), ..all };
         let mut causes = self.0.lock();
         let one = if causes.len() < MAX || causes.contains_key(&one) { one } else { all };
         let mut may_pass = |cause, burst| {
@@ -121,7 +121,7 @@ impl Limiter {
     }
 }
 
-impl<S: Subscriber> Layer<S> for Limiter {
+impl<S: Subscriber> Layer<S> for LogRateLimiter {
     fn event_enabled(&self, event: &Event<'_>, _: Context<'_, S>) -> bool {
         let metadata = event.metadata();
         *metadata.level() > Level::INFO
@@ -167,8 +167,8 @@ mod tests {
         }
     }
 
-    fn passed(log: impl FnOnce()) -> (u32, Limiter) {
-        let (limiter, counter) = (Limiter::default(), Counter::default());
+    fn passed(log: impl FnOnce()) -> (u32, LogRateLimiter) {
+        let (limiter, counter) = (LogRateLimiter::default(), Counter::default());
         let subscriber = tracing_subscriber::registry().with(limiter.clone()).with(counter.clone());
         tracing::subscriber::with_default(subscriber, log);
         let passed = *counter.0.lock();
@@ -185,7 +185,7 @@ mod tests {
         });
         assert_eq!(lines, BURST + 1);
         assert_eq!(limiter.poll(Instant::now()), []);
-        let told = Suppressed { lines: 90, level: Level::WARN, message: "too much".to_owned() };
+        let told = SuppressedLogLines { lines: 90, level: Level::WARN, message: "too much".to_owned() };
         let later = Instant::now() + WINDOW;
         assert_eq!(limiter.poll(later), [told]);
         assert_eq!(limiter.poll(later), []);

@@ -17,7 +17,7 @@ use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{Layer, Registry};
 
 use crate::config::{LogFilter, LogFormat};
-use limiter::{Limiter, Suppressed};
+use limiter::{LogRateLimiter, SuppressedLogLines};
 
 /// Most lines that wait to be written.
 const WAITING_MAX: usize = 10_000;
@@ -26,7 +26,7 @@ const WAITING_MAX: usize = 10_000;
 #[must_use = "dropped, it logs nothing more"]
 pub(super) struct ProcessLog {
     filter: Handle<Targets, Registry>,
-    limiter: Limiter,
+    limiter: LogRateLimiter,
     lost: ErrorCounter,
     _writer: WorkerGuard,
 }
@@ -52,7 +52,7 @@ impl ProcessLog {
                 );
                 reported = lost;
             }
-            for Suppressed { lines, level, message } in self.limiter.poll(Instant::now()) {
+            for SuppressedLogLines { lines, level, message } in self.limiter.poll(Instant::now()) {
                 // This has the level of the dropped lines. The level of an event must be constant.
                 match level {
                     tracing::Level::ERROR => tracing::error!(
@@ -73,7 +73,7 @@ impl ProcessLog {
 /// Starts logging.
 pub(super) fn init(filter: &LogFilter, format: LogFormat) -> ProcessLog {
     let (targets, handle) = reload::Layer::new(targets(filter));
-    let limiter = Limiter::default();
+    let limiter = LogRateLimiter::default();
     let writer = NonBlockingBuilder::default().buffered_lines_limit(WAITING_MAX).thread_name("log");
     let (writer, guard) = writer.finish(io::stderr());
     let lost = writer.error_counter();

@@ -13,7 +13,7 @@ use crate::cli::table::TextTable;
 
 /// Arguments of `rumormq audit`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Audit {
+pub(in crate::cli) struct AuditArgs {
     /// Only entries with this text in their action, subject or address, such as a client, a user or a sink
     text: Option<String>,
     /// Only entries of this operator
@@ -38,7 +38,7 @@ pub(in crate::cli) struct Audit {
     client: ApiClient,
 }
 
-impl Audit {
+impl AuditArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let mut all = self.page(None, self.last as usize)?;
         while let Some(cursor) = all.next.take_if(|_| all.entries.len() < self.last as usize) {

@@ -18,7 +18,7 @@ const MEASURED_FOR: Duration = Duration::from_secs(1);
 
 /// Arguments of `rumormq backlogs`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Backlogs {
+pub(in crate::cli) struct BacklogsArgs {
     /// Mark the reported losses of all nodes as seen, so that `status` and the console no longer show them
     #[arg(long)]
     seen: bool,
@@ -26,7 +26,7 @@ pub(in crate::cli) struct Backlogs {
     client: ApiClient,
 }
 
-impl Backlogs {
+impl BacklogsArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         if self.seen {
             let body = self.client.target.delete(&format!("{BACKLOGS}/losses"), &[("scope", "cluster")])?;

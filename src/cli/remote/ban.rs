@@ -14,7 +14,7 @@ use crate::unit::duration;
 /// The clients that a ban is for.
 #[derive(Debug, Args)]
 #[group(required = true, multiple = false)]
-struct Banned {
+struct BanTargetArgs {
     /// The client with this identifier
     #[arg(long = "client", value_name = "ID")]
     of: Option<String>,
@@ -30,7 +30,7 @@ struct Banned {
 #[derive(Debug, Args)]
 pub(in crate::cli) struct BanArgs {
     #[command(flatten)]
-    banned: Banned,
+    banned: BanTargetArgs,
     /// How long, such as 10m or 7d; by default until `rumormq unban`
     #[arg(long = "for", value_name = "TIME", value_parser = some_time)]
     lasts: Option<Duration>,
@@ -43,9 +43,9 @@ pub(in crate::cli) struct BanArgs {
 
 /// Arguments of `rumormq unban`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Unban {
+pub(in crate::cli) struct UnbanArgs {
     #[command(flatten)]
-    banned: Banned,
+    banned: BanTargetArgs,
     #[command(flatten)]
     client: ApiClient,
 }
@@ -66,7 +66,7 @@ pub(super) fn some_time(text: &str) -> Result<Duration, String> {
 
 impl BanArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let Banned { of, user, address } = self.banned;
+        let BanTargetArgs { of, user, address } = self.banned;
         let seconds = self.lasts.map(|lasts| lasts.as_secs());
         let request = BanRequest { client: of, user, address, seconds, reason: self.reason };
         let body = self.client.target.post(BANS, &unparse(&request)?)?;
@@ -77,9 +77,9 @@ impl BanArgs {
     }
 }
 
-impl Unban {
+impl UnbanArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let Banned { of, user, address } = &self.banned;
+        let BanTargetArgs { of, user, address } = &self.banned;
         let all = [("client", of), ("user", user), ("address", address)];
         let parameters: Vec<(&str, &str)> =
             all.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?))).collect();

@@ -23,7 +23,7 @@ const CONFIG: &str = "/api/v1/config";
 
 /// Arguments of `rumormq apply`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Apply {
+pub(in crate::cli) struct ApplyConfigArgs {
     /// A TOML file with access rules, SQL rules, sinks, bridges and limits. Without --merge, it replaces all that was applied
     /// before
     file: PathBuf,
@@ -31,12 +31,12 @@ pub(in crate::cli) struct Apply {
     #[arg(long)]
     merge: bool,
     #[command(flatten)]
-    flags: ChangeFlags,
+    flags: ConfigChangeFlags,
 }
 
 /// The flags of the commands that make a revision.
 #[derive(Debug, Args)]
-pub(super) struct ChangeFlags {
+pub(super) struct ConfigChangeFlags {
     /// Check the change on all nodes and print the difference, but change nothing
     #[arg(long)]
     dry_run: bool,
@@ -52,7 +52,7 @@ pub(super) struct ChangeFlags {
 
 /// Arguments of `rumormq get`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Get {
+pub(in crate::cli) struct GetConfigArgs {
     /// Print this revision, one of those that `rumormq revisions` lists
     #[arg(long, value_name = "ID")]
     revision: Option<String>,
@@ -60,7 +60,7 @@ pub(in crate::cli) struct Get {
     client: ApiClient,
 }
 
-impl Apply {
+impl ApplyConfigArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let given = text_file::read(&self.file, TextFileKind::CONFIGURATION)
             .map_err(|error| CommandFailure::File { path: self.file.clone(), error })?;
@@ -76,7 +76,7 @@ impl Apply {
     }
 }
 
-impl ChangeFlags {
+impl ConfigChangeFlags {
     /// Makes a revision. `body` returns the request for an author, for whether it is a dry run, and for a base.
     pub(super) fn change(
         &self,
@@ -133,7 +133,7 @@ impl ChangeFlags {
     }
 }
 
-impl Get {
+impl GetConfigArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask(CONFIG, &[])?;
         if self.client.json {

@@ -22,7 +22,7 @@ pub(in crate::cli) const EDGES: &str = "/api/v1/edges";
 /// Arguments of `rumormq edges`.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
-pub(in crate::cli) struct Edges {
+pub(in crate::cli) struct EdgesArgs {
     #[command(subcommand)]
     action: Option<EdgesSubcommand>,
     /// List only the edges that are not connected, or that need an operator
@@ -69,7 +69,7 @@ struct RevokeEdgeArgs {
     client: ApiClient,
 }
 
-impl Edges {
+impl EdgesArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         match self.action {
             Some(EdgesSubcommand::Add(add)) => add.execute(),

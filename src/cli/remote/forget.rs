@@ -16,7 +16,7 @@ const WAIT_SECS: u32 = 3600;
 
 /// Arguments of `rumormq forget`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Forget {
+pub(in crate::cli) struct ForgetNodeArgs {
     /// The member's name, as `rumormq nodes` shows it
     #[arg(value_name = "NODE", required_unless_present = "site")]
     member: Option<String>,
@@ -30,7 +30,7 @@ pub(in crate::cli) struct Forget {
     client: ApiClient,
 }
 
-impl Forget {
+impl ForgetNodeArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         if let Some(member) = self.member.as_ref().filter(|_| self.wait) {
             return self.forget_when_gone(member);

@@ -25,7 +25,7 @@ const ROTATION_MAX: Duration = Duration::from_secs(60);
 /// Arguments of `rumormq invite`.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
-pub(in crate::cli) struct Invite {
+pub(in crate::cli) struct InviteArgs {
     #[command(subcommand)]
     action: Option<InviteSubcommand>,
     /// How long the invitation is valid
@@ -56,7 +56,7 @@ enum InviteSubcommand {
 
 /// Arguments of `rumormq rotate-cookie`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct RotateCookie {
+pub(in crate::cli) struct RotateCookieArgs {
     /// Also lock out running nodes that cannot take a new cookie, such as those with --cookie-file
     #[arg(long)]
     force: bool,
@@ -64,7 +64,7 @@ pub(in crate::cli) struct RotateCookie {
     client: ApiClient,
 }
 
-impl Invite {
+impl InviteArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         match &self.action {
             None => self.invite(),
@@ -122,7 +122,7 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
     print(&table.within(terminal_width()).to_string())
 }
 
-impl RotateCookie {
+impl RotateCookieArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let request = unparse(&RotateCookieRequest { force: self.force })?;
         let body = self.client.target.post_for("/api/v1/rotate-cookie", &request, ROTATION_MAX)?;

@@ -5,7 +5,7 @@ use clap::Args;
 use super::ask::print;
 use super::lists::name_missing;
 use crate::admin::view::KickedView;
-use crate::cli::client::{ApiClient, AskedNodes, parse, percent_encoded};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse, percent_encoded};
 use crate::cli::failure::CommandFailure;
 
 /// Arguments of `rumormq kick`.
@@ -19,7 +19,7 @@ pub(in crate::cli) struct KickArgs {
     keep_session: bool,
     /// Where to look for the client
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: AskedNodes,
+    scope: RequestNodeScope,
     #[command(flatten)]
     client: ApiClient,
 }

@@ -14,7 +14,7 @@ use crate::cluster::observe::seconds_for_rest;
 
 /// Arguments of `rumormq leave`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Leave {
+pub(in crate::cli) struct LeaveArgs {
     /// Move clients and sessions to other nodes first; a second `rumormq leave` ends the drain early
     #[arg(long)]
     drain: bool,
@@ -33,7 +33,7 @@ const END_MAX: Duration = Duration::from_secs(180);
 /// Time between two requests for the progress.
 const CHECK_EVERY: Duration = Duration::from_millis(50);
 
-impl Leave {
+impl LeaveArgs {
     /// Sends the request. Returns when the node has ended.
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let request = LeaveRequest { drain: self.drain, rate: self.rate, grace_seconds: self.grace };

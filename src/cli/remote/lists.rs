@@ -12,13 +12,13 @@ use crate::admin::view::{
     ClientView, ClientsPage, ConsumersView, MatchView, Missing, RouteView, RoutesPage, SubscriptionView,
     SubscriptionsPage,
 };
-use crate::cli::client::{ApiClient, AskedNodes, parse, unparse};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse, unparse};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 
 /// Arguments of `rumormq routes`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Routes {
+pub(in crate::cli) struct RoutesArgs {
     /// Only this filter
     #[arg(long)]
     filter: Option<String>,
@@ -29,7 +29,7 @@ pub(in crate::cli) struct Routes {
     client: ApiClient,
 }
 
-impl Routes {
+impl RoutesArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let page = self.all(false)?;
         if self.client.json {
@@ -92,7 +92,7 @@ pub(in crate::cli) struct ClientsArgs {
     connected: Option<bool>,
     /// The nodes whose clients are listed
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: AskedNodes,
+    scope: RequestNodeScope,
     #[command(flatten)]
     client: ApiClient,
 }
@@ -121,7 +121,7 @@ pub(in crate::cli) struct SubscriptionsArgs {
     filter: Option<String>,
     /// The nodes whose clients are listed
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: AskedNodes,
+    scope: RequestNodeScope,
     #[command(flatten)]
     client: ApiClient,
 }
@@ -231,7 +231,7 @@ mod tests {
     use super::*;
     use crate::admin::fake::FakeNode;
     use crate::admin::{Guard, HttpServer};
-    use crate::cli::client::AskedNode;
+    use crate::cli::client::NodeApiEndpoint;
 
     fn serve(node: Arc<FakeNode>) -> (tokio::runtime::Runtime, ApiClient) {
         let runtime =
@@ -239,7 +239,7 @@ mod tests {
         let server = runtime.block_on(HttpServer::bind((Ipv4Addr::LOCALHOST, 0).into())).unwrap();
         let http = server.local_addr().unwrap().to_string();
         runtime.spawn(server.run(node, Guard::default()));
-        (runtime, ApiClient { target: AskedNode { http, http_token_file: None }, json: false })
+        (runtime, ApiClient { target: NodeApiEndpoint { http, http_token_file: None }, json: false })
     }
 
     #[test]
@@ -248,7 +248,7 @@ mod tests {
         let filters: Vec<String> = (0..2500).map(|i| format!("t/{i:04}/ä #")).collect();
         node.routes.lock().extend(filters.iter().map(|filter| (filter.clone(), ["a@b".to_owned()].into())));
         let (_runtime, client) = serve(node);
-        let mut routes = Routes { filter: None, node: None, client };
+        let mut routes = RoutesArgs { filter: None, node: None, client };
         let got: Vec<String> =
             routes.all(false).unwrap().routes.into_iter().map(|route| route.filter).collect();
         assert_eq!(got, filters);

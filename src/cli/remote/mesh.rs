@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::admin::view::{LinkView, MeshView, PathView};
 use crate::cli::table::TextTable;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The most links in the table.
 const LINKS_MAX: usize = 60;

@@ -3,7 +3,7 @@
 use clap::Args;
 
 use super::ask::{print, tell};
-use super::configuration::{ChangeFlags, author_of, print_difference};
+use super::configuration::{ConfigChangeFlags, author_of, print_difference};
 use crate::admin::view::{ComparedRevisionView, RevisionsView, RollbackRequest};
 use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
 use crate::cli::failure::CommandFailure;
@@ -24,12 +24,12 @@ pub(in crate::cli) struct RevisionsArgs {
 
 /// Arguments of `rumormq rollback`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Rollback {
+pub(in crate::cli) struct RollbackArgs {
     /// The revision to restore [default: the revision before the current one]
     #[arg(value_name = "ID")]
     revision: Option<String>,
     #[command(flatten)]
-    flags: ChangeFlags,
+    flags: ConfigChangeFlags,
 }
 
 impl RevisionsArgs {
@@ -66,7 +66,7 @@ impl RevisionsArgs {
     }
 }
 
-impl Rollback {
+impl RollbackArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         self.flags.change("/api/v1/config/rollback", |by, dry_run, base| {
             unparse(&RollbackRequest { revision: self.revision.clone(), by, dry_run, base })

@@ -6,7 +6,7 @@ use super::ask::{print, tell};
 use super::lists::name_missing;
 use super::slow::shown;
 use crate::admin::view::{RuleView, SinkActedView, SinkAction, SinkRequest, SinkView, SinksView};
-use crate::cli::client::{ApiClient, AskedNodes, parse, percent_encoded, unparse};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse, percent_encoded, unparse};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};
 use crate::machine::clock;
@@ -27,7 +27,7 @@ pub(in crate::cli) struct SinksArgs {
     discard: Option<String>,
     /// The nodes whose numbers are listed
     #[arg(long, value_enum, default_value = "cluster", conflicts_with = "action")]
-    scope: AskedNodes,
+    scope: RequestNodeScope,
     #[command(flatten)]
     client: ApiClient,
 }

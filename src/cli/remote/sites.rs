@@ -15,12 +15,12 @@ pub(super) const SITES: &str = "/api/v1/sites";
 
 /// Arguments of `rumormq sites`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Sites {
+pub(in crate::cli) struct SitesArgs {
     #[command(flatten)]
     client: ApiClient,
 }
 
-impl Sites {
+impl SitesArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask(SITES, &[])?;
         if self.client.json {

@@ -5,21 +5,21 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use clap::Args;
 
 use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
-use crate::cli::client::{ApiClient, AskedNodes};
+use crate::cli::client::{ApiClient, RequestNodeScope};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
 use crate::unit::duration;
 
 /// Arguments of `rumormq slow`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Slow {
+pub(in crate::cli) struct SlowClientsArgs {
     /// Only clients that take at least this long, such as 200ms; by default slow_subscriber_threshold of each node, or
     /// 1s
     #[arg(long, value_name = "DURATION", value_parser = some_time)]
     threshold: Option<Duration>,
     /// The nodes whose clients are listed
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: AskedNodes,
+    scope: RequestNodeScope,
     #[command(flatten)]
     client: ApiClient,
 }
@@ -28,7 +28,7 @@ fn some_time(text: &str) -> Result<Duration, String> {
     duration(text).ok_or_else(|| "write a time, such as 200ms or 5s".to_owned())
 }
 
-impl Slow {
+impl SlowClientsArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let threshold = self.threshold.map(|threshold| threshold.as_millis().to_string());
         let parameters = [("threshold_ms", threshold.as_deref()), ("scope", Some(self.scope.name()))];

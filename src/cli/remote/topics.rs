@@ -7,7 +7,7 @@ use clap::{Args, ValueEnum};
 use super::ask::print;
 use super::lists::name_missing;
 use crate::admin::view::{RankingView, TopTopicsView};
-use crate::cli::client::{ApiClient, AskedNodes, parse};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 use crate::unit::duration;
@@ -26,7 +26,7 @@ pub(in crate::cli) struct TopicsArgs {
     limit: u32,
     /// The nodes whose messages are counted
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: AskedNodes,
+    scope: RequestNodeScope,
     #[command(flatten)]
     client: ApiClient,
 }

@@ -11,7 +11,7 @@ use clap::Args;
 use super::ask::tell;
 use super::lists::name_missing;
 use crate::admin::view::{Happening, Missing, MissingView, TraceRequest, TraceView, TracedView};
-use crate::cli::client::{ApiClient, AskedNodes, parse};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::for_stdout;
 use crate::cli::table::printable;
@@ -38,7 +38,7 @@ pub(in crate::cli) struct TraceArgs {
     payload: usize,
     /// The nodes on which to trace
     #[arg(long, value_enum, default_value = "cluster")]
-    scope: AskedNodes,
+    scope: RequestNodeScope,
     #[command(flatten)]
     client: ApiClient,
 }
@@ -61,7 +61,7 @@ impl TraceArgs {
         let mut reader = TracePrinter {
             out,
             json: self.client.json,
-            shows_node: self.scope == AskedNodes::Cluster,
+            shows_node: self.scope == RequestNodeScope::Cluster,
             last: HashMap::new(),
             missing: Vec::new(),
             trace: None,

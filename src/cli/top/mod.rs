@@ -15,20 +15,20 @@ use clap::Args;
 use ratatui::DefaultTerminal;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 
-use super::client::{AskedNode, parse};
+use super::client::{NodeApiEndpoint, parse};
 use super::failure::CommandFailure;
 use super::run::{StopSignals, runtime_with};
 use crate::admin::view::{OverviewView, StatsView};
-use model::{KeyPress, Model};
+use model::{KeyPress, TopScreenModel};
 
 /// Arguments of `rumormq top`.
 #[derive(Debug, Args)]
-pub(super) struct Top {
+pub(super) struct TopCommandArgs {
     /// Seconds between two updates
     #[arg(long, value_name = "SECONDS", default_value_t = 1.0)]
     interval: f64,
     #[command(flatten)]
-    target: AskedNode,
+    target: NodeApiEndpoint,
 }
 
 /// Time between two checks for keys.
@@ -39,7 +39,7 @@ const INTERVALS: std::ops::RangeInclusive<f64> = 0.1..=3600.0;
 /// A node of release a0e3e2a has no overview.
 type RefreshResult = Result<(StatsView, Option<OverviewView>), CommandFailure>;
 
-impl Top {
+impl TopCommandArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
         if !INTERVALS.contains(&self.interval) {
             let (least, most) = (INTERVALS.start(), INTERVALS.end());
@@ -51,7 +51,7 @@ impl Top {
                     .to_owned(),
             ));
         }
-        let model = Model::new(self.target.base());
+        let model = TopScreenModel::new(self.target.base());
         let answers = ask(self.target, Duration::from_secs_f64(self.interval));
         let end = signals()?;
         let terminal =
@@ -64,7 +64,7 @@ impl Top {
 
 /// Sends requests regularly until the receiver is dropped. It runs on its own thread, because an answer may take some
 /// time.
-fn ask(target: AskedNode, interval: Duration) -> Receiver<RefreshResult> {
+fn ask(target: NodeApiEndpoint, interval: Duration) -> Receiver<RefreshResult> {
     let (answers, coming) = mpsc::sync_channel(1);
     thread::spawn(move || {
         loop {
@@ -95,7 +95,7 @@ fn signals() -> Result<Receiver<()>, CommandFailure> {
 /// Runs until a key or a signal ends it.
 fn run(
     mut terminal: DefaultTerminal,
-    mut model: Model,
+    mut model: TopScreenModel,
     answers: &Receiver<RefreshResult>,
     end: &Receiver<()>,
 ) -> io::Result<()> {

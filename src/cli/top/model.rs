@@ -45,7 +45,7 @@ pub(super) enum KeyPress {
 
 /// The rates of a node, in a second.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Rates {
+pub(super) struct NodeRatesPerSecond {
     pub(super) received: f64,
     pub(super) delivered: f64,
     pub(super) dropped: f64,
@@ -69,7 +69,7 @@ pub(super) struct Outage {
 }
 
 /// The content of the screen.
-pub(super) struct Model {
+pub(super) struct TopScreenModel {
     /// The URL of the node that is asked.
     pub(super) base: String,
     pub(super) pane: Pane,
@@ -82,14 +82,14 @@ pub(super) struct Model {
     pub(super) outage: Option<Outage>,
     /// Messages that all nodes delivered in a second, the oldest first.
     pub(super) history: VecDeque<u64>,
-    rates: BTreeMap<String, Rates>,
+    rates: BTreeMap<String, NodeRatesPerSecond>,
     peer_rates: BTreeMap<(String, String), PeerRates>,
 }
 
-impl Model {
+impl TopScreenModel {
     /// Creates a model without data.
-    pub(super) fn new(base: String) -> Model {
-        Model {
+    pub(super) fn new(base: String) -> TopScreenModel {
+        TopScreenModel {
             base,
             pane: Pane::Overview,
             row: 0,
@@ -131,7 +131,7 @@ impl Model {
         }
         let rate = |now: u64, then: u64| now.saturating_sub(then) as f64 / secs;
         let sum = |totals: &[u64; 3]| totals.iter().sum::<u64>();
-        let rates = Rates {
+        let rates = NodeRatesPerSecond {
             received: rate(sum(&node.received_total), sum(&former.received_total)),
             delivered: rate(sum(&node.delivered_total), sum(&former.delivered_total)),
             dropped: rate(node.dropped_total, former.dropped_total),
@@ -194,7 +194,7 @@ impl Model {
     }
 
     /// Returns the rates of a node, once there are two answers.
-    pub(super) fn rates(&self, name: &str) -> Option<Rates> {
+    pub(super) fn rates(&self, name: &str) -> Option<NodeRatesPerSecond> {
         self.rates.get(name).copied()
     }
 
@@ -245,7 +245,7 @@ mod tests {
 
     #[test]
     fn two_answers_make_a_rate_unless_the_node_has_started_again() {
-        let mut model = Model::new(String::new());
+        let mut model = TopScreenModel::new(String::new());
         model.handle_stats(stats(10.0, 100));
         assert_eq!(model.rates("a"), None);
         model.handle_stats(stats(12.0, 150));
@@ -259,7 +259,7 @@ mod tests {
 
     #[test]
     fn values_stay_while_the_node_is_away() {
-        let (mut model, now) = (Model::new(String::new()), Instant::now());
+        let (mut model, now) = (TopScreenModel::new(String::new()), Instant::now());
         assert!(!model.is_converged(), "nothing is known yet");
         model.handle_stats(stats(10.0, 100));
         model.handle_failure("gone".to_owned(), now);
@@ -273,7 +273,7 @@ mod tests {
 
     #[test]
     fn keys_change_the_pane_and_what_is_seen_of_it() {
-        let mut model = Model::new(String::new());
+        let mut model = TopScreenModel::new(String::new());
         for (key, pane) in [
             (KeyPress::Next, Pane::Links),
             (KeyPress::Pane(3), Pane::Buffers),

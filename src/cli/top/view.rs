@@ -8,12 +8,12 @@ use ratatui::style::{Color, Modifier, Style};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Cell, Paragraph, Row, Sparkline, Table};
 
-use super::model::{Model, Pane};
+use super::model::{Pane, TopScreenModel};
 use crate::admin::view::Finding;
 use crate::admin::view::{LinkKind, MemberState};
 use crate::cli::remote::ask::state_name;
 use crate::cli::table::printable;
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 const GOOD: Style = Style::new().fg(Color::Green);
 const DOUBTFUL: Style = Style::new().fg(Color::Yellow);
@@ -22,7 +22,7 @@ const FAINT: Style = Style::new().fg(Color::DarkGray);
 const HEADING: Style = Style::new().add_modifier(Modifier::BOLD);
 
 /// Draws the screen, and corrects the position if there is less to see.
-pub(super) fn draw(frame: &mut Frame<'_>, model: &mut Model, now: Instant) {
+pub(super) fn draw(frame: &mut Frame<'_>, model: &mut TopScreenModel, now: Instant) {
     let findings = findings(model);
     let areas = Layout::vertical([
         Constraint::Length(1),
@@ -57,7 +57,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, model: &mut Model, now: Instant) {
 }
 
 /// Returns the sentence of the console with its advice and its link, and the next findings.
-fn findings(model: &Model) -> Vec<Line<'static>> {
+fn findings(model: &TopScreenModel) -> Vec<Line<'static>> {
     let Some(overview) = model.overview.as_ref().filter(|_| model.outage.is_none()) else {
         return Vec::new();
     };
@@ -76,7 +76,7 @@ fn findings(model: &Model) -> Vec<Line<'static>> {
         .collect()
 }
 
-fn summary(model: &Model, now: Instant) -> Line<'static> {
+fn summary(model: &TopScreenModel, now: Instant) -> Line<'static> {
     if let Some(outage) = &model.outage {
         let secs = now.saturating_duration_since(outage.since).as_secs();
         return Line::styled(format!("no answer for {secs} s: {}", outage.error), BAD);
@@ -112,7 +112,7 @@ fn tabs(current: Pane) -> Line<'static> {
 /// Number of lines that are reserved below a list.
 const BELOW: u16 = 5;
 
-fn overview(frame: &mut Frame<'_>, model: &mut Model, area: Rect) {
+fn overview(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
     let [list, totals, curve, notes] = Layout::vertical([
         Constraint::Fill(1),
         Constraint::Length(1),
@@ -155,7 +155,7 @@ fn fitting(names: &[String], width: usize) -> Vec<&str> {
     whole().collect()
 }
 
-fn node_row(model: &Model, name: &str, title: &str) -> Row<'static> {
+fn node_row(model: &TopScreenModel, name: &str, title: &str) -> Row<'static> {
     let state = match model.state(name) {
         None => Cell::from("unknown").style(BAD),
         Some((state, seen, all)) => {
@@ -170,7 +170,7 @@ fn node_row(model: &Model, name: &str, title: &str) -> Row<'static> {
     let Some(node) = model.node(name) else {
         return Row::new(vec![Cell::from(title.to_owned()), state, Cell::from("silent").style(FAINT)]);
     };
-    let rate = |of: fn(super::model::Rates) -> f64| {
+    let rate = |of: fn(super::model::NodeRatesPerSecond) -> f64| {
         model.rates(name).map_or("-".to_owned(), |rates| short(of(rates)))
     };
     let buffered: u64 = node.peers.iter().map(|peer| peer.unacked_bytes).sum();
@@ -189,10 +189,10 @@ fn node_row(model: &Model, name: &str, title: &str) -> Row<'static> {
     ])
 }
 
-fn all_together(model: &Model, names: &[String]) -> Line<'static> {
+fn all_together(model: &TopScreenModel, names: &[String]) -> Line<'static> {
     let nodes = || names.iter().filter_map(|name| model.node(name));
     let rates = || names.iter().filter_map(|name| model.rates(name));
-    let sum = |of: fn(super::model::Rates) -> f64| short(rates().map(of).sum::<f64>());
+    let sum = |of: fn(super::model::NodeRatesPerSecond) -> f64| short(rates().map(of).sum::<f64>());
     let connections: u64 = nodes().map(|node| node.connections).sum();
     let sessions: u64 = nodes().map(|node| node.sessions).sum();
     let queued: u64 = nodes().map(|node| node.queued).sum();
@@ -221,11 +221,11 @@ const CONVERGENCE_LEGEND: [&str; 2] = [
 /// Draws a matrix with the data that each node has of each other.
 fn matrix(
     frame: &mut Frame<'_>,
-    model: &mut Model,
+    model: &mut TopScreenModel,
     area: Rect,
     width: u16,
     legend: [&'static str; 2],
-    cell: fn(&Model, &[String], &str, &str) -> (String, Style),
+    cell: fn(&TopScreenModel, &[String], &str, &str) -> (String, Style),
 ) {
     let [grid, below] = Layout::vertical([Constraint::Fill(1), Constraint::Length(3)]).areas(area);
     let names: Vec<String> = model.names().into_iter().map(str::to_owned).collect();
@@ -253,7 +253,7 @@ fn matrix(
     frame.render_widget(Paragraph::new(legend), below);
 }
 
-fn link(model: &Model, names: &[String], from: &str, to: &str) -> (String, Style) {
+fn link(model: &TopScreenModel, names: &[String], from: &str, to: &str) -> (String, Style) {
     let Some(peer) = model.peer(from, to) else { return ("?".to_owned(), FAINT) };
     match peer.link {
         LinkKind::Own | LinkKind::Direct => (
@@ -270,7 +270,7 @@ fn link(model: &Model, names: &[String], from: &str, to: &str) -> (String, Style
     }
 }
 
-fn lag(model: &Model, _: &[String], from: &str, to: &str) -> (String, Style) {
+fn lag(model: &TopScreenModel, _: &[String], from: &str, to: &str) -> (String, Style) {
     match model.peer(from, to) {
         None => ("?".to_owned(), FAINT),
         Some(peer) if peer.state >= MemberState::Dead => (state_name(peer.state).to_owned(), FAINT),
@@ -279,7 +279,7 @@ fn lag(model: &Model, _: &[String], from: &str, to: &str) -> (String, Style) {
     }
 }
 
-fn buffers(frame: &mut Frame<'_>, model: &mut Model, area: Rect) {
+fn buffers(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
     let stats = model.stats.iter().flat_map(|stats| &stats.nodes);
     let mut pairs: Vec<_> =
         stats.flat_map(|node| node.peers.iter().map(move |peer| (node.node.clone(), peer.clone()))).collect();
@@ -309,7 +309,7 @@ fn buffers(frame: &mut Frame<'_>, model: &mut Model, area: Rect) {
 }
 
 /// Corrects the position so that the last rows stay visible.
-fn scroll(model: &mut Model, rows: usize, area: Rect) {
+fn scroll(model: &mut TopScreenModel, rows: usize, area: Rect) {
     let visible = usize::from(area.height.saturating_sub(1)).max(1);
     model.row = model.row.min(rows.saturating_sub(visible));
 }

@@ -7,35 +7,35 @@ use std::time::Instant;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::ADDRESSES_MAX;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The addresses at which each node may be reachable, from gossip, mDNS and links. `handle_*` takes input.
 #[derive(Debug, Default)]
 pub struct AddressBook {
-    own: Hints,
+    own: MemberAddressHints,
     members: BTreeMap<NodeName, MemberAddresses>,
     /// The addresses of the nodes that answer by mDNS, including nodes that are not members.
-    found: BTreeMap<NodeName, Hints>,
+    found: BTreeMap<NodeName, MemberAddressHints>,
     /// The addresses of members behind NAT.
-    pub outer: super::OuterAddresses,
+    pub outer: super::NatPublicAddresses,
 }
 
 #[derive(Debug, Default)]
 struct MemberAddresses {
     start: Option<Incarnation>,
-    announced: Hints,
+    announced: MemberAddressHints,
     /// The member's address on the last link to it.
     proven: Option<SocketAddr>,
 }
 
 #[derive(Debug, Default)]
-struct Hints {
+struct MemberAddressHints {
     addresses: Vec<SocketAddr>,
     is_known: bool,
     changed: Option<Instant>,
 }
 
-impl Hints {
+impl MemberAddressHints {
     fn replace(&mut self, addresses: Vec<SocketAddr>, now: Instant) {
         // The first addresses of a node are no change, or every node that starts would seem to have moved.
         if std::mem::replace(&mut self.is_known, true) && self.addresses != addresses {
@@ -76,7 +76,10 @@ impl AddressBook {
         for (name, addresses) in found {
             // A known member that reappears in mDNS had withdrawn its former addresses, so this counts as a change.
             let is_known = self.members.contains_key(&name);
-            self.found.entry(name).or_insert(Hints { is_known, ..Hints::default() }).replace(addresses, now);
+            self.found
+                .entry(name)
+                .or_insert(MemberAddressHints { is_known, ..MemberAddressHints::default() })
+                .replace(addresses, now);
         }
         has_changed
     }

@@ -22,18 +22,18 @@ const TTL: Range<u32> = 3600..4500;
 
 /// Makes and checks the mDNS records by which the nodes of one site recognise each other. The records carry tags
 /// derived from the cookie, because two clusters may have the same name.
-pub struct Beacon {
+pub struct MdnsNodeBeacon {
     me: NodeName,
     site: String,
     /// One HMAC key for each accepted cookie, so that nodes find each other while the cookie changes.
     keys: Vec<hmac::Key>,
 }
 
-impl Beacon {
+impl MdnsNodeBeacon {
     /// Creates the mDNS identity of the node `me`. `keys` are the link keys of the accepted cookies.
-    pub fn new(me: NodeName, site: &str, keys: &[LinkPsk]) -> Beacon {
+    pub fn new(me: NodeName, site: &str, keys: &[LinkPsk]) -> MdnsNodeBeacon {
         let keys = keys.iter().map(|key| hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes())).collect();
-        Beacon { me, site: site.to_owned(), keys }
+        MdnsNodeBeacon { me, site: site.to_owned(), keys }
     }
 
     /// Returns the mDNS service that announces this node. Its instance name changes with the addresses and keys, so
@@ -107,7 +107,7 @@ fn is_of_one_host(ip: IpAddr) -> bool {
 /// Fuzzes the reading of mDNS records. Each line of `data` adds an address or a `KEY=VALUE` to a member's valid record.
 #[cfg(any(test, fuzzing))]
 pub fn fuzz(data: &[u8]) {
-    let beacon = |name| Beacon::new(NodeName::parse(name).expect("a name"), "", &[[1; 32].into()]);
+    let beacon = |name| MdnsNodeBeacon::new(NodeName::parse(name).expect("a name"), "", &[[1; 32].into()]);
     let mut service = beacon("b@pi").service(&[([192, 0, 2, 2], 7883).into()]).expect("a service");
     for line in String::from_utf8_lossy(data).lines() {
         match line.split_once('=') {
@@ -129,7 +129,7 @@ mod tests {
     fn a_node_finds_only_other_nodes_with_its_site_and_one_of_its_cookies() {
         let beacon = |name, site, cookies: &[u8]| {
             let keys = Vec::from_iter(cookies.iter().map(|it| LinkPsk::from([*it; 32])));
-            Beacon::new(NodeName::parse(name).unwrap(), site, &keys)
+            MdnsNodeBeacon::new(NodeName::parse(name).unwrap(), site, &keys)
         };
         let all = [
             beacon("a@pi", "s", &[1]),

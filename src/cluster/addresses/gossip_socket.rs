@@ -18,7 +18,7 @@ const SENDER: u32 = u32::MAX;
 /// Maps the address that a member had at its start to its current addresses. If several members have started at one
 /// address, the gossip goes to all of them.
 #[derive(Debug, Default)]
-pub struct Redirections(Mutex<BTreeMap<SocketAddr, Vec<SocketAddr>>>);
+pub struct GossipAddressRedirects(Mutex<BTreeMap<SocketAddr, Vec<SocketAddr>>>);
 
 /// A socket that sends gossip to the current address of a member that has moved. A reply always goes to the datagram's
 /// sender, even if the sender has the former address of another member.
@@ -26,12 +26,12 @@ pub struct GossipSocket {
     /// The underlying UDP socket.
     pub socket: Arc<dyn Datagrams>,
     /// The current addresses of the members that have moved.
-    pub redirections: Arc<Redirections>,
+    pub redirections: Arc<GossipAddressRedirects>,
     /// The counter of the bytes that the socket sends.
     pub sent: IntCounter,
 }
 
-impl Redirections {
+impl GossipAddressRedirects {
     /// Replaces all redirections. `members` yields the address that each member had at its start, with its current
     /// ones.
     pub fn replace(&self, members: impl Iterator<Item = (SocketAddr, Vec<SocketAddr>)>) {
@@ -93,7 +93,7 @@ mod tests {
     fn a_sender_is_answered_and_its_address_changes_no_redirection() {
         let [one, other, forged] =
             ["192.0.2.1:7883", "[2001:db8::2]:7883", "192.0.2.66:1"].map(|it| it.parse().unwrap());
-        let swapped = Redirections::default();
+        let swapped = GossipAddressRedirects::default();
         swapped.replace([(one, vec![other]), (other, vec![one])].into_iter());
         for sender in [one, other, forged] {
             assert_eq!(swapped.destinations(swapped.sender(sender)), [sender]);

@@ -24,9 +24,9 @@ use std::net::SocketAddr;
 pub use book::AddressBook;
 #[cfg(any(test, fuzzing))]
 pub use discovery::fuzz;
-pub use discovery::{Beacon, NODE_SERVICE, mqtt_service};
-pub use gossip_socket::{GossipSocket, Redirections};
-pub use outer::OuterAddresses;
+pub use discovery::{MdnsNodeBeacon, NODE_SERVICE, mqtt_service};
+pub use gossip_socket::{GossipAddressRedirects, GossipSocket};
+pub use outer::NatPublicAddresses;
 pub use search::MdnsSearch;
 
 /// The seed that stands for the members which answer by mDNS.
@@ -36,7 +36,7 @@ pub const ADDRESSES_MAX: usize = 16;
 
 /// The settings for a node's own addresses.
 #[derive(Clone, Debug)]
-pub struct Addressing {
+pub struct OwnAddressSettings {
     /// The address to which the cluster port is bound.
     pub bound: SocketAddr,
     /// Whether the node announces the addresses of its machine, and follows their changes.

@@ -16,7 +16,7 @@ const MEMBERS_MAX: usize = 4000;
 
 /// The public addresses of members behind NAT, as seen by this node or gossiped by others.
 #[derive(Debug, Default)]
-pub struct OuterAddresses {
+pub struct NatPublicAddresses {
     /// The public address of each member, and whether this node has dialled it successfully. If not, the port is a
     /// guess.
     seen: BTreeMap<NodeName, (SocketAddr, bool)>,
@@ -24,7 +24,7 @@ pub struct OuterAddresses {
     told: BTreeMap<NodeName, (Vec<SocketAddr>, Instant)>,
 }
 
-impl OuterAddresses {
+impl NatPublicAddresses {
     /// Notes a member's public address if the IP address of its link, `remote`, is not in `listens_at`. Returns whether
     /// the result of `announcement` may have changed.
     pub fn handle_link(
@@ -96,7 +96,7 @@ mod tests {
     fn others_learn_an_outer_address_and_a_guess_does_not_replace_it() {
         let (name, at) = (NodeName::parse("n@h").unwrap(), |text: &str| text.parse::<SocketAddr>().unwrap());
         let (mut near, mut far, inner) =
-            (OuterAddresses::default(), OuterAddresses::default(), [at("10.0.0.2:7883")]);
+            (NatPublicAddresses::default(), NatPublicAddresses::default(), [at("10.0.0.2:7883")]);
         assert!(!near.handle_link(&name, &inner, at("10.0.0.2:40000"), false));
         assert!(near.handle_link(&name, &inner, at("192.0.2.1:40000"), false));
         assert_eq!(near.announcement(), "n@h=192.0.2.1:7883 ");

@@ -7,11 +7,11 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 
-use crate::cluster::host::{Confirm, Receipt};
+use crate::cluster::host::{Receipt, WaitingPublisher};
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::Received;
 use crate::cluster::wire::origin_of;
-use crate::custody::Floors;
+use crate::custody::StreamRetentionPins;
 
 /// Acknowledges forwarded publishes to one origin once they are safe on this node. Each receipt stands for publishes
 /// that were read together, and its `slot` is the stream position of the first.
@@ -19,13 +19,13 @@ pub(super) struct DeferredAcks {
     pub peer: Arc<Peer>,
     pub origin: IncarnationId,
     pub received: Received,
-    pub floors: Arc<Mutex<Floors>>,
-    /// Whether the link's reader [holds acknowledgements back](crate::cluster::link::HeldAck) for slow subscribers. The
+    pub floors: Arc<Mutex<StreamRetentionPins>>,
+    /// Whether the link's reader [holds acknowledgements back](crate::cluster::link::ForwardAckThrottle) for slow subscribers. The
     /// reader then sends the next one itself.
     pub is_held: AtomicBool,
 }
 
-impl Confirm for DeferredAcks {
+impl WaitingPublisher for DeferredAcks {
     fn confirm(&self, receipts: &[Receipt], _now: Instant) {
         let mut received = self.received.lock();
         let mut has_news = false;

@@ -12,7 +12,7 @@ use tokio::time::timeout;
 
 use super::link;
 use crate::cluster::Cluster;
-use crate::cluster::link::{Accepts, LinkError, LinkHello, NodeConnection};
+use crate::cluster::link::{Accepts, LinkError, LinkHello, UnauthenticatedConnection};
 use crate::cluster::link_state::{FAST, LinkTransport, UNMEASURED};
 use crate::cluster::sites::SiteName;
 use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
@@ -224,7 +224,7 @@ async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
 async fn run_opened(
     cluster: &Arc<Cluster>,
     address: SocketAddr,
-    opened: std::io::Result<NodeConnection>,
+    opened: std::io::Result<UnauthenticatedConnection>,
     dial: Dial,
     accepts: Accepts<'_>,
 ) -> DialOutcome {

@@ -8,17 +8,17 @@ use rumormq_gossip::NodeName;
 use super::dial_host::{dial_host, dial_missing, dial_node};
 use crate::cluster::addresses::MDNS_SEED;
 use crate::cluster::link_state::LinkTransport;
-use crate::cluster::transport::{DialOutcome, DialPlan, MemberTarget, NodeDialTarget, SEED};
+use crate::cluster::transport::{DialOutcome, DialPlan, MemberDialTarget, NodeDialTarget, SEED};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time between two attempts to find any of the missing members. A slow network adds to it.
 const SEEK_EVERY: Duration = Duration::from_secs(10);
 
 /// The timers that decide when to dial seeds and missing members.
 #[derive(Default)]
-pub struct Dialing {
+pub struct DialTimers {
     /// Since when this node has reached no other site, and since when it has lacked a member.
     since: [Option<Instant>; 2],
     /// When to try the next address of a missing member, and the number of such attempts so far.
@@ -26,7 +26,7 @@ pub struct Dialing {
     searches: usize,
 }
 
-impl Dialing {
+impl DialTimers {
     /// Begins the attempts that are due. Returns when to look again, unless the topology changes before.
     pub fn review(&mut self, cluster: &Arc<Cluster>, now: Instant) -> Option<Instant> {
         let Cluster { context, transport, sets, .. } = &**cluster;
@@ -106,7 +106,7 @@ fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
 fn dial_member(
     cluster: &Arc<Cluster>,
     name: NodeName,
-    MemberTarget { address, status, plan }: MemberTarget,
+    MemberDialTarget { address, status, plan }: MemberDialTarget,
     now: Instant,
 ) {
     let target = NodeDialTarget::Member(name.clone());

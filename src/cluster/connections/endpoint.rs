@@ -9,32 +9,32 @@ use rumormq_gossip::chitchat::StartError;
 
 use super::link;
 use super::membership_links::MembershipLinks;
-use super::neighbourhood::Neighbourhood;
+use super::neighbourhood::LocalNetworkView;
 use super::observations::observe_members;
 use super::topology::follow_topology;
 use crate::cluster::Cluster;
-use crate::cluster::link::NodeConnection;
+use crate::cluster::link::UnauthenticatedConnection;
 use crate::cluster::link_state::{RESOLUTION, TransportChoice, UNMEASURED};
 use crate::cluster::quic::QuicEndpoint;
 use crate::machine::socket::{DatagramSocket, SocketListener};
 use crate::machine::spawn;
 
 /// The sockets for other nodes: TCP and UDP on the same port.
-pub struct Endpoint {
+pub struct ClusterSockets {
     tcp: SocketListener,
     udp: DatagramSocket,
 }
 
-impl Endpoint {
+impl ClusterSockets {
     /// Binds TCP and UDP. Port 0 is any port that is free for both.
-    pub fn bind(address: SocketAddr) -> io::Result<Endpoint> {
+    pub fn bind(address: SocketAddr) -> io::Result<ClusterSockets> {
         const ATTEMPTS: u32 = 16;
         let mut attempt = 1;
         loop {
             let tcp = SocketListener::bind(address)?;
             match DatagramSocket::bind(tcp.address()) {
                 Err(_) if address.port() == 0 && attempt < ATTEMPTS => attempt += 1,
-                udp => return Ok(Endpoint { tcp, udp: udp? }),
+                udp => return Ok(ClusterSockets { tcp, udp: udp? }),
             }
         }
     }
@@ -47,11 +47,14 @@ impl Endpoint {
 
 impl Cluster {
     /// Joins the membership, and begins to accept and dial links.
-    pub(crate) async fn start_transport(self: &Arc<Self>, endpoint: Endpoint) -> Result<(), StartError> {
+    pub(crate) async fn start_transport(
+        self: &Arc<Self>,
+        endpoint: ClusterSockets,
+    ) -> Result<(), StartError> {
         let accepts = self.context.config.transport != TransportChoice::Tcp;
         let quic = QuicEndpoint::start(endpoint.udp, accepts, self.context.counters.quic_dropped.clone());
         let quic = self.transport.set_quic(quic.map_err(StartError::Socket)?);
-        if let Some(neighbourhood) = Neighbourhood::start(self.clone()) {
+        if let Some(neighbourhood) = LocalNetworkView::start(self.clone()) {
             self.transport.spawn(neighbourhood.run());
         }
         let socket = self.transport.locator.gossip_socket(quic.gossip_socket());
@@ -110,7 +113,7 @@ async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
     }
 }
 
-async fn run_accepted(cluster: Arc<Cluster>, connection: NodeConnection, address: SocketAddr) {
+async fn run_accepted(cluster: Arc<Cluster>, connection: UnauthenticatedConnection, address: SocketAddr) {
     let result = link::run(cluster.clone(), connection, address, UNMEASURED, None).await;
     cluster.transport.handle_link_end(address, false, result);
 }

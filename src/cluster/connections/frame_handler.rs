@@ -8,15 +8,15 @@ use rumormq_gossip::IncarnationId;
 
 use super::deferred_acks::DeferredAcks;
 use crate::cluster::Cluster;
-use crate::cluster::host::{Inbound, Receipt};
-use crate::cluster::link::{HeldAck, LinkError, read_body};
-use crate::cluster::membership::{Peer, PeerOrigin};
-use crate::cluster::stream::{ForwardVerdict, InboundPathId, Received};
+use crate::cluster::host::{InboundForwardHandler, Receipt};
+use crate::cluster::link::{ForwardAckThrottle, LinkError, read_body};
+use crate::cluster::membership::{Peer, SharedMessageOrigin};
+use crate::cluster::stream::{ForwardSequenceVerdict, InboundPathId, Received};
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
-use crate::cluster::wire::forward::{self, Addressees, ForwardAck, ForwardSkip, append_small};
+use crate::cluster::wire::forward::{self, ForwardAck, ForwardRecipients, ForwardSkip, append_small};
 use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::relay::{self, AskPosition, PositionReply};
-use crate::cluster::wire::{ShareReport, kind, origin_of};
+use crate::cluster::wire::relay::{self, StreamPositionReply, StreamPositionRequest};
+use crate::cluster::wire::{SharedDeliveryReport, kind, origin_of};
 use crate::message::PublishId;
 
 /// Handles the frames that one incarnation of a peer sends over one link or relayed path. For each batch of frames,
@@ -27,11 +27,11 @@ pub struct FrameHandler {
     /// The number that identifies the sending incarnation as the origin of publishes.
     origin: u64,
     received: Received,
-    inbound: Box<dyn Inbound>,
+    inbound: Box<dyn InboundForwardHandler>,
     /// Whether the frames come through a relay, which may drop some.
     relayed: bool,
     way: InboundPathId,
-    held: HeldAck,
+    held: ForwardAckThrottle,
     deferred: Arc<DeferredAcks>,
     turn: FrameBatchResult,
 }
@@ -60,7 +60,7 @@ impl FrameHandler {
         relayed: bool,
     ) -> FrameHandler {
         cluster.readers.meet_origins([origin_of(&incarnation_id)]);
-        let origin = PeerOrigin { peer: peer.clone(), incarnation_id: incarnation_id.clone() };
+        let origin = SharedMessageOrigin { peer: peer.clone(), incarnation_id: incarnation_id.clone() };
         let mut inbound = cluster.context.host.open_inbound(Arc::new(origin));
         inbound.defer_receipts();
         FrameHandler {
@@ -78,7 +78,7 @@ impl FrameHandler {
             received,
             relayed,
             way: InboundPathId::next(),
-            held: HeldAck::default(),
+            held: ForwardAckThrottle::default(),
             // Acknowledge at once on a new link: HELLO says what has arrived, but not what the origin may forget.
             turn: FrameBatchResult { acknowledge: !relayed, ..FrameBatchResult::default() },
         }
@@ -117,7 +117,7 @@ impl FrameHandler {
                 self.turn.acknowledge = true;
             }
             kind::SHARE_REPORT => {
-                let report: ShareReport = read_body(frame)?;
+                let report: SharedDeliveryReport = read_body(frame)?;
                 append_small(&mut self.turn.answers, kind::SHARE_REPORT_ACK, &report.ack());
                 cluster.shared.handle_share_report(&self.incarnation_id, &report, now);
             }
@@ -126,14 +126,18 @@ impl FrameHandler {
                 cluster.context.host.handle_rebalance(&self.incarnation_id, read_body(frame)?, now)
             }
             kind::ASK_POSITION => {
-                let AskPosition { token } = read_body(frame)?;
+                let StreamPositionRequest { token } = read_body(frame)?;
                 let received = self.received.lock().sequence_for_origin();
                 // Repeat the last acknowledgement, which a relay may have dropped.
                 self.turn.acknowledge |= self.relayed;
                 // The peer asks only when it uses a relay. If this node still uses the direct link, check that the link
                 // works.
                 self.peer.link().filter(|_| self.peer.first_hop().is_none()).inspect(|link| link.test(now));
-                append_small(&mut self.turn.answers, kind::POSITION, &PositionReply { token, received });
+                append_small(
+                    &mut self.turn.answers,
+                    kind::POSITION,
+                    &StreamPositionReply { token, received },
+                );
             }
             kind::POSITION => self.peer.handle_position(&self.incarnation_id, read_body(frame)?, now),
             kind::HANDOVER => match ReplicaMessage::read(frame.body) {
@@ -242,7 +246,7 @@ impl FrameHandler {
             }
             let before = received.position();
             match received.admit(place.sequence, publish.number) {
-                ForwardVerdict::Next => {
+                ForwardSequenceVerdict::Next => {
                     turn.received += 1;
                     if !inbound.deliver(publish, application, place.publication.retained, addressees) {
                         received.note_returned();
@@ -255,22 +259,27 @@ impl FrameHandler {
                     turn.acknowledge |= frame.late || received.unsettled.limit().is_none();
                     Ok(())
                 }
-                ForwardVerdict::Overtaken if !addressees.shares.is_empty() => {
-                    inbound.deliver(publish, application, None, Addressees { plain: false, ..addressees });
+                ForwardSequenceVerdict::Overtaken if !addressees.shares.is_empty() => {
+                    inbound.deliver(
+                        publish,
+                        application,
+                        None,
+                        ForwardRecipients { plain: false, ..addressees },
+                    );
                     // This node's stored stream position is already past this message, so the origin stays responsible
                     // for it.
                     received.note_returned();
                     turn.acknowledge = true;
                     Ok(())
                 }
-                ForwardVerdict::Duplicate | ForwardVerdict::Overtaken => {
+                ForwardSequenceVerdict::Duplicate | ForwardSequenceVerdict::Overtaken => {
                     turn.acknowledge = true;
                     turn.duplicate += 1;
                     Ok(())
                 }
                 // A relay may drop frames. The origin notices and sends them again.
-                ForwardVerdict::Gap if *relayed => Ok(()),
-                ForwardVerdict::Gap => Err(LinkError::ForwardGap(place.sequence)),
+                ForwardSequenceVerdict::Gap if *relayed => Ok(()),
+                ForwardSequenceVerdict::Gap => Err(LinkError::ForwardGap(place.sequence)),
             }
         })?
     }

@@ -15,7 +15,8 @@ use super::link_watch::watch;
 use super::link_writer::LinkWriter;
 use crate::cluster::Cluster;
 use crate::cluster::link::{
-    Accepts, Established, LinkError, NodeConnection, Preamble, exchange_preambles, shake_hands_with,
+    Accepts, EstablishedStream, LinkError, LinkSecurityPreamble, UnauthenticatedConnection,
+    exchange_preambles, shake_hands_with,
 };
 use crate::cluster::link_state::LinkTransport;
 use crate::cluster::membership::{Link, Peer};
@@ -40,7 +41,7 @@ pub enum RemoteEnd {
 /// Runs a link until it ends. `delay` is the expected round trip. `accepts` is given if this node has dialled `remote`.
 pub async fn run(
     cluster: Arc<Cluster>,
-    NodeConnection { mut stream, carrier }: NodeConnection,
+    UnauthenticatedConnection { mut stream, carrier }: UnauthenticatedConnection,
     remote: SocketAddr,
     delay: Duration,
     accepts: Option<Accepts<'_>>,
@@ -50,7 +51,7 @@ pub async fn run(
     let mut greeted_as = None;
     let shake = async {
         let theirs = exchange_preambles(&mut stream, &credentials).await?;
-        if theirs == Preamble::INVITATION && !dialled {
+        if theirs == LinkSecurityPreamble::INVITATION && !dialled {
             cluster.transport.handle_invited(stream, remote).await;
             return Ok(None);
         }
@@ -80,7 +81,7 @@ pub async fn run(
         dialled,
         clock::since(began),
     )?;
-    let Established { stream, sealer, opener, input, plain, hello, .. } = established;
+    let EstablishedStream { stream, sealer, opener, input, plain, hello, .. } = established;
     let is_compressed = own.site.compresses && hello.site.compresses;
     let mut reader = LinkReader::new(&cluster, &link, is_compressed);
     carrier.prepare(hello.site.name != own.site.name);

@@ -14,9 +14,9 @@ use tokio::sync::Notify;
 use crate::cluster::Cluster;
 use crate::cluster::host::confirm_all;
 use crate::cluster::link::{
-    Established, Halves, LinkError, LinkHello, Pings, SUPPORTED_PROTOCOLS, TransportHandle,
+    EstablishedStream, Halves, LinkError, LinkHello, LinkPingState, SUPPORTED_PROTOCOLS, TransportHandle,
 };
-use crate::cluster::link_state::{LinkProof, LinkTransport};
+use crate::cluster::link_state::{LinkLivenessProof, LinkTransport};
 use crate::cluster::membership::{Link, Peer, RelayedPeers};
 use crate::cluster::stream::Received;
 use crate::cluster::wire::{kind, origin_of};
@@ -50,7 +50,7 @@ impl Cluster {
     pub(crate) fn admit_link(
         &self,
         me: &IncarnationId,
-        Established { hello, protocol, certificates, .. }: &mut Established<Halves>,
+        EstablishedStream { hello, protocol, certificates, .. }: &mut EstablishedStream<Halves>,
         carrier: &TransportHandle,
         remote: SocketAddr,
         dialled: bool,
@@ -93,7 +93,7 @@ impl Cluster {
             closed: Notify::new(),
             started: now,
             handshake,
-            proof: Mutex::new(LinkProof { answered: now, asked: now }),
+            proof: Mutex::new(LinkLivenessProof { answered: now, asked: now }),
             carried: RelayedPeers::default(),
             passing: Mutex::default(),
             sent: self.context.counters.sent.clone(),
@@ -102,7 +102,7 @@ impl Cluster {
             heard_micros: AtomicU64::new(0),
             partial_micros: AtomicU64::new(0),
             has_long_frame: false.into(),
-            pings: Mutex::new(Pings::new(self.transport.conditions(), now)),
+            pings: Mutex::new(LinkPingState::new(self.transport.conditions(), now)),
             wake_watch: Notify::new(),
         });
         Ok((link, gossip))

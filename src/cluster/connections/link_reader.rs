@@ -14,9 +14,9 @@ use tokio::time::timeout;
 
 use super::frame_handler::FrameHandler;
 use super::link::RemoteEnd;
-use super::routed::RoutedInbound;
+use super::routed::RoutedFrameHandlers;
 use crate::cluster::Cluster;
-use crate::cluster::hop::{Decoded, RecordDecoder, StreamReader};
+use crate::cluster::hop::{HopDecoderOutput, HopRecordDecoder, SlowHopReader};
 use crate::cluster::link::{GossipDecoder, LinkError, ReadHalf, RecordOpener, open_into, read_body};
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::stream::Received;
@@ -48,11 +48,11 @@ pub struct LinkReader<'a> {
     link: &'a Arc<Link>,
     /// The peer at the other end, and the handler of its own frames. `None` on a WAN link, where all frames are routed.
     direct: Option<(Arc<Peer>, FrameHandler)>,
-    routed: RoutedInbound,
+    routed: RoutedFrameHandlers,
     /// The decoder of records, and the beginning of a record whose end has not arrived.
-    records: (RecordDecoder, Vec<u8>),
+    records: (HopRecordDecoder, Vec<u8>),
     /// The decoder of the chunked format, which the other end uses while it finds the link slow.
-    streams: Option<Box<StreamReader>>,
+    streams: Option<Box<SlowHopReader>>,
     is_compressed: bool,
     gossip: GossipDecoder,
 }
@@ -177,7 +177,7 @@ impl<'a> LinkReader<'a> {
     ) -> Result<bool, LinkError> {
         let mut streams = match self.streams.take() {
             Some(streams) => streams,
-            None => Box::new(StreamReader::new(self.is_compressed)?),
+            None => Box::new(SlowHopReader::new(self.is_compressed)?),
         };
         let has_more = streams.read(input, |decoded| self.handle_decoded(decoded, wan_link, now));
         self.streams = Some(streams);
@@ -186,21 +186,21 @@ impl<'a> LinkReader<'a> {
 
     fn handle_decoded(
         &mut self,
-        decoded: Decoded<'_>,
+        decoded: HopDecoderOutput<'_>,
         wan_link: Option<&WanLink>,
         now: Instant,
     ) -> Result<(), LinkError> {
         match (decoded, wan_link) {
-            (Decoded::Frames(head, mut frames), _) if head.is_direct() => {
+            (HopDecoderOutput::Frames(head, mut frames), _) if head.is_direct() => {
                 self.handle_each(&mut frames, false, now)?
             }
-            (Decoded::Frames(head, frames), _) => {
+            (HopDecoderOutput::Frames(head, frames), _) => {
                 self.routed.handle(self.cluster, self.link, head, frames, now)
             }
-            (Decoded::Control(control), Some(wan_link)) => {
+            (HopDecoderOutput::Control(control), Some(wan_link)) => {
                 self.cluster.handle_control(wan_link, control, now)?
             }
-            (Decoded::Control(_), None) => return Err(LinkError::MalformedFrame(kind::RECORDS)),
+            (HopDecoderOutput::Control(_), None) => return Err(LinkError::MalformedFrame(kind::RECORDS)),
         }
         Ok(())
     }

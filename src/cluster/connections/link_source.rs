@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::Message;
 
 use super::link::RemoteEnd;
-use crate::cluster::hop::{HopSource, LinkWriteBatch};
-use crate::cluster::link::LossProbes;
+use crate::cluster::hop::{HopFrameSource, LinkWriteBatch};
+use crate::cluster::link::TailLossProbes;
 use crate::cluster::membership::Link;
-use crate::cluster::sets::{LINKS, Sets};
+use crate::cluster::sets::{LINKS, ReplicatedSets};
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
@@ -19,24 +19,24 @@ use crate::cluster::wire::relay::RoutedHead;
 const DIRECT_MAX: usize = 4 << 20;
 
 /// The source of the frames on one link.
-pub struct LinkSource {
-    sets: Arc<Sets>,
+pub struct OutgoingFrameSource {
+    sets: Arc<ReplicatedSets>,
     pub link: Arc<Link>,
     pub end: RemoteEnd,
-    pub probes: LossProbes,
+    pub probes: TailLossProbes,
     /// Whether the next write needs a ping that reveals a lost packet.
     is_probe_due: bool,
     /// Whether the peer has another link by now.
     pub is_superseded: bool,
 }
 
-impl LinkSource {
-    pub fn new(sets: Arc<Sets>, link: Arc<Link>, end: RemoteEnd) -> LinkSource {
-        let probes = LossProbes::new(link.started);
-        LinkSource { sets, link, end, probes, is_probe_due: false, is_superseded: false }
+impl OutgoingFrameSource {
+    pub fn new(sets: Arc<ReplicatedSets>, link: Arc<Link>, end: RemoteEnd) -> OutgoingFrameSource {
+        let probes = TailLossProbes::new(link.started);
+        OutgoingFrameSource { sets, link, end, probes, is_probe_due: false, is_superseded: false }
     }
 
-    /// Decides, at the time of [`LossProbes::due`], whether the next write gets a ping that reveals a lost packet.
+    /// Decides, at the time of [`TailLossProbes::due`], whether the next write gets a ping that reveals a lost packet.
     pub fn handle_probe_due(&mut self, now: Instant) {
         self.is_probe_due = self.probes.handle_due(self.link.heard(), round_trip(&self.link), now);
     }
@@ -100,13 +100,14 @@ impl LinkSource {
 
     /// Appends a ping to the frames for the peer if one is due. `has_routed` says that other frames go with them.
     fn add_ping(&mut self, own: &mut Vec<u8>, has_routed: bool, now: Instant) {
-        let content = if has_routed { WriteContent::Questions } else { WriteContent::of(own) };
+        let content =
+            if has_routed { WriteReplyExpectation::Questions } else { WriteReplyExpectation::of(own) };
         let (link, is_probe) = (&self.link, std::mem::take(&mut self.is_probe_due));
         let mut pings = link.pings.lock();
         if own.is_empty() && !has_routed && !is_probe && !pings.is_wanted() {
             return;
         }
-        let is_due = pings.handle_write(content == WriteContent::Questions, is_probe, now);
+        let is_due = pings.handle_write(content == WriteReplyExpectation::Questions, is_probe, now);
         if pings.poll_earlier() {
             link.wake_watch.notify_one();
         }
@@ -114,14 +115,18 @@ impl LinkSource {
         if is_due {
             append_small(own, kind::PING, &(now.saturating_duration_since(link.started).as_micros() as u64));
         }
-        if is_due || content > WriteContent::Probes {
-            self.probes.handle_written(round_trip(link), is_due || content == WriteContent::Questions, now);
+        if is_due || content > WriteReplyExpectation::Probes {
+            self.probes.handle_written(
+                round_trip(link),
+                is_due || content == WriteReplyExpectation::Questions,
+                now,
+            );
         }
         tracing::trace!(to = %link.incarnation_id.name, frames = ?kinds_and_lengths(own), "write");
     }
 }
 
-impl HopSource for LinkSource {
+impl HopFrameSource for OutgoingFrameSource {
     fn refill(&mut self, now: Instant) -> bool {
         let (mut own, routed) = (Vec::new(), self.link.passing.lock().routed_bytes());
         if !self.is_backed_up() {
@@ -143,7 +148,7 @@ impl HopSource for LinkSource {
 
 /// Classifies the frames of a write by whether the peer will answer them, which decides whether a ping follows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum WriteContent {
+enum WriteReplyExpectation {
     /// Only pongs and messages of the membership. A ping behind each would keep an idle link busy.
     Probes,
     /// Frames that the peer does not answer.
@@ -151,17 +156,17 @@ enum WriteContent {
     Questions,
 }
 
-impl WriteContent {
-    fn of(mut frames: &[u8]) -> WriteContent {
-        let mut content = WriteContent::Probes;
+impl WriteReplyExpectation {
+    fn of(mut frames: &[u8]) -> WriteReplyExpectation {
+        let mut content = WriteReplyExpectation::Probes;
         while let Ok(Some((frame, length))) = LinkFrame::parse(frames) {
             match frame.kind {
                 kind::PONG | kind::MEMBERSHIP => {}
                 kind::FORWARD_ACK | kind::LETTER_ACK | kind::SHARE_REPORT_ACK | kind::ANSWER => {
-                    content = WriteContent::Answers
+                    content = WriteReplyExpectation::Answers
                 }
-                kind::GOSSIP if !expects_answer(frame) => content = WriteContent::Answers,
-                _ => return WriteContent::Questions,
+                kind::GOSSIP if !expects_answer(frame) => content = WriteReplyExpectation::Answers,
+                _ => return WriteReplyExpectation::Questions,
             }
             frames = frames.get(length..).unwrap_or_default();
         }

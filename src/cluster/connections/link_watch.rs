@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::Conditions;
+use rumormq_gossip::probe::NetworkConditions;
 
 use crate::backoff::Backoff;
 use crate::cluster::Cluster;
@@ -30,12 +30,12 @@ const SLOW_SLACK: (u32, Duration) = (200, Duration::from_secs(10));
 
 /// The attempts to replace one link by a link over the other transport.
 #[derive(Default)]
-pub struct TransportChanges {
+pub struct TransportSwitchAttempts {
     count: u32,
     next: Option<Instant>,
 }
 
-impl TransportChanges {
+impl TransportSwitchAttempts {
     const PAUSES: Backoff = Backoff::from_millis(10_000, 3_600_000);
 
     /// Returns whether this attempt to change the transport may be dropped because a session is moving. Only the first
@@ -64,7 +64,7 @@ pub async fn watch(
     is_peer_behind_nat: bool,
     acknowledgements: &(dyn Fn() -> u64 + Sync),
 ) -> LinkError {
-    let (mut acknowledged, mut changes) = (0, TransportChanges::default());
+    let (mut acknowledged, mut changes) = (0, TransportSwitchAttempts::default());
     let (mut answering, mut judged) = (PingVerdict::Yes, None);
     loop {
         let (network, now) = (cluster.transport.conditions(), clock::now());
@@ -123,7 +123,7 @@ pub async fn watch(
 }
 
 /// Returns the time between two pings, if anything depends on their answers.
-fn interval_in_use(peer: &Peer, link: &Link, network: Conditions) -> Option<Duration> {
+fn interval_in_use(peer: &Peer, link: &Link, network: NetworkConditions) -> Option<Duration> {
     if !link.is_quiet() {
         return Some(BUSY_INTERVAL);
     }
@@ -131,7 +131,12 @@ fn interval_in_use(peer: &Peer, link: &Link, network: Conditions) -> Option<Dura
     peer.gauge.lock().needs_samples(is_avoided).then(|| BUSY_INTERVAL + 16 * network.pause())
 }
 
-fn idle_interval(cluster: &Cluster, link: &Link, network: Conditions, is_peer_behind_nat: bool) -> Duration {
+fn idle_interval(
+    cluster: &Cluster,
+    link: &Link,
+    network: NetworkConditions,
+    is_peer_behind_nat: bool,
+) -> Duration {
     // Each end sends its own pings, so each waits twice as long.
     let for_all = 2 * (IDLE_INTERVAL + 4 * network.pause()) * cluster.context.peers.count().max(1) as u32;
     let longest = if is_peer_behind_nat && link.transport == LinkTransport::Quic {

@@ -10,12 +10,15 @@ use tokio::io::AsyncWriteExt;
 use tokio::time::{sleep, sleep_until, timeout};
 
 use super::link::RemoteEnd;
-use super::link_source::LinkSource;
-use crate::cluster::hop::{Compression, HopWriteSize, LongFrameWindow, PART_MAX, Packer, StreamWriter};
+use super::link_source::OutgoingFrameSource;
+use crate::cluster::hop::{
+    CompressionWindow, HopWriteSize, LongFrameCongestionWindow, PART_MAX, RelayedFrameDedupEncoder,
+    SlowHopWriter,
+};
 use crate::cluster::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
 use crate::cluster::link_state::{LinkTransport, is_slow};
 use crate::cluster::membership::Link;
-use crate::cluster::sets::Sets;
+use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
@@ -34,16 +37,16 @@ const PACKET: (usize, usize) = (70, 1170);
 
 /// The writing end of a link.
 pub struct LinkWriter {
-    source: LinkSource,
+    source: OutgoingFrameSource,
     carrier: TransportHandle,
-    compression: Option<Compression>,
-    packer: Packer,
+    compression: Option<CompressionWindow>,
+    packer: RelayedFrameDedupEncoder,
     /// The bytes of this node's own frames in the last write. Relayed frames get as many bytes in the next one.
     own_bytes: usize,
     /// The encoder of the chunked format, in which urgent frames overtake long ones. It is used while the link is slow.
-    streams: Option<Box<StreamWriter>>,
+    streams: Option<Box<SlowHopWriter>>,
     part_size: HopWriteSize,
-    flight: LongFrameWindow,
+    flight: LongFrameCongestionWindow,
     /// Since when the next piece of a long frame waits because too many earlier pieces are unconfirmed.
     held_since: Option<Instant>,
     /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
@@ -52,18 +55,19 @@ pub struct LinkWriter {
 
 impl LinkWriter {
     pub fn new(
-        sets: Arc<Sets>,
+        sets: Arc<ReplicatedSets>,
         link: Arc<Link>,
         end: RemoteEnd,
         carrier: TransportHandle,
         is_compressed: bool,
     ) -> LinkWriter {
-        let compression = if let RemoteEnd::Site(_) = end { Compression::Large } else { Compression::Small };
+        let compression =
+            if let RemoteEnd::Site(_) = end { CompressionWindow::Large } else { CompressionWindow::Small };
         LinkWriter {
-            packer: Packer::new(RoutedHead::direct(link.incarnation_id.clone())),
-            flight: LongFrameWindow::new(link.started),
+            packer: RelayedFrameDedupEncoder::new(RoutedHead::direct(link.incarnation_id.clone())),
+            flight: LongFrameCongestionWindow::new(link.started),
             held_since: None,
-            source: LinkSource::new(sets, link, end),
+            source: OutgoingFrameSource::new(sets, link, end),
             carrier,
             compression: is_compressed.then_some(compression),
             own_bytes: 0,
@@ -150,7 +154,7 @@ impl LinkWriter {
             Some(streams) => streams,
             none => {
                 self.carrier.keep_short(true);
-                none.insert(Box::new(StreamWriter::new(self.compression, link.started)?))
+                none.insert(Box::new(SlowHopWriter::new(self.compression, link.started)?))
             }
         };
         // Pace long frames by pongs only on TCP: QUIC's own window adapts to queueing. Do not pace while the link's

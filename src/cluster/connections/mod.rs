@@ -25,5 +25,5 @@ mod site_status;
 mod topology;
 mod wan_link;
 
-pub use endpoint::Endpoint;
-pub use site_review::SiteReview;
+pub use endpoint::ClusterSockets;
+pub use site_review::LastSeenSiteTopology;

@@ -10,12 +10,12 @@ use tokio::sync::watch;
 use tokio::time::{sleep, sleep_until};
 
 use crate::cluster::Cluster;
-use crate::cluster::addresses::{Beacon, MdnsSearch, NODE_SERVICE, listening_at, mqtt_service};
+use crate::cluster::addresses::{MdnsNodeBeacon, MdnsSearch, NODE_SERVICE, listening_at, mqtt_service};
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::machine::mdns::{Mdns, MdnsService};
 use crate::machine::socket::{self, InterfaceWatch};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// How long to wait for further network events before handling them. Replacing one address causes several.
 const GATHER_FOR: Duration = Duration::from_millis(200);
@@ -23,7 +23,7 @@ const GATHER_FOR: Duration = Duration::from_millis(200);
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// The node's view of its local network.
-pub struct Neighbourhood {
+pub struct LocalNetworkView {
     cluster: Arc<Cluster>,
     changes: watch::Receiver<()>,
     interfaces: InterfaceWatch,
@@ -37,12 +37,12 @@ pub struct Neighbourhood {
     warnings: LogThrottle<600>,
 }
 
-impl Neighbourhood {
+impl LocalNetworkView {
     /// Announces the node's addresses and begins to watch them. Returns `None` if they are fixed and mDNS is not used.
-    pub fn start(cluster: Arc<Cluster>) -> Option<Neighbourhood> {
+    pub fn start(cluster: Arc<Cluster>) -> Option<LocalNetworkView> {
         let addressing = &cluster.context.config.addressing;
         (addressing.announces || addressing.discovers || addressing.mqtt_service.is_some()).then_some(())?;
-        let mut this = Neighbourhood {
+        let mut this = LocalNetworkView {
             changes: cluster.context.changes.subscribe(),
             cluster,
             interfaces: InterfaceWatch::start(),
@@ -112,7 +112,7 @@ impl Neighbourhood {
         let (addressing, me) = (&context.config.addressing, context.name_of_node());
         let beacon = addressing
             .discovers
-            .then(|| Beacon::new(me.clone(), context.site().name(), &transport.credentials().psks));
+            .then(|| MdnsNodeBeacon::new(me.clone(), context.site().name(), &transport.credentials().psks));
         let for_nodes = beacon.as_ref().and_then(|it| it.service(&listening_at(addressing.bound, machine)));
         let for_devices =
             addressing.mqtt_service.and_then(|bound| mqtt_service(me, &listening_at(bound, machine)));

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
-use rumormq_gossip::probe::Health;
+use rumormq_gossip::probe::MemberLiveness;
 use rumormq_gossip::{Head, Incarnation, Observation, SetId};
 
 use super::membership_links::MembershipLinks;
@@ -94,7 +94,9 @@ impl Cluster {
         let health = self.transport.health(&observation.replica);
         self.sets.with_replication(now, |replication| {
             match health {
-                Some(health) => replication.node.handle_verdict(observation, health == Health::Suspect, now),
+                Some(health) => {
+                    replication.node.handle_verdict(observation, health == MemberLiveness::Suspect, now)
+                }
                 None => replication.node.handle_observation(observation, now),
             }
             settled.inspect(|incarnation_id| replication.node.handle_settled(incarnation_id, now));

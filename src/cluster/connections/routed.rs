@@ -19,11 +19,11 @@ use crate::cluster::wire::{kind, origin_of};
 
 /// A frame handler for each node whose routed frames arrive over one link or WAN link. Only members get one.
 #[derive(Default)]
-pub struct RoutedInbound {
+pub struct RoutedFrameHandlers {
     frame_handlers: BTreeMap<IncarnationId, FrameHandler>,
 }
 
-impl RoutedInbound {
+impl RoutedFrameHandlers {
     /// Handles frames that have come on `link`. Answers go back there. Invalid frames are the fault of their origin,
     /// and are dropped.
     pub fn handle(

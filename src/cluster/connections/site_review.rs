@@ -9,20 +9,20 @@ use rumormq_gossip::{Head, IncarnationId, MemberState, NodeName, Observation, St
 
 use super::dial_host::dial_site;
 use super::site_status::{BacklogRates, MEASURE_EVERY};
-use crate::cluster::link::Addresses;
-use crate::cluster::link_state::Delay;
+use crate::cluster::link::AdvertisedAddresses;
+use crate::cluster::link_state::PathDelay;
 use crate::cluster::membership::RelayPath;
-use crate::cluster::sets::{Replication, SETS, SITES, crosses_wan_links};
+use crate::cluster::sets::{SETS, SITES, SetReplication, crosses_wan_links};
 use crate::cluster::sites::{
-    DialTarget, FarMember, MEMBERS_MAX, NodeEntry, Placement, SiteDialer, SiteDirectory, SiteMemberState,
-    SiteName, SiteStreamPacer, topology,
+    MEMBERS_MAX, NodeSiteAndAddress, RemoteSiteMember, SiteDialTarget, SiteDialer, SiteDirectory,
+    SiteDirectoryNodeEntry, SiteMemberState, SiteName, SiteStreamPacer, topology,
 };
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{STATUS, head_key, identity_of};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::store::KnownPeer;
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// How long a starting node waits to meet the members of its own site before it dials another site.
 const MEETS_WITHIN: Duration = Duration::from_secs(1);
@@ -32,12 +32,12 @@ const OVERLAP: Duration = Duration::from_millis(500);
 
 /// The sites as this node has last seen them.
 #[derive(Default)]
-pub struct SiteReview {
+pub struct LastSeenSiteTopology {
     pub(super) directory: SiteDirectory,
     /// This node's incarnation at the last review. `near` has the running members of its site, itself included.
     me: Option<IncarnationId>,
     pub(super) near: BTreeSet<IncarnationId>,
-    pub(super) far: BTreeMap<IncarnationId, FarMember>,
+    pub(super) far: BTreeMap<IncarnationId, RemoteSiteMember>,
     /// The addresses of each other site.
     pub(super) addresses: BTreeMap<SiteName, Vec<String>>,
     convoys: BTreeMap<SiteName, Arc<SiteStreamPacer>>,
@@ -99,15 +99,17 @@ impl Cluster {
     /// entries were read, and whether the topology has changed.
     fn read_and_write(
         &self,
-        review: &mut SiteReview,
-        replication: &mut Replication,
+        review: &mut LastSeenSiteTopology,
+        replication: &mut SetReplication,
         now: Instant,
     ) -> (BTreeSet<IncarnationId>, bool) {
         let (changed, node) = (std::mem::take(&mut replication.changed_entries), &mut replication.node);
         let (me, site) = (node.me().clone(), self.context.site().name());
         node.allow_members(MEMBERS_MAX);
         for incarnation_id in &changed {
-            match NodeEntry::read(node.elements_of(SITES, incarnation_id).map(|it| (it.key(), it.value()))) {
+            match SiteDirectoryNodeEntry::read(
+                node.elements_of(SITES, incarnation_id).map(|it| (it.key(), it.value())),
+            ) {
                 Some(entry) if entry.placement.site != *site => {
                     node.set_far(incarnation_id);
                     review.directory.insert(incarnation_id.clone(), entry);
@@ -134,15 +136,18 @@ impl Cluster {
                 .heads()
                 .into_iter()
                 .filter(|(set, head)| *set != SITES && (head.seq == 0 || !crosses_wan_links(*set)));
-            Placement {
+            NodeSiteAndAddress {
                 site: site.clone(),
                 host: self.context.config.advertise.cluster.clone(),
                 address: self.context.config.advertise_socket,
                 empty_sets: empty.map(|(set, _)| set.0).collect(),
             }
         });
-        let placement = Placement { host: self.transport.locator.advertised().cluster, ..placement };
-        let mut own = NodeEntry { announced: self.transport.announced(), ..NodeEntry::new(placement) };
+        let placement = NodeSiteAndAddress { host: self.transport.locator.advertised().cluster, ..placement };
+        let mut own = SiteDirectoryNodeEntry {
+            announced: self.transport.announced(),
+            ..SiteDirectoryNodeEntry::new(placement)
+        };
         own.wan_links = self
             .context
             .sites
@@ -168,8 +173,8 @@ impl Cluster {
         (changed, is_changed)
     }
 
-    fn apply_topology(&self, review: &mut SiteReview, now: Instant) {
-        let (SiteReview { directory, near, far, .. }, context, me) =
+    fn apply_topology(&self, review: &mut LastSeenSiteTopology, now: Instant) {
+        let (LastSeenSiteTopology { directory, near, far, .. }, context, me) =
             (&*review, &self.context, self.context.me());
         let routes: BTreeMap<_, _> =
             far.iter().filter_map(|(it, member)| Some((it.clone(), member.route.clone()?))).collect_map();
@@ -214,10 +219,10 @@ impl Cluster {
         for (incarnation_id, entry) in
             unmet.iter().filter_map(|incarnation_id| directory.get_key_value(incarnation_id))
         {
-            let Placement { host, address, site, .. } = &entry.placement;
+            let NodeSiteAndAddress { host, address, site, .. } = &entry.placement;
             context.members.note_introduction(
                 incarnation_id.clone(),
-                Addresses { cluster: address.to_string(), ..Addresses::default() },
+                AdvertisedAddresses { cluster: address.to_string(), ..AdvertisedAddresses::default() },
             );
             let known = KnownPeer {
                 name: incarnation_id.name.clone(),
@@ -236,15 +241,15 @@ impl Cluster {
     fn observe_far(
         &self,
         incarnation_id: &IncarnationId,
-        member: &FarMember,
-        entry: Option<&NodeEntry>,
+        member: &RemoteSiteMember,
+        entry: Option<&SiteDirectoryNodeEntry>,
         now: Instant,
     ) {
         let (alive, has_stopped) = (
             member.seen == Some(SiteMemberState::Live),
             matches!(member.seen, Some(SiteMemberState::Ending | SiteMemberState::Stopped)),
         );
-        let Some(NodeEntry { placement, announced, .. }) = entry else {
+        let Some(SiteDirectoryNodeEntry { placement, announced, .. }) = entry else {
             let status = if has_stopped { Status::Stopped } else { Status::Running };
             return self.sets.with_replication(now, |it| {
                 it.node.set_far(incarnation_id);
@@ -266,7 +271,7 @@ impl Cluster {
         let liveness = if alive { Liveness::Alive } else { Liveness::Dead };
         self.context.members.note_introduction(
             incarnation_id.clone(),
-            Addresses { cluster: placement.host.clone(), ..Addresses::default() },
+            AdvertisedAddresses { cluster: placement.host.clone(), ..AdvertisedAddresses::default() },
         );
         let (incarnation_id, cluster_addr) = (incarnation_id.clone(), placement.address);
         self.handle_observed(
@@ -276,7 +281,7 @@ impl Cluster {
     }
 
     /// Gives each peer in another site its first hop.
-    fn review_far_ways(&self, review: &mut SiteReview, now: Instant) {
+    fn review_far_ways(&self, review: &mut LastSeenSiteTopology, now: Instant) {
         let (context, me, mut ways) = (&self.context, self.context.me(), BTreeMap::new());
         let states: Vec<_> = {
             let node = self.sets.node();
@@ -304,7 +309,7 @@ impl Cluster {
             // The newest incarnation of a node comes last, and overwrites the older ones.
             ways.insert(
                 &incarnation_id.name,
-                (way, Delay { round_trip: route.round_trip, ..Delay::default() }, state.is_live()),
+                (way, PathDelay { round_trip: route.round_trip, ..PathDelay::default() }, state.is_live()),
             );
         }
         ways.keys()
@@ -319,7 +324,7 @@ impl Cluster {
     }
 
     /// Returns the addresses of the other sites, with those from before this node's start.
-    fn site_addresses(&self, review: &SiteReview) -> BTreeMap<SiteName, Vec<String>> {
+    fn site_addresses(&self, review: &LastSeenSiteTopology) -> BTreeMap<SiteName, Vec<String>> {
         let mut sites: BTreeMap<SiteName, BTreeMap<NodeName, (bool, String)>> = BTreeMap::new();
         for known in self.transport.known_peers() {
             if let Some(site) = self.context.peers.site_of(&known.name) {
@@ -348,8 +353,8 @@ impl Cluster {
         sites.into_iter().map(ordered).collect_map()
     }
 
-    fn dial_sites(self: &Arc<Self>, review: &mut SiteReview, now: Instant) {
-        let SiteReview { directory, near, far, addresses, dialers, began, .. } = review;
+    fn dial_sites(self: &Arc<Self>, review: &mut LastSeenSiteTopology, now: Instant) {
+        let LastSeenSiteTopology { directory, near, far, addresses, dialers, began, .. } = review;
         if now < *began.get_or_insert(now) + MEETS_WITHIN && self.transport.expects_own_site()
             || self.replicas.is_stopping()
         {
@@ -367,7 +372,7 @@ impl Cluster {
             let (has_wan_link, own) = (lined.contains(site), turn(site, self.context.name_of_node()));
             let rank = near.iter().filter(|it| !has_wan_link && turn(site, &it.name) < own).count() as u32;
             let (is_reached, is_second) = (reached.contains(site), self.context.site().name() > site);
-            let target = DialTarget { addresses, has_wan_link, is_reached, rank, is_second };
+            let target = SiteDialTarget { addresses, has_wan_link, is_reached, rank, is_second };
             if let Some(address) = dialers.entry(site.clone()).or_default().poll(target, now).cloned() {
                 let (cluster, site) = (self.clone(), site.clone());
                 spawn(async move {

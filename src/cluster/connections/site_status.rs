@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use super::site_review::SiteReview;
+use super::site_review::LastSeenSiteTopology;
 use crate::cluster::context::{SiteStatus, WanLinkStatus};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::sites::{SiteMemberState, SiteName, topology};
@@ -36,7 +36,7 @@ impl Cluster {
     }
 
     /// Updates the status of each other site for operators, if the topology has changed or a measurement is due.
-    pub(super) fn note_statuses(&self, review: &mut SiteReview, is_changed: bool, now: Instant) {
+    pub(super) fn note_statuses(&self, review: &mut LastSeenSiteTopology, is_changed: bool, now: Instant) {
         let since = review.drains.measured.map_or(MEASURE_EVERY, |at| now.saturating_duration_since(at));
         let is_due = review.drains.measured.is_none_or(|at| now >= wakeups::next(at, MEASURE_EVERY));
         if !is_due && !is_changed {

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::dialing::Dialing;
-use crate::cluster::sets::Introduced;
+use super::dialing::DialTimers;
+use crate::cluster::sets::SentMemberIntroductions;
 use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
@@ -19,7 +19,7 @@ const REST: Duration = Duration::from_millis(2);
 pub async fn follow_topology(cluster: Arc<Cluster>) {
     let Cluster { context, transport, sets, paths, .. } = &*cluster;
     let (mut changes, mut dialing, mut introduced) =
-        (context.changes.subscribe(), Dialing::default(), Introduced::default());
+        (context.changes.subscribe(), DialTimers::default(), SentMemberIntroductions::default());
     let note_every = (context.config.gossip.forget_after / 4).clamp(ROUND, NOTE_EVERY);
     loop {
         changes.mark_unchanged();

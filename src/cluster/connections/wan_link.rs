@@ -7,14 +7,14 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::Conditions;
+use rumormq_gossip::probe::NetworkConditions;
 
 use super::dial_host::change_transport;
-use super::link_watch::TransportChanges;
+use super::link_watch::TransportSwitchAttempts;
 use super::site_status::MEASURE_EVERY;
 use crate::cluster::hop::WanControl;
 use crate::cluster::link::{LinkError, LinkHello};
-use crate::cluster::link_state::{LinkProof, LinkReading, LinkTransport};
+use crate::cluster::link_state::{LinkLivenessProof, LinkMeasurements, LinkTransport};
 use crate::cluster::membership::Link;
 use crate::cluster::sites::MEMBERS_MAX;
 use crate::cluster::wan_link::{PING_EVERY, WanLink};
@@ -33,7 +33,7 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
     if !dialled {
         wan_link.ping();
     }
-    let mut changes = TransportChanges::default();
+    let mut changes = TransportSwitchAttempts::default();
     let (link, mut next_ping, mut packets) = (&wan_link.link, clock::now(), (0, 0));
     loop {
         let (now, round_trip) = (clock::now(), wan_link.round_trip());
@@ -86,18 +86,18 @@ pub async fn await_successor(cluster: &Cluster, wan_link: &WanLink) {
 /// Returns the transport that suits a WAN link. `packets` has the numbers of its sent and its lost packets.
 fn best_transport(wan_link: &WanLink, packets: (u64, u64), now: Instant) -> LinkTransport {
     let (link, delay) = (&wan_link.link, wan_link.round_trip());
-    let network = Conditions { delay, measured: delay, ..Conditions::default() };
+    let network = NetworkConditions { delay, measured: delay, ..NetworkConditions::default() };
     link.pings.lock().network = network;
     let is_busy = link.is_busy(None, wan_link.conditions().is_thin, now);
     let mut gauge = wan_link.gauge.lock();
     if link.is_quiet() {
-        let reading = LinkReading {
+        let reading = LinkMeasurements {
             id: link.id,
             end: link.origin,
             moved: None,
             transport: link.transport,
             // A placeholder: the gauge gets each round trip of a WAN link directly, when it is measured.
-            proof: LinkProof { answered: link.started, asked: link.started },
+            proof: LinkLivenessProof { answered: link.started, asked: link.started },
             silent_since: None,
             network,
             packets: &|| Some(packets),

@@ -3,9 +3,9 @@
 use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::ClusterContext;
-use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::host::ReplicatedSession;
-use crate::custody::{DiskEnd, IncarnationEvidence};
+use crate::custody::{DiskStateCompleteness, IncarnationEvidence};
 
 impl ClusterContext {
     /// Reports a possible loss if `evidence` and `disk` show that an ended incarnation may have lost data. Each backlog
@@ -14,16 +14,18 @@ impl ClusterContext {
         &self,
         start: &IncarnationId,
         evidence: &IncarnationEvidence,
-        disk: DiskEnd,
+        disk: DiskStateCompleteness,
     ) {
         let (Some(reason), blocks) = (evidence.possible_loss(disk), self.blocks()) else { return };
         tracing::debug!(%start, ?evidence, ?disk, "a start has ended without its disk or a current replica");
-        let exit = Exit::PossibleLoss(reason);
-        blocks.note_exit(exit, BacklogReceiver::Node(start.name.as_str()), || Publishes::unnamed(1));
+        let exit = BacklogRemovalReason::PossibleLoss(reason);
+        blocks.note_exit(exit, BacklogReceiver::Node(start.name.as_str()), || CountedPublishIds::unnamed(1));
         blocks.losses.note_lost_node(reason == LossReason::Session);
         if reason == LossReason::Session {
             for (name, messages) in &evidence.inventory {
-                blocks.note_exit(exit, BacklogReceiver::Announced(name), || Publishes::unnamed(*messages));
+                blocks.note_exit(exit, BacklogReceiver::Announced(name), || {
+                    CountedPublishIds::unnamed(*messages)
+                });
             }
         }
     }
@@ -58,9 +60,9 @@ impl ClusterContext {
         self.host.revive(replicated, claim, client).unwrap_or_else(|_| {
             tracing::warn!(client, "the session is lost, because its replica cannot be used; report it");
             self.blocks().note_exit(
-                Exit::PossibleLoss(LossReason::Damage),
+                BacklogRemovalReason::PossibleLoss(LossReason::Damage),
                 BacklogReceiver::Client(client),
-                || Publishes::unnamed(1),
+                || CountedPublishIds::unnamed(1),
             );
             false
         })

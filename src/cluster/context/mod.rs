@@ -17,17 +17,17 @@ use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
 use smallvec::SmallVec;
 
-use crate::backlog::Blocks;
-use crate::cluster::activity::Activity;
+use crate::backlog::BlockStore;
+use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::host::Host;
 use crate::cluster::membership::{Link, MemberTable, Peer, Peers};
-use crate::cluster::observe::{ClusterCounters, Events, LongWork};
+use crate::cluster::observe::{ClusterCounters, ClusterEventLog, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::time::ClusterClock;
-use crate::cluster::wakeups::{ChangeSignal, Condition};
+use crate::cluster::wakeups::{AsyncCondvar, ChangeSignal};
 use crate::cluster::wire::identity_of;
-use crate::custody::{NodePhase, Standstill};
+use crate::custody::{NodePhase, ProcessSuspension};
 use crate::machine::clock;
 use crate::router::PeerSet;
 pub(super) use sending::SESSION_MAX;
@@ -54,9 +54,9 @@ pub struct ClusterContext {
     /// answers, this node's addresses, and its readiness.
     pub changes: ChangeSignal,
     /// Signals that clients or peers use the node. The signal wakes the periodic work.
-    pub activity: Arc<Activity>,
+    pub activity: Arc<PeriodicWorkSignal>,
     /// Notified when the topology changes, and after each message or round of questions about replicas and takeovers.
-    pub(super) custody_news: Condition,
+    pub(super) custody_news: AsyncCondvar,
     /// The clocks of this node and of the others.
     pub clock: ClusterClock,
     /// When this node last went on as a new incarnation.
@@ -68,7 +68,7 @@ pub struct ClusterContext {
     /// The counters for the metrics.
     pub counters: ClusterCounters,
     /// Events for operators.
-    pub events: Events,
+    pub events: ClusterEventLog,
     /// The progress of long work, for operators.
     pub work: LongWork,
     /// Counts the questions of other nodes that are being answered.
@@ -85,7 +85,7 @@ pub struct ClusterContext {
     created: Instant,
     /// The last suspension of this process that was long enough for a client to give up, and whether the session claims
     /// of all peers have arrived after it.
-    standstill: Mutex<Option<(Standstill, bool)>>,
+    standstill: Mutex<Option<(ProcessSuspension, bool)>>,
     /// This node's current incarnation. It is cached here, because the replicated sets stay locked during a large
     /// merge.
     me: Mutex<IncarnationId>,
@@ -108,12 +108,12 @@ impl ClusterContext {
             members: MemberTable::default(),
             peers: Peers::new(&config, host.activity()),
             activity: host.activity(),
-            custody_news: Condition::default(),
+            custody_news: AsyncCondvar::default(),
             changes: ChangeSignal::default(),
             sites: SiteRoutes::default(),
             identity: identity_of(config.incarnation_id.name.as_str()),
             counters: ClusterCounters::default(),
-            events: Events::default(),
+            events: ClusterEventLog::default(),
             work: LongWork::default(),
             host,
             config,
@@ -126,7 +126,7 @@ impl ClusterContext {
     }
 
     /// Returns the blocks of this node's backlogs.
-    pub fn blocks(&self) -> &Arc<Blocks> {
+    pub fn blocks(&self) -> &Arc<BlockStore> {
         &self.config.blocks
     }
 
@@ -237,7 +237,7 @@ impl ClusterContext {
     /// the peers' session claims have arrived since.
     pub(super) fn note_standstill(&self, length: Duration, is_informed: bool) {
         if let Some(standstill) =
-            Standstill::new(length, self.move_timeout(), clock::cluster_ms(), clock::now())
+            ProcessSuspension::new(length, self.move_timeout(), clock::cluster_ms(), clock::now())
         {
             *self.standstill.lock() = Some((standstill, is_informed));
         }
@@ -245,7 +245,7 @@ impl ClusterContext {
 
     /// Returns the last suspension of this process, if a CONNECT that is read now may have waited in its socket since
     /// then.
-    pub(super) fn recent_standstill(&self) -> Option<Standstill> {
+    pub(super) fn recent_standstill(&self) -> Option<ProcessSuspension> {
         self.standstill.lock().map(|(it, _)| it).filter(|it| it.is_recent(clock::now()))
     }
 

@@ -8,7 +8,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use super::ClusterContext;
 use crate::cluster::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::membership::Peer;
-use crate::cluster::observe::Bottleneck;
+use crate::cluster::observe::BottleneckLink;
 use crate::cluster::wire::origin_of;
 use crate::router::PeerIndex;
 
@@ -72,7 +72,7 @@ impl ClusterContext {
     }
 
     /// Returns the number that stands for this node's name, as
-    /// [`PeerMembers::identity`](crate::router::PeerMembers::identity) does for other nodes.
+    /// [`PeerGroupMembers::identity`](crate::router::PeerGroupMembers::identity) does for other nodes.
     pub fn identity(&self) -> u64 {
         self.identity
     }
@@ -98,7 +98,7 @@ impl ClusterContext {
     }
 
     /// Returns the worst link on which messages wait because the network is full, by the name of its other end.
-    pub fn bottleneck(&self, now: Instant) -> Option<(NodeName, Bottleneck)> {
+    pub fn bottleneck(&self, now: Instant) -> Option<(NodeName, BottleneckLink)> {
         let sent = self.counters.sent.totals();
         let all = self.peers.all().into_iter().filter(|peer| peer.is_reachable()).filter_map(|peer| {
             let (link, waited) = (peer.first_link_to(&peer.destination()?)?, peer.backlog(now).oldest);

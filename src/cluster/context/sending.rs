@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::ClusterContext;
 use crate::cluster::wire::custody::{CUSTODY, CustodyMessage};
 use crate::cluster::wire::forward::append_small;
-use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
+use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
 use crate::cluster::wire::kind;
 use crate::machine::clock;
 
@@ -103,7 +103,7 @@ impl ClusterContext {
     }
 
     /// Sends one message about the move of client `id`'s session. `offer` identifies the attempt.
-    pub(crate) fn send_step(&self, to: &IncarnationId, id: &str, offer: u64, step: OfferMessage) {
+    pub(crate) fn send_step(&self, to: &IncarnationId, id: &str, offer: u64, step: SessionOfferMessage) {
         self.send(to, &HandoverMessage::Session { id: id.into(), offer, step });
     }
 }

@@ -10,7 +10,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
 use crate::backlog::BacklogSize;
-use crate::cluster::link_state::LinkGauge;
+use crate::cluster::link_state::LinkQualityGauge;
 use crate::cluster::sites::{SiteName, SitePath};
 use crate::cluster::wan_link::{WanLink, WanLinkCounters};
 
@@ -61,7 +61,7 @@ pub struct SiteRoutes {
     /// The longest round trip to a member of another site, in milliseconds.
     round_trip_ms: AtomicU64,
     counters: Mutex<BTreeMap<SiteName, Arc<WanLinkCounters>>>,
-    gauges: Mutex<BTreeMap<SiteName, Arc<Mutex<LinkGauge>>>>,
+    gauges: Mutex<BTreeMap<SiteName, Arc<Mutex<LinkQualityGauge>>>>,
     /// The status of each other site, as of the last periodic update.
     statuses: Mutex<Arc<[SiteStatus]>>,
 }
@@ -105,7 +105,7 @@ impl SiteRoutes {
     }
 
     /// Returns the estimator of round trip and loss that all WAN links to a site share.
-    pub(crate) fn gauge_of(&self, site: &SiteName) -> Arc<Mutex<LinkGauge>> {
+    pub(crate) fn gauge_of(&self, site: &SiteName) -> Arc<Mutex<LinkQualityGauge>> {
         self.gauges.lock().entry(site.clone()).or_default().clone()
     }
 

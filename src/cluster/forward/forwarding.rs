@@ -7,28 +7,28 @@ use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
 
-use super::inherited::StreamName;
+use super::inherited::ForwardStreamId;
 use super::loss_alarms::DroppedForwards;
-use super::streams::Streams;
+use super::streams::ForwardStreams;
 use crate::backlog::Overflow;
-use crate::backlog::{LossReason, Publishes, trace_name};
+use crate::backlog::{CountedPublishIds, LossReason, trace_name};
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::membership::{Destinations, Peer};
-use crate::cluster::wire::forward::{Publication, Share, Shares};
+use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumberAndStamp};
 use crate::message::Message;
 use crate::router::PeerSet;
 
 /// Most bytes that the fullest buffer drops at once when all buffers together hold too much.
 const DROP_BYTES_MAX: usize = 1 << 20;
 
-impl Streams {
+impl ForwardStreams {
     /// Appends a QoS 1 or 2 message to the streams towards these nodes. If a node cannot be reached, the message stays
     /// in its buffer, and the receipt for this node is confirmed at once, or when the message is stored. Returns
     /// whether a receipt waits for that.
     pub fn forward(
         &self,
         mut destinations: Destinations,
-        publication: Publication,
+        publication: PublishNumberAndStamp,
         message: Arc<Message>,
         receipt: impl Fn() -> Option<Receipt>,
         now: Instant,
@@ -63,12 +63,12 @@ impl Streams {
     pub fn forward_share(
         &self,
         peer: Arc<Peer>,
-        share: Share,
+        share: OwnedGroupDelivery,
         message: Arc<Message>,
         receipt: impl Fn() -> Option<Receipt>,
         now: Instant,
     ) {
-        let shares = Box::new(Shares { only: true, list: [share].into() });
+        let shares = Box::new(ForwardTargetGroups { only: true, list: [share].into() });
         let publication = self.next_publication(None);
         trace_name(self.publish_id(publication), message.topic(), message.payload());
         self.forward(Destinations::from_iter([(peer, Some(shares))]), publication, message, receipt, now);
@@ -131,7 +131,7 @@ impl Streams {
     }
 
     /// Empties the buffer of a peer that is removed. Returns its messages.
-    pub(crate) fn drop_buffer(&self, peer: &Arc<Peer>, now: Instant) -> Publishes {
+    pub(crate) fn drop_buffer(&self, peer: &Arc<Peer>, now: Instant) -> CountedPublishIds {
         let mut done = Vec::new();
         let dropped = peer.stream().clear(now, &mut done);
         self.saved_forwards.abandon(peer);
@@ -148,14 +148,14 @@ impl Streams {
         peer: &Arc<Peer>,
         (left, keeps): (bool, bool),
         now: Instant,
-    ) -> Publishes {
-        let mut all = Publishes::default();
+    ) -> CountedPublishIds {
+        let mut all = CountedPublishIds::default();
         if !left {
             self.drop_inherited(peer.name(), &mut all);
         }
         if keeps {
             let forwards = peer.stream().forwards_after(0);
-            self.inherit_all(&StreamName { origin: me.clone(), to: peer.name().clone() }, forwards);
+            self.inherit_all(&ForwardStreamId { origin: me.clone(), to: peer.name().clone() }, forwards);
         }
         all.add(&self.drop_buffer(peer, now));
         let dropped = all.count();

@@ -6,38 +6,50 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::inherited::StreamName;
-use super::streams::Streams;
-use crate::backlog::{BacklogReceiver, BacklogSize, Exit, LossReason, Publishes, Run};
+use super::inherited::ForwardStreamId;
+use super::streams::ForwardStreams;
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason, MessageRun,
+};
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
-use crate::cluster::stream::{Forwards, SavedForward};
+use crate::cluster::stream::{ForwardStreamSnapshot, SavedForward};
 use crate::cluster::wire::custody::HeirMessage;
 use crate::cluster::wire::{HEIR_OF, origin_of, write_origins};
 use crate::machine::clock;
 use crate::message::PortableMessage;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// A path with at least this round trip may have little bandwidth, so a batch is repeated only if it is known to be
 /// lost.
 const SLOW_FROM: Duration = Duration::from_millis(20);
 
-impl Streams {
+impl ForwardStreams {
     /// Takes over one forwarded message of another incarnation, to deliver it in that origin's place. If `forward` is
     /// `None`, the stored entry is deleted. `is_stored` says whether the entry is already stored as an inherited one.
-    pub fn inherit(&self, name: &StreamName, sequence: u64, forward: Option<SavedForward>, is_stored: bool) {
+    pub fn inherit(
+        &self,
+        name: &ForwardStreamId,
+        sequence: u64,
+        forward: Option<SavedForward>,
+        is_stored: bool,
+    ) {
         self.inherited.lock().streams.entry(name.clone()).or_default().insert(sequence, forward, is_stored);
         self.context.activity.note();
     }
 
-    /// Like [`Streams::inherit`], for a run: a range of messages whose bodies are not in memory.
-    pub fn inherit_run(&self, name: &StreamName, run: Run, is_stored: bool) {
+    /// Like [`ForwardStreams::inherit`], for a run: a range of messages whose bodies are not in memory.
+    pub fn inherit_run(&self, name: &ForwardStreamId, run: MessageRun, is_stored: bool) {
         self.inherited.lock().streams.entry(name.clone()).or_default().insert_run(run, is_stored);
         self.context.activity.note();
     }
 
     /// Takes over all forwards of a stream at once, so that none is sent before an earlier one is here.
-    pub fn inherit_all(&self, name: &StreamName, Forwards { loose, runs }: Forwards) {
+    pub fn inherit_all(
+        &self,
+        name: &ForwardStreamId,
+        ForwardStreamSnapshot { loose, runs }: ForwardStreamSnapshot,
+    ) {
         if !loose.is_empty() || !runs.is_empty() {
             let mut inherited = self.inherited.lock();
             let stream = inherited.streams.entry(name.clone()).or_default();
@@ -55,7 +67,7 @@ impl Streams {
             let mut stream = peer.stream();
             if stream.kept_bytes() > 0 {
                 self.inherit_all(
-                    &StreamName { origin: former.clone(), to: peer.name().clone() },
+                    &ForwardStreamId { origin: former.clone(), to: peer.name().clone() },
                     stream.forwards_after(0),
                 );
                 self.inherited.lock().paused.insert(peer.name().clone());
@@ -67,7 +79,7 @@ impl Streams {
     }
 
     /// Drops the inherited forwards for a node that is forgotten. Adds those that it had not accepted to `dropped`.
-    pub(super) fn drop_inherited(&self, to: &NodeName, dropped: &mut Publishes) {
+    pub(super) fn drop_inherited(&self, to: &NodeName, dropped: &mut CountedPublishIds) {
         let mut inherited = self.inherited.lock();
         let streams = inherited.streams.iter_mut().filter(|(name, _)| name.to == *to);
         streams.for_each(|(_, stream)| dropped.add(&stream.give_up(u64::MAX)));
@@ -82,7 +94,7 @@ impl Streams {
             kept.add(&stream.log.publishes(0..=u64::MAX));
         }
         self.context.blocks().note_exit(
-            Exit::PossibleLoss(LossReason::Session),
+            BacklogRemovalReason::PossibleLoss(LossReason::Session),
             BacklogReceiver::Node(to.as_str()),
             || kept,
         );
@@ -115,7 +127,12 @@ impl Streams {
 
     /// Returns the forwards after `position` that this node has of an origin's stream to the node `to`. The origin is
     /// this node, or one whose streams this node has inherited.
-    pub(crate) fn forwards_after(&self, origin: u64, to: &NodeName, position: u64) -> Vec<Forwards> {
+    pub(crate) fn forwards_after(
+        &self,
+        origin: u64,
+        to: &NodeName,
+        position: u64,
+    ) -> Vec<ForwardStreamSnapshot> {
         // The own stream is read first. Its forwards are added to an inherited stream before it is emptied, so none is
         // missed.
         let own = self
@@ -147,7 +164,7 @@ impl Streams {
         &self,
         has_left: impl Fn(&NodeName) -> bool,
     ) -> BTreeMap<NodeName, BTreeSet<u64>> {
-        let names: Vec<StreamName> = {
+        let names: Vec<ForwardStreamId> = {
             let inherited = self.inherited.lock();
             inherited
                 .streams
@@ -208,7 +225,7 @@ impl Streams {
     /// up to `released` may be deleted.
     pub(crate) fn handle_heir_ack(
         &self,
-        name: &StreamName,
+        name: &ForwardStreamId,
         from: &IncarnationId,
         accepted: u64,
         released: u64,
@@ -224,7 +241,7 @@ impl Streams {
     }
 
     /// Returns the names of all inherited streams.
-    pub(crate) fn inherited_names(&self) -> Vec<StreamName> {
+    pub(crate) fn inherited_names(&self) -> Vec<ForwardStreamId> {
         self.inherited.lock().streams.keys().cloned().collect()
     }
 
@@ -242,9 +259,9 @@ impl Streams {
     /// read into memory for a later batch.
     pub(crate) fn poll_inherited(
         &self,
-        name: &StreamName,
+        name: &ForwardStreamId,
         to: &IncarnationId,
-        load: impl FnOnce(Run),
+        load: impl FnOnce(MessageRun),
         now: Instant,
     ) -> Option<HeirMessage> {
         let sieve =
@@ -278,7 +295,7 @@ impl Streams {
     }
 
     /// Drops the forwards of a stream whose destination cannot be reached, if they are too old.
-    pub(crate) fn age_inherited(&self, name: &StreamName, started: Instant, now: Instant) {
+    pub(crate) fn age_inherited(&self, name: &ForwardStreamId, started: Instant, now: Instant) {
         // Nothing is dropped until this process has run for the whole age limit. Stored forwards are dated by the wall
         // clock, which may have been wrong at the start.
         if now < started + self.context.config.forward.age {
@@ -291,7 +308,7 @@ impl Streams {
         drop(inherited);
         self.context.peers.find(&name.to).inspect(|peer| peer.counters.dropped_age.inc_by(lost.count()));
         self.context.blocks().note_exit(
-            Exit::PossibleLoss(LossReason::Abandoned),
+            BacklogRemovalReason::PossibleLoss(LossReason::Abandoned),
             BacklogReceiver::Node(name.to.as_str()),
             || lost,
         );

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
-use crate::backlog::{BacklogEntry, BacklogSize, Blocks, Publishes, Run};
+use crate::backlog::{BacklogEntry, BacklogSize, BlockStore, CountedPublishIds, MessageRun};
 use crate::cluster::stream::{Forward, ForwardLog, SavedForward};
 
 /// The most forwards in a batch of an inherited stream, unless it is doubled for a slow path. Subscribers have room for
@@ -25,7 +25,7 @@ const DOUBLINGS_MAX: u32 = 5;
 
 /// Identifies a stream of forwarded messages by its origin and its destination.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct StreamName {
+pub struct ForwardStreamId {
     /// The incarnation that has numbered the forwards.
     pub origin: IncarnationId,
     /// The destination.
@@ -34,8 +34,8 @@ pub struct StreamName {
 
 /// The streams that this node delivers in place of origins that have ended or are unreachable.
 #[derive(Debug, Default)]
-pub struct InheritedStreams {
-    pub streams: BTreeMap<StreamName, InheritedStream>,
+pub struct InheritedForwardStreams {
+    pub streams: BTreeMap<ForwardStreamId, InheritedForwardStream>,
     /// The destinations that get no new forwards until they have those of this node's earlier incarnations.
     pub paused: BTreeSet<NodeName>,
 }
@@ -43,7 +43,7 @@ pub struct InheritedStreams {
 /// The forwards from one ended or unreachable origin to one destination, kept until the destination allows their
 /// deletion.
 #[derive(Debug, Default)]
-pub struct InheritedStream {
+pub struct InheritedForwardStream {
     pub log: ForwardLog,
     /// The position of the first forward that may not be stored yet.
     unsaved_from: Option<u64>,
@@ -62,7 +62,7 @@ pub struct InheritedStream {
     pub is_leftover: bool,
 }
 
-impl InheritedStream {
+impl InheritedForwardStream {
     /// Adds a forward. `is_stored` says whether it is stored as a part of this stream already.
     pub fn insert(&mut self, sequence: u64, forward: Option<SavedForward>, is_stored: bool) {
         let forward = forward.filter(|_| !self.log.contains(sequence));
@@ -76,8 +76,8 @@ impl InheritedStream {
             .insert_loose(forward.map(|forward| Forward::new(sequence, forward)).into_iter().collect());
     }
 
-    /// Like [`InheritedStream::insert`], for a run: a range of messages whose bodies are not in memory.
-    pub fn insert_run(&mut self, run: Run, is_stored: bool) {
+    /// Like [`InheritedForwardStream::insert`], for a run: a range of messages whose bodies are not in memory.
+    pub fn insert_run(&mut self, run: MessageRun, is_stored: bool) {
         if is_stored {
             self.log.note_stored_run(run.clone());
         }
@@ -123,7 +123,7 @@ impl InheritedStream {
     }
 
     /// Returns the next run of messages that must be read into memory for sending. Each run is returned once.
-    pub fn poll_load(&mut self, to: &IncarnationId, window: usize) -> Option<Run> {
+    pub fn poll_load(&mut self, to: &IncarnationId, window: usize) -> Option<MessageRun> {
         let from = self.next(Some(to));
         self.log.backlog.poll_load(from, window)
     }
@@ -154,8 +154,8 @@ impl InheritedStream {
         self.log.backlog.remove_through(last, drop);
     }
 
-    /// Like [`InheritedStream::remove_through`]. Returns the forwards that were not accepted.
-    pub fn give_up(&mut self, last: u64) -> Publishes {
+    /// Like [`InheritedForwardStream::remove_through`]. Returns the forwards that were not accepted.
+    pub fn give_up(&mut self, last: u64) -> CountedPublishIds {
         let waiting = self.log.publishes(self.next(None)..=last);
         self.remove_through(last);
         waiting
@@ -176,7 +176,7 @@ impl InheritedStream {
     }
 
     /// Moves forwards into blocks if too many are in memory. Call this periodically.
-    pub fn page(&mut self, blocks: &Arc<Blocks>) {
+    pub fn page(&mut self, blocks: &Arc<BlockStore>) {
         let budget = blocks.budget();
         if self.log.has_run_to_seal(budget.window_bytes(), budget.run_bytes()) {
             self.log.seal((self.next(None), budget.window_bytes()), blocks);
@@ -184,7 +184,7 @@ impl InheritedStream {
         self.log.backlog.charge(blocks);
     }
 
-    /// Returns about how many changes [`InheritedStream::save`] would report. It is 0 only if there are none.
+    /// Returns about how many changes [`InheritedForwardStream::save`] would report. It is 0 only if there are none.
     pub fn unsaved(&self) -> usize {
         self.log.unsaved() + usize::from(self.unsaved_from.is_some())
     }
@@ -201,7 +201,7 @@ mod tests {
     use rumormq_gossip::Incarnation;
 
     use super::*;
-    use crate::cluster::wire::forward::Publication;
+    use crate::cluster::wire::forward::PublishNumberAndStamp;
     use crate::message::Message;
     use crate::topic::Topic;
 
@@ -211,13 +211,13 @@ mod tests {
             name: NodeName::parse("d@h").expect("a name"),
             incarnation: Incarnation(number),
         };
-        let (mut stream, now) = (InheritedStream::default(), Instant::now());
+        let (mut stream, now) = (InheritedForwardStream::default(), Instant::now());
         for sequence in [3, 4, 7] {
             let message = Arc::new(Message::new(Topic::new("t").expect("a topic"), ""));
-            let publication = Publication { number: sequence, retained: None };
+            let publication = PublishNumberAndStamp { number: sequence, retained: None };
             stream.insert(sequence, Some(SavedForward { publication, message, since: now }), true);
         }
-        let sends = |stream: &mut InheritedStream, to, secs| {
+        let sends = |stream: &mut InheritedForwardStream, to, secs| {
             let batch = stream.poll_send(&start(to), now + Duration::from_secs(secs))?;
             Some(batch.iter().map(|(sequence, _)| *sequence).collect::<Vec<_>>())
         };

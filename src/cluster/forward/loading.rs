@@ -5,37 +5,40 @@ use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
 
-use super::inherited::StreamName;
-use super::streams::Streams;
-use crate::backlog::{BacklogReceiver, Blocks, ClockSteps, Exit, LossReason, Publishes, Run};
+use super::inherited::ForwardStreamId;
+use super::streams::ForwardStreams;
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, BlockStore, ClockSteps, CountedPublishIds, LossReason, MessageRun,
+};
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::Forward;
-use crate::machine::clock::{self, Clocks};
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::machine::spawn;
 
-async fn load_own(blocks: Arc<Blocks>, peer: Arc<Peer>, run: Run) {
-    let (forwards, lost) = blocks.load(run.clone()).await.entries(Clocks::read());
+async fn load_own(blocks: Arc<BlockStore>, peer: Arc<Peer>, run: MessageRun) {
+    let (forwards, lost) = blocks.load(run.clone()).await.entries(InstantWallConverter::read());
     if peer.handle_loaded(&run, forwards, clock::now()) {
         blocks.note_exit(
-            Exit::PossibleLoss(LossReason::Damage),
+            BacklogRemovalReason::PossibleLoss(LossReason::Damage),
             BacklogReceiver::Node(peer.name().as_str()),
             || lost,
         );
     }
 }
 
-impl Streams {
+impl ForwardStreams {
     /// Reads a run of an inherited stream's messages into memory, so that they can be sent. Reports unreadable ones as
     /// lost.
-    pub(crate) async fn load_inherited(&self, name: &StreamName, run: Run) {
+    pub(crate) async fn load_inherited(&self, name: &ForwardStreamId, run: MessageRun) {
         let blocks = self.context.blocks();
-        let (forwards, lost) = blocks.load(run.clone()).await.entries::<Forward>(Clocks::read());
+        let (forwards, lost) =
+            blocks.load(run.clone()).await.entries::<Forward>(InstantWallConverter::read());
         if let Some(stream) = self.inherited.lock().streams.get_mut(name)
             && stream.log.backlog.handle_loaded(&run, forwards)
         {
             blocks.note_exit(
-                Exit::PossibleLoss(LossReason::Damage),
+                BacklogRemovalReason::PossibleLoss(LossReason::Damage),
                 BacklogReceiver::Node(name.to.as_str()),
                 || lost,
             );
@@ -56,13 +59,13 @@ impl Streams {
     }
 
     /// Drops from this node's own streams each run (a range of paged-out messages) in which all messages have expired.
-    pub fn purge_runs(&self, clocks: Clocks, steps: &ClockSteps) {
+    pub fn purge_runs(&self, clocks: InstantWallConverter, steps: &ClockSteps) {
         self.context.peers.all().iter().for_each(|peer| peer.stream().purge_runs(clocks, steps));
     }
 
     /// Drops at least this many bytes of the oldest forwards in the largest stream. Returns its destination and the
     /// forwards, or `None` if all streams are empty.
-    pub fn drop_from_largest(&self, bytes: usize) -> Option<(NodeName, Publishes)> {
+    pub fn drop_from_largest(&self, bytes: usize) -> Option<(NodeName, CountedPublishIds)> {
         let sized = self.context.peers.all().into_iter().map(|peer| {
             let kept = peer.stream().kept_bytes();
             (kept, peer)

@@ -7,7 +7,7 @@ use crate::log_throttle::LogThrottle;
 
 /// The losses that were logged, so that each is logged once, and not too often.
 #[derive(Debug, Default)]
-pub struct LossAlarms {
+pub struct LossWarningLimiter {
     /// For each reason: the count of dropped messages at the last warning, and the rate limit for warnings.
     logged: BTreeMap<&'static str, (u64, LogThrottle<10>)>,
     polls: LogThrottle<1>,
@@ -20,7 +20,7 @@ pub struct DroppedForwards {
     pub dropped: u64,
 }
 
-impl LossAlarms {
+impl LossWarningLimiter {
     /// Returns the losses to log now. `dropped` returns the counts from the start, by reason. It is called once a
     /// second.
     pub fn poll(
@@ -51,7 +51,7 @@ mod tests {
 
     #[test]
     fn each_loss_is_reported_once_and_not_too_often() {
-        let mut alarms = LossAlarms::default();
+        let mut alarms = LossWarningLimiter::default();
         let began = Instant::now();
         let mut poll = |secs: u64, age: u64, overflow: u64| {
             let counts = || BTreeMap::from([("age", age), ("overflow", overflow)]);

@@ -21,6 +21,6 @@ mod publications;
 mod saved_forwards;
 mod streams;
 
-pub use inherited::{BATCH_BYTES, StreamName};
-pub use saved_forwards::{SavedStreams, StreamChange, StreamKey};
-pub use streams::Streams;
+pub use inherited::{BATCH_BYTES, ForwardStreamId};
+pub use saved_forwards::{SavedForwardPositions, StoredForwardChange, StoredForwardStreamKey};
+pub use streams::ForwardStreams;

@@ -6,16 +6,16 @@ use std::time::Instant;
 
 use rumormq_gossip::NodeName;
 
-use super::inherited::StreamName;
-use super::streams::Streams;
+use super::inherited::ForwardStreamId;
+use super::streams::ForwardStreams;
 use crate::cluster::host::SharedMessage;
-use crate::cluster::stream::{StreamScan, grace_period};
+use crate::cluster::stream::{MissedPublishScan, grace_period};
 use crate::cluster::wire::origin_of;
-use crate::custody::{ReadStream, SessionStreamPosition};
+use crate::custody::{CatchUpStreamSelection, SessionStreamPosition};
 use crate::machine::{clock, spawn};
 use crate::topic::SubscriptionFilter;
 
-impl Streams {
+impl ForwardStreams {
     /// Notes that a group has members on another node. If the group appeared while this node was down, it is given the
     /// matching publishes that this node has kept.
     pub fn meet_group(self: &Arc<Self>, group: &SubscriptionFilter) {
@@ -29,7 +29,7 @@ impl Streams {
     async fn share_kept(self: Arc<Self>, group: Arc<SubscriptionFilter>, has_served: bool) {
         grace_period::wait().await;
         let me = self.context.me();
-        let wanted = ReadStream {
+        let wanted = CatchUpStreamSelection {
             to: me.name.to_string(),
             position: SessionStreamPosition::default(),
             filters: [group.filter.clone()].into(),
@@ -39,7 +39,7 @@ impl Streams {
         for kept in
             starts.map(|start| self.forwards_after(origin_of(&start), &me.name, 0)).collect::<Vec<_>>()
         {
-            let mut scan = StreamScan::new(me.name.clone(), &[]);
+            let mut scan = MissedPublishScan::new(me.name.clone(), &[]);
             scan.add(&wanted, kept);
             while let Some(entry) = scan.next(self.context.blocks()).await {
                 self.context.host.share_again(
@@ -60,7 +60,7 @@ impl Streams {
             for origin in self.inherited_origins().into_iter().filter(|it| it.name == me.name && *it != me) {
                 let (kept, name) = (
                     self.forwards_after(origin_of(&origin), &me.name, 0),
-                    StreamName { origin, to: to.clone() },
+                    ForwardStreamId { origin, to: to.clone() },
                 );
                 kept.into_iter().for_each(|forwards| self.inherit_all(&name, forwards));
             }

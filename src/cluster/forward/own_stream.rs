@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::streams::Streams;
+use super::streams::ForwardStreams;
 use crate::cluster::membership::{Destinations, Peer};
 
-impl Streams {
+impl ForwardStreams {
     /// Adds this node itself to a publish's destinations. That keeps the publish for a local session which has skipped
     /// it while catching up on older messages.
     #[cold]

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::IncarnationId;
 
-use super::streams::Streams;
+use super::streams::ForwardStreams;
 use crate::cluster::membership::Peer;
 use crate::cluster::wire::origin_of;
 use crate::custody::SessionStreamPosition;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
-impl Streams {
+impl ForwardStreams {
     /// Notes that sessions are stored from now on. Other nodes then keep what they have sent until it is stored. The
     /// streams continue from `positions`, which the node had reached before it was restarted. Call this before the node
     /// communicates with others.

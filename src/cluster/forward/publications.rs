@@ -4,36 +4,36 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use rumormq_gossip::IncarnationId;
 
-use super::streams::Streams;
-use crate::cluster::host::Retained;
-use crate::cluster::wire::forward::Publication;
+use super::streams::ForwardStreams;
+use crate::cluster::host::RetainedWrite;
+use crate::cluster::wire::forward::PublishNumberAndStamp;
 use crate::cluster::wire::origin_of;
 use crate::message::PublishId;
 
 /// The numbers of this node's publishes.
 #[derive(Debug)]
-pub(super) struct Publications {
+pub(super) struct PublishNumbering {
     next: AtomicU64,
     /// The number of this incarnation, see [`origin_of`].
     origin: AtomicU64,
 }
 
-impl Publications {
+impl PublishNumbering {
     /// Begins with the first publish of `me`.
-    pub fn new(me: &IncarnationId) -> Publications {
-        Publications { next: AtomicU64::new(0), origin: AtomicU64::new(origin_of(me)) }
+    pub fn new(me: &IncarnationId) -> PublishNumbering {
+        PublishNumbering { next: AtomicU64::new(0), origin: AtomicU64::new(origin_of(me)) }
     }
 }
 
-impl Streams {
+impl ForwardStreams {
     /// Numbers the next publish of this node.
-    pub fn next_publication(&self, retained: Option<Retained>) -> Publication {
+    pub fn next_publication(&self, retained: Option<RetainedWrite>) -> PublishNumberAndStamp {
         let number = self.publications.next.fetch_add(1, Ordering::Relaxed);
-        Publication { number, retained: retained.map(|retained| retained.stamp) }
+        PublishNumberAndStamp { number, retained: retained.map(|retained| retained.stamp) }
     }
 
     /// Returns the cluster-wide ID of one of this node's publishes.
-    pub fn publish_id(&self, publication: Publication) -> PublishId {
+    pub fn publish_id(&self, publication: PublishNumberAndStamp) -> PublishId {
         PublishId { origin: self.publications.origin.load(Ordering::Relaxed), number: publication.number }
     }
 

@@ -7,18 +7,18 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::inherited::StreamName;
-use super::streams::Streams;
-use crate::backlog::{Run, RunChanges};
+use super::inherited::ForwardStreamId;
+use super::streams::ForwardStreams;
+use crate::backlog::{MessageRun, MessageRunChanges};
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::SavedForward;
-use crate::cluster::wire::forward::Publication;
+use crate::cluster::wire::forward::PublishNumberAndStamp;
 use crate::machine::clock;
 
 /// The position up to which one batch of changes stores each stream to another node.
 #[derive(Default)]
-pub struct SavedStreams {
+pub struct SavedForwardPositions {
     positions: Vec<(Arc<Peer>, u64)>,
     /// The numbers of the kept copies of shared-subscription messages that the batch must store in place of their
     /// forwards.
@@ -27,30 +27,30 @@ pub struct SavedStreams {
 
 /// The stream that a stored forward belongs to.
 #[derive(Clone, Copy)]
-pub enum StreamKey<'a> {
+pub enum StoredForwardStreamKey<'a> {
     /// This node's own stream to this destination.
     Own(&'a NodeName),
     /// A stream that this node delivers in place of an ended or unreachable origin.
-    Inherited(&'a StreamName),
+    Inherited(&'a ForwardStreamId),
 }
 
 /// A change of the stored part of a stream.
-pub enum StreamChange {
+pub enum StoredForwardChange {
     /// Writes the forward at this position, or deletes the stored entry if the forward is `None`.
     Single(u64, Option<SavedForward>),
     /// Deletes and writes runs, which are ranges of messages whose bodies are in blocks.
-    Runs(RunChanges),
+    Runs(MessageRunChanges),
 }
 
 /// Whether and which forwards are stored.
 #[derive(Default)]
-pub(super) struct SavedForwards {
+pub(super) struct ForwardPersistenceState {
     is_on: AtomicBool,
     /// Nodes that will not come back, and whose messages are still stored.
     abandoned: Mutex<Vec<Arc<Peer>>>,
 }
 
-impl SavedForwards {
+impl ForwardPersistenceState {
     pub fn is_on(&self) -> bool {
         self.is_on.load(Ordering::Relaxed)
     }
@@ -63,7 +63,7 @@ impl SavedForwards {
     }
 }
 
-impl Streams {
+impl ForwardStreams {
     /// Saves forwards from now on.
     pub fn begin_saving(&self) {
         self.saved_forwards.is_on.store(true, Ordering::Relaxed);
@@ -71,18 +71,22 @@ impl Streams {
 
     /// Calls `save` with the stream and the number of each forward that has changed since the last call, and with the
     /// forward if it is to be written. Otherwise it is to be deleted. The changes of each stream's runs follow.
-    pub fn save_forwards(&self, mut save: impl FnMut(StreamKey<'_>, StreamChange)) -> SavedStreams {
+    pub fn save_forwards(
+        &self,
+        mut save: impl FnMut(StoredForwardStreamKey<'_>, StoredForwardChange),
+    ) -> SavedForwardPositions {
         if !self.saved_forwards.is_on() {
-            return SavedStreams::default();
+            return SavedForwardPositions::default();
         }
         // Abandoned streams are saved first. A forgotten node may be back under the same name, and the entries of its
         // new stream must not be deleted.
         let abandoned = std::mem::take(&mut *self.saved_forwards.abandoned.lock());
         let mut copies = Vec::new();
         let mut save_own = |peer: Arc<Peer>| {
-            let (mut stream, key) = (peer.stream(), StreamKey::Own(peer.name()));
-            let saved = stream.save(|number, forward| save(key, StreamChange::Single(number, forward)));
-            save(key, StreamChange::Runs(stream.stored().save_runs()));
+            let (mut stream, key) = (peer.stream(), StoredForwardStreamKey::Own(peer.name()));
+            let saved =
+                stream.save(|number, forward| save(key, StoredForwardChange::Single(number, forward)));
+            save(key, StoredForwardChange::Runs(stream.stored().save_runs()));
             copies.extend(stream.awaited_copies());
             drop(stream);
             (peer, saved)
@@ -91,11 +95,11 @@ impl Streams {
         let positions = self.context.peers.all().into_iter().map(save_own).collect();
         for (name, stream) in &mut self.inherited.lock().streams {
             stream.save(|number, forward| {
-                save(StreamKey::Inherited(name), StreamChange::Single(number, forward))
+                save(StoredForwardStreamKey::Inherited(name), StoredForwardChange::Single(number, forward))
             });
-            save(StreamKey::Inherited(name), StreamChange::Runs(stream.log.save_runs()));
+            save(StoredForwardStreamKey::Inherited(name), StoredForwardChange::Runs(stream.log.save_runs()));
         }
-        SavedStreams { positions, copies }
+        SavedForwardPositions { positions, copies }
     }
 
     /// Makes the next batch store the current forwards to `peer`, unless the peer accepts them first.
@@ -109,17 +113,17 @@ impl Streams {
         self.inherited.lock().streams.values_mut().for_each(|stream| stream.log.begin_resend());
     }
 
-    /// Like [`Streams::save_forwards`], for the next forwards that a new keeper lacks. Returns whether there are more.
-    pub fn resend(&self, mut save: impl FnMut(StreamKey<'_>, StreamChange)) -> bool {
+    /// Like [`ForwardStreams::save_forwards`], for the next forwards that a new keeper lacks. Returns whether there are more.
+    pub fn resend(&self, mut save: impl FnMut(StoredForwardStreamKey<'_>, StoredForwardChange)) -> bool {
         let mut has_more = false;
         for peer in self.context.peers.all() {
             has_more |= peer.stream().stored().resend(|number, forward| {
-                save(StreamKey::Own(peer.name()), StreamChange::Single(number, forward))
+                save(StoredForwardStreamKey::Own(peer.name()), StoredForwardChange::Single(number, forward))
             });
         }
         for (name, stream) in &mut self.inherited.lock().streams {
             has_more |= stream.log.resend(|number, forward| {
-                save(StreamKey::Inherited(name), StreamChange::Single(number, forward))
+                save(StoredForwardStreamKey::Inherited(name), StoredForwardChange::Single(number, forward))
             });
         }
         has_more
@@ -131,7 +135,7 @@ impl Streams {
         self.context.peers.all().iter().for_each(|peer| peer.stream().review_accepted(false, clock::now()));
     }
 
-    /// Returns how many forwards [`Streams::save_forwards`] would report.
+    /// Returns how many forwards [`ForwardStreams::save_forwards`] would report.
     pub fn unsaved_forwards(&self) -> usize {
         if !self.saved_forwards.is_on() {
             return 0;
@@ -143,7 +147,7 @@ impl Streams {
     }
 
     /// Confirms the publishes that have waited for a batch of forwards, which is stored now.
-    pub fn handle_forwards_stored(&self, streams: &SavedStreams, now: Instant) {
+    pub fn handle_forwards_stored(&self, streams: &SavedForwardPositions, now: Instant) {
         let mut done = Vec::new();
         for (peer, saved) in &streams.positions {
             peer.stream().confirm_stored(*saved, &mut done);
@@ -158,9 +162,9 @@ impl Streams {
 
     /// Restores from disk a run (a range of paged-out forwards) of `origin`, this node's last incarnation, for the node
     /// `to`.
-    pub fn restore_run(&self, origin: &IncarnationId, to: NodeName, run: Run) {
+    pub fn restore_run(&self, origin: &IncarnationId, to: NodeName, run: MessageRun) {
         self.context.peers.find_or_insert(&to).stream().stored().note_stored_run(run.clone());
-        self.inherit_run(&StreamName { origin: origin.clone(), to }, run, false);
+        self.inherit_run(&ForwardStreamId { origin: origin.clone(), to }, run, false);
     }
 
     /// Restores a forward of this node's last incarnation, which was `origin`. Release a0e3e2a has stored no origin,
@@ -177,10 +181,11 @@ impl Streams {
         match (origin, forward) {
             (_, None) => {}
             (Some(origin), forward) => {
-                self.inherit(&StreamName { origin: origin.clone(), to }, number, forward, false)
+                self.inherit(&ForwardStreamId { origin: origin.clone(), to }, number, forward, false)
             }
             (None, Some(SavedForward { publication, message, since })) => {
-                let publication = Publication { number: self.next_publication(None).number, ..publication };
+                let publication =
+                    PublishNumberAndStamp { number: self.next_publication(None).number, ..publication };
                 peer.stream().push(publication, message, None, None, since);
             }
         }

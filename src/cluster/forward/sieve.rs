@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::streams::Streams;
-use crate::cluster::stream::Sieve;
+use super::streams::ForwardStreams;
+use crate::cluster::stream::UnroutedForwardFilter;
 use crate::cluster::wire::custody::CustodyMessage;
 
 /// The time after which a node is asked again for its routes.
@@ -18,28 +18,28 @@ const ASK_AGAIN: Duration = Duration::from_secs(1);
 
 /// The nodes whose streams are filtered. No other lock is taken under this one.
 #[derive(Default)]
-pub(super) struct Sieves(Mutex<BTreeMap<NodeName, SieveState>>);
+pub(super) struct ForwardRouteFilters(Mutex<BTreeMap<NodeName, ForwardRouteFilterState>>);
 
 #[derive(Clone)]
-enum SieveState {
+enum ForwardRouteFilterState {
     Asking(Option<Instant>),
     /// The destination has answered that its routes are complete as of this change number. `None` means that it does
     /// not know all its sessions yet.
     Told(IncarnationId, Option<u64>),
 }
 
-impl Sieves {
+impl ForwardRouteFilters {
     pub fn is_empty(&self) -> bool {
         self.0.lock().is_empty()
     }
 }
 
-impl Streams {
+impl ForwardStreams {
     /// Begins to filter the streams to a node whose routes are not known, if it is in another site.
     pub(in crate::cluster) fn close_sieve(&self, name: &NodeName, now: Instant) {
         if self.context.is_far(name) {
-            self.context.peers.find_or_insert(name).set_sieve(Sieve::Closed, now);
-            self.sieves.0.lock().insert(name.clone(), SieveState::Asking(None));
+            self.context.peers.find_or_insert(name).set_sieve(UnroutedForwardFilter::Closed, now);
+            self.sieves.0.lock().insert(name.clone(), ForwardRouteFilterState::Asking(None));
         }
     }
 
@@ -49,7 +49,7 @@ impl Streams {
             .0
             .lock()
             .entry(from.name.clone())
-            .and_modify(|it| *it = SieveState::Told(from.clone(), routes));
+            .and_modify(|it| *it = ForwardRouteFilterState::Told(from.clone(), routes));
     }
 
     /// Updates the filters of streams to other sites: asks for the destination's routes, lets matching forwards through
@@ -62,7 +62,7 @@ impl Streams {
     ) {
         let sieves = self.sieves.0.lock().clone();
         for (name, state) in sieves {
-            let set = |state: Option<SieveState>| match state {
+            let set = |state: Option<ForwardRouteFilterState>| match state {
                 Some(state) => drop(self.sieves.0.lock().insert(name.clone(), state)),
                 None => drop(self.sieves.0.lock().remove(&name)),
             };
@@ -72,29 +72,31 @@ impl Streams {
             };
             let Some(to) = peer.destination() else { continue };
             let sieve = match state {
-                _ if !peer.is_far() => Sieve::Off,
-                SieveState::Told(by, None) if by == to => Sieve::Off,
-                SieveState::Told(by, Some(routes)) if by == to => {
+                _ if !peer.is_far() => UnroutedForwardFilter::Off,
+                ForwardRouteFilterState::Told(by, None) if by == to => UnroutedForwardFilter::Off,
+                ForwardRouteFilterState::Told(by, Some(routes)) if by == to => {
                     if !has_routes_of(&to, routes) {
                         continue;
                     }
                     let is_over = !is_unknown(&name) && self.backlog(&peer, now).messages == 0;
                     let index = self.context.peers.index_of(&to).filter(|_| !is_over);
-                    index.map_or(Sieve::Off, |index| Sieve::Open(to, index, self.context.host.clone()))
+                    index.map_or(UnroutedForwardFilter::Off, |index| {
+                        UnroutedForwardFilter::Open(to, index, self.context.host.clone())
+                    })
                 }
-                SieveState::Asking(Some(at))
+                ForwardRouteFilterState::Asking(Some(at))
                     if now < at + ASK_AGAIN + 2 * self.context.round_trip_to(&to) =>
                 {
                     continue;
                 }
-                SieveState::Asking(_) | SieveState::Told(..) => {
-                    set(Some(SieveState::Asking(Some(now))));
+                ForwardRouteFilterState::Asking(_) | ForwardRouteFilterState::Told(..) => {
+                    set(Some(ForwardRouteFilterState::Asking(Some(now))));
                     self.context.tell(&to, &CustodyMessage::AskRoutes);
-                    Sieve::Closed
+                    UnroutedForwardFilter::Closed
                 }
             };
             tracing::trace!(target: "rumormq::custody", machine = "sieve", state = ?sieve);
-            if let Sieve::Off = sieve {
+            if let UnroutedForwardFilter::Off = sieve {
                 set(None);
             }
             peer.set_sieve(sieve, now);

@@ -5,46 +5,46 @@ use std::time::Instant;
 
 use parking_lot::{Mutex, MutexGuard};
 
-use super::inherited::InheritedStreams;
-use super::loss_alarms::LossAlarms;
-use super::publications::Publications;
-use super::saved_forwards::SavedForwards;
-use super::sieve::Sieves;
+use super::inherited::InheritedForwardStreams;
+use super::loss_alarms::LossWarningLimiter;
+use super::publications::PublishNumbering;
+use super::saved_forwards::ForwardPersistenceState;
+use super::sieve::ForwardRouteFilters;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::host::Retained;
+use crate::cluster::host::RetainedWrite;
 use crate::cluster::membership::{Destinations, Peer};
 use crate::cluster::stream::InboundStreams;
 use crate::cluster::wakeups::{earliest, next_round, next_slow_round};
-use crate::cluster::wire::forward::{Share, Shares};
-use crate::custody::Floors;
+use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery};
+use crate::custody::StreamRetentionPins;
 use crate::message::ApplicationMessage;
 use crate::router::PeerSet;
 
 /// Publishes on their way from and to other nodes.
-pub struct Streams {
+pub struct ForwardStreams {
     pub(super) context: Arc<ClusterContext>,
-    pub(super) publications: Publications,
+    pub(super) publications: PublishNumbering,
     pub(super) inbound: InboundStreams,
-    pub(super) saved_forwards: SavedForwards,
+    pub(super) saved_forwards: ForwardPersistenceState,
     /// The streams that this node delivers in place of other origins. No other lock is taken while this one is held.
-    pub(super) inherited: Mutex<InheritedStreams>,
-    floors: Arc<Mutex<Floors>>,
-    pub(super) sieves: Sieves,
+    pub(super) inherited: Mutex<InheritedForwardStreams>,
+    floors: Arc<Mutex<StreamRetentionPins>>,
+    pub(super) sieves: ForwardRouteFilters,
     /// The content of the last warnings about lost messages.
-    pub(super) alarms: Mutex<LossAlarms>,
+    pub(super) alarms: Mutex<LossWarningLimiter>,
 }
 
-impl Streams {
-    pub(crate) fn new(context: Arc<ClusterContext>) -> Streams {
+impl ForwardStreams {
+    pub(crate) fn new(context: Arc<ClusterContext>) -> ForwardStreams {
         let inbound = InboundStreams::default();
         inbound.hold(); // See `replicas::returning`.
-        Streams {
-            publications: Publications::new(&context.config.incarnation_id),
+        ForwardStreams {
+            publications: PublishNumbering::new(&context.config.incarnation_id),
             inbound,
             inherited: Mutex::default(),
-            saved_forwards: SavedForwards::default(),
+            saved_forwards: ForwardPersistenceState::default(),
             floors: Arc::default(),
-            sieves: Sieves::default(),
+            sieves: ForwardRouteFilters::default(),
             alarms: Mutex::default(),
             context,
         }
@@ -55,7 +55,7 @@ impl Streams {
         &self,
         destinations: &Destinations,
         application: &ApplicationMessage<'_>,
-        retained: Option<Retained>,
+        retained: Option<RetainedWrite>,
         now: Instant,
     ) {
         let publication = self.next_publication(retained);
@@ -71,12 +71,19 @@ impl Streams {
     }
 
     /// Returns the nodes of a match, each with the shared subscriptions for which it is to choose a member.
-    pub fn destinations_of(&self, matched: &PeerSet, shares: Vec<(Arc<Peer>, Share)>) -> Destinations {
+    pub fn destinations_of(
+        &self,
+        matched: &PeerSet,
+        shares: Vec<(Arc<Peer>, OwnedGroupDelivery)>,
+    ) -> Destinations {
         let mut destinations = self.destinations(matched);
         for (peer, share) in shares {
             let found = destinations.iter().position(|(other, _)| Arc::ptr_eq(other, &peer));
             let at = found.unwrap_or_else(|| {
-                destinations.push((peer, Some(Box::new(Shares { only: true, ..Shares::default() }))));
+                destinations.push((
+                    peer,
+                    Some(Box::new(ForwardTargetGroups { only: true, ..ForwardTargetGroups::default() })),
+                ));
                 destinations.len() - 1
             });
             destinations[at].1.get_or_insert_default().list.push(share);
@@ -107,13 +114,13 @@ impl Streams {
 
     /// Locks the pins: the marks from which origins must keep their forwards to this node, for sessions that have yet
     /// to read them. Only the table of peers may be locked while the guard is held.
-    pub fn floors(&self) -> MutexGuard<'_, Floors> {
+    pub fn floors(&self) -> MutexGuard<'_, StreamRetentionPins> {
         self.floors.lock()
     }
 
     /// Returns a shared handle to the marks from which origins must keep their forwards, for a task without access to
     /// the cluster.
-    pub(crate) fn shared_floors(&self) -> Arc<Mutex<Floors>> {
+    pub(crate) fn shared_floors(&self) -> Arc<Mutex<StreamRetentionPins>> {
         self.floors.clone()
     }
 

@@ -1,5 +1,5 @@
 //! The decisions of a node that has claimed a session and fetches it. They need no socket, clock or task: the
-//! [driver](super::arrival_driver) carries out each [`ArrivalStep`] and reports its [`ArrivalOutcome`].
+//! [driver](super::arrival_driver) carries out each [`SessionFetchStep`] and reports its [`SessionFetchStepOutcome`].
 //!
 //! | state | step | good outcome | otherwise |
 //! |---|---|---|---|
@@ -12,13 +12,13 @@
 //! | `Installing` | continue with the session | end | `Declining` |
 //! | `Declining` | tell the holder | `Taking` from the next one | `Asking` once more, if the holder has gone: its keeper answers |
 
-use super::Holder;
-use crate::thin::ThinSort;
+use super::SessionOfferingNode;
+use crate::thin::SmallCodeSort;
 
 /// The state machine with which this node fetches a session that it has claimed.
 #[derive(Debug)]
-pub struct SessionArrival {
-    state: ArrivalState,
+pub struct SessionFetchStateMachine {
+    state: SessionFetchState,
     /// Whether the client wants a new session. Then only the end of the old one is awaited.
     discards: bool,
     /// Whether the wait for offers is over, so that no further node is expected to offer the session.
@@ -26,12 +26,12 @@ pub struct SessionArrival {
     /// Whether a node that offered the session has fallen silent or withdrawn, and whether the one retry has been used.
     retry: (bool, bool),
     /// The nodes whose offers of the session have not been tried yet, the newest claim last.
-    holders: Vec<Holder>,
+    holders: Vec<SessionOfferingNode>,
 }
 
 /// The stage of fetching a session. The module's documentation lists the transitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum ArrivalState {
+enum SessionFetchState {
     Asking,
     AwaitingAll,
     Choosing,
@@ -45,16 +45,16 @@ enum ArrivalState {
 
 /// The next action for the task that fetches a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ArrivalStep {
+pub enum SessionFetchStep {
     /// Asks the former owner for the session, or the node with a replica if that owner cannot be reached. Leads to
-    /// [`ArrivalOutcome::Answered`].
+    /// [`SessionFetchStepOutcome::Answered`].
     Ask,
     /// Waits until all nodes have acknowledged the claim. A node that has the session offers it before it acknowledges.
     AwaitAll,
-    /// Lists the nodes that have offered the session. Leads to [`ArrivalOutcome::Listed`].
+    /// Lists the nodes that have offered the session. Leads to [`SessionFetchStepOutcome::Listed`].
     ListHolders,
     /// Accepts the offer of this node, and waits for the subscriptions.
-    Take(Holder),
+    Take(SessionOfferingNode),
     /// Subscribes the session here, and waits until every node that can be reached has the routes.
     Subscribe,
     /// Tells the node that has the session that the new routes are known, and waits for the session's snapshot.
@@ -62,29 +62,29 @@ pub enum ArrivalStep {
     /// Installs the received session on this node, and confirms that to the node that sent it.
     Install,
     /// Declines the offered session, for this reason.
-    Decline(ArrivalFailure),
+    Decline(SessionFetchFailure),
     /// Ends the fetch, and lets the client's CONNECT proceed. The listed nodes have older sessions that were not taken.
-    Finish(Vec<Holder>),
+    Finish(Vec<SessionOfferingNode>),
 }
 
 /// The result of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ArrivalOutcome {
+pub enum SessionFetchStepOutcome {
     /// Whether the former owner has the session.
     Answered(bool),
     /// The nodes that have offered the session.
-    Listed(Vec<Holder>),
+    Listed(Vec<SessionOfferingNode>),
     /// The step is done.
     Done,
     /// The session does not arrive from this holder.
-    Failed(ArrivalFailure),
+    Failed(SessionFetchFailure),
     /// Another node has claimed the session since, or the time is over.
     Interrupted,
 }
 
 /// The reason why a session does not arrive from its holder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ArrivalFailure {
+pub enum SessionFetchFailure {
     /// The holder does not have the session, or not for this node.
     Gone,
     /// The holder does not answer, or its link is lost.
@@ -97,64 +97,64 @@ pub enum ArrivalFailure {
     Unwanted,
 }
 
-impl SessionArrival {
+impl SessionFetchStateMachine {
     /// Returns the arrival of a session, with its first step.
-    pub fn new(discards: bool) -> (SessionArrival, ArrivalStep) {
+    pub fn new(discards: bool) -> (SessionFetchStateMachine, SessionFetchStep) {
         (
-            SessionArrival {
-                state: ArrivalState::Asking,
+            SessionFetchStateMachine {
+                state: SessionFetchState::Asking,
                 discards,
                 asked_all: false,
                 retry: (false, false),
                 holders: Vec::new(),
             },
-            ArrivalStep::Ask,
+            SessionFetchStep::Ask,
         )
     }
 
-    /// Handles the outcome of the last step, and returns the next step. [`ArrivalStep::Finish`] is the last one.
-    pub fn handle(&mut self, outcome: ArrivalOutcome) -> ArrivalStep {
+    /// Handles the outcome of the last step, and returns the next step. [`SessionFetchStep::Finish`] is the last one.
+    pub fn handle(&mut self, outcome: SessionFetchStepOutcome) -> SessionFetchStep {
         let (state, step) = match (self.state, outcome) {
-            (ArrivalState::Asking, _) if self.discards => self.finish(),
+            (SessionFetchState::Asking, _) if self.discards => self.finish(),
             // A node hands a session only to the node with the newest claim, so there is no need to wait for all nodes.
-            (ArrivalState::Asking, ArrivalOutcome::Answered(true)) => {
-                (ArrivalState::Choosing, ArrivalStep::ListHolders)
+            (SessionFetchState::Asking, SessionFetchStepOutcome::Answered(true)) => {
+                (SessionFetchState::Choosing, SessionFetchStep::ListHolders)
             }
-            (ArrivalState::Asking, ArrivalOutcome::Answered(false)) => {
-                (ArrivalState::AwaitingAll, ArrivalStep::AwaitAll)
+            (SessionFetchState::Asking, SessionFetchStepOutcome::Answered(false)) => {
+                (SessionFetchState::AwaitingAll, SessionFetchStep::AwaitAll)
             }
-            (ArrivalState::Asking | ArrivalState::AwaitingAll, _) => {
+            (SessionFetchState::Asking | SessionFetchState::AwaitingAll, _) => {
                 self.asked_all = true;
-                (ArrivalState::Choosing, ArrivalStep::ListHolders)
+                (SessionFetchState::Choosing, SessionFetchStep::ListHolders)
             }
-            (ArrivalState::Choosing, ArrivalOutcome::Listed(mut holders)) => {
+            (SessionFetchState::Choosing, SessionFetchStepOutcome::Listed(mut holders)) => {
                 holders.thin_sort_by_key(|holder| holder.claim);
                 self.holders = holders;
                 self.take_next()
             }
-            (ArrivalState::Taking, ArrivalOutcome::Done) => {
-                (ArrivalState::Subscribing, ArrivalStep::Subscribe)
+            (SessionFetchState::Taking, SessionFetchStepOutcome::Done) => {
+                (SessionFetchState::Subscribing, SessionFetchStep::Subscribe)
             }
-            (ArrivalState::Subscribing, ArrivalOutcome::Done) => {
-                (ArrivalState::TakingSnapshot, ArrivalStep::TakeSnapshot)
+            (SessionFetchState::Subscribing, SessionFetchStepOutcome::Done) => {
+                (SessionFetchState::TakingSnapshot, SessionFetchStep::TakeSnapshot)
             }
-            (ArrivalState::TakingSnapshot, ArrivalOutcome::Done) => {
-                (ArrivalState::Installing, ArrivalStep::Install)
+            (SessionFetchState::TakingSnapshot, SessionFetchStepOutcome::Done) => {
+                (SessionFetchState::Installing, SessionFetchStep::Install)
             }
             (
-                ArrivalState::Taking
-                | ArrivalState::Subscribing
-                | ArrivalState::TakingSnapshot
-                | ArrivalState::Installing,
-                ArrivalOutcome::Failed(failed),
+                SessionFetchState::Taking
+                | SessionFetchState::Subscribing
+                | SessionFetchState::TakingSnapshot
+                | SessionFetchState::Installing,
+                SessionFetchStepOutcome::Failed(failed),
             ) => {
                 // Asks once more if the offering node fell silent or withdrew. A keeper withdraws its offer when the
                 // session's own node is back, which then has the session.
-                self.retry.0 |=
-                    failed == ArrivalFailure::Silent || (failed == ArrivalFailure::Gone && self.asked_all);
-                (ArrivalState::Declining, ArrivalStep::Decline(failed))
+                self.retry.0 |= failed == SessionFetchFailure::Silent
+                    || (failed == SessionFetchFailure::Gone && self.asked_all);
+                (SessionFetchState::Declining, SessionFetchStep::Decline(failed))
             }
-            (ArrivalState::Declining, _) => self.take_next(),
+            (SessionFetchState::Declining, _) => self.take_next(),
             _ => self.finish(),
         };
         self.state = state;
@@ -163,20 +163,20 @@ impl SessionArrival {
 
     /// Takes the session of the holder with the newest claim. The former owner may have claimed the session without
     /// receiving it. Then another node still has it, and offers it to the node with the latest claim.
-    fn take_next(&mut self) -> (ArrivalState, ArrivalStep) {
+    fn take_next(&mut self) -> (SessionFetchState, SessionFetchStep) {
         debug_assert!(self.holders.is_sorted_by_key(|it| it.claim), "offers are not sorted by claim");
         match self.holders.pop() {
-            Some(holder) => (ArrivalState::Taking, ArrivalStep::Take(holder)),
+            Some(holder) => (SessionFetchState::Taking, SessionFetchStep::Take(holder)),
             None if self.retry == (true, false) => {
                 (self.retry.1, self.asked_all) = (true, false);
-                (ArrivalState::Asking, ArrivalStep::Ask)
+                (SessionFetchState::Asking, SessionFetchStep::Ask)
             }
-            None if !self.asked_all => (ArrivalState::AwaitingAll, ArrivalStep::AwaitAll),
+            None if !self.asked_all => (SessionFetchState::AwaitingAll, SessionFetchStep::AwaitAll),
             None => self.finish(),
         }
     }
 
-    fn finish(&mut self) -> (ArrivalState, ArrivalStep) {
-        (ArrivalState::Over, ArrivalStep::Finish(std::mem::take(&mut self.holders)))
+    fn finish(&mut self) -> (SessionFetchState, SessionFetchStep) {
+        (SessionFetchState::Over, SessionFetchStep::Finish(std::mem::take(&mut self.holders)))
     }
 }

@@ -1,4 +1,4 @@
-//! Carries out the steps of an [`SessionArrival`].
+//! Carries out the steps of an [`SessionFetchStateMachine`].
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -7,31 +7,41 @@ use rumormq_gossip::{IncarnationId, Stamp};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout, timeout_at};
 
-use super::arrival::{ArrivalFailure, ArrivalOutcome, ArrivalStep, SessionArrival};
-use super::arrivals::ArrivalInput;
-use super::deadline::StepDeadline;
-use super::{Handovers, Holder, INBOX_MAX};
+use super::arrival::{
+    SessionFetchFailure, SessionFetchStateMachine, SessionFetchStep, SessionFetchStepOutcome,
+};
+use super::arrivals::SessionFetchInput;
+use super::deadline::HandoverStepDeadline;
+use super::{Handovers, INBOX_MAX, SessionOfferingNode};
 use crate::cluster::context::SESSION_MAX;
 use crate::cluster::fences::CHECK_EVERY;
-use crate::cluster::host::{Arriving, ClientAwareness, FinishArrival};
-use crate::cluster::observe::MoveResult;
+use crate::cluster::host::{ArrivingSessionHandle, ClientSessionAwareness, FinishArrival};
+use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::stream::grace_period;
 use crate::cluster::wakeups::wait_while;
-use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
+use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
 use crate::machine::{clock, spawn};
 
 /// Fetches a session from the node that has it.
-pub(super) async fn run(handovers: Arc<Handovers>, beginning: ArrivalInput) {
-    let ArrivalInput { id, former, discards, sequence, settled, finish } = beginning;
+pub(super) async fn run(handovers: Arc<Handovers>, beginning: SessionFetchInput) {
+    let SessionFetchInput { id, former, discards, sequence, settled, finish } = beginning;
     // A new session does not wait until the old one has ended in another site.
     let former = former.filter(|it| !discards || handovers.context.is_awaited(&it.name));
-    let deadline = StepDeadline::for_claim(sequence, handovers.context.move_timeout_with(former.as_ref()));
-    let mut driver =
-        ArrivalDriver { handovers: &handovers, id: &id, former, discards, settled, deadline, transfer: None };
-    let (mut arrival, mut step) = SessionArrival::new(discards);
+    let deadline =
+        HandoverStepDeadline::for_claim(sequence, handovers.context.move_timeout_with(former.as_ref()));
+    let mut driver = SessionFetchDriver {
+        handovers: &handovers,
+        id: &id,
+        former,
+        discards,
+        settled,
+        deadline,
+        transfer: None,
+    };
+    let (mut arrival, mut step) = SessionFetchStateMachine::new(discards);
     let mut others = loop {
         match step {
-            ArrivalStep::Finish(others) => break others,
+            SessionFetchStep::Finish(others) => break others,
             next => step = arrival.handle(driver.carry_out(next).await),
         }
     };
@@ -56,7 +66,7 @@ async fn superseded(handovers: &Handovers, id: &str) {
     }
 }
 
-struct ArrivalDriver<'a> {
+struct SessionFetchDriver<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
     /// The former owner, if that is another node.
@@ -65,68 +75,72 @@ struct ArrivalDriver<'a> {
     discards: bool,
     /// Closed when all nodes have acknowledged the claim, or their time is over.
     settled: watch::Receiver<()>,
-    deadline: StepDeadline,
+    deadline: HandoverStepDeadline,
     /// The session that is being taken.
-    transfer: Option<Transfer<'a>>,
+    transfer: Option<IncomingSessionTransfer<'a>>,
 }
 
 /// A session that is being received from the node that has it.
-struct Transfer<'a> {
+struct IncomingSessionTransfer<'a> {
     offer: SessionOffer<'a>,
     began: Instant,
     /// The last bytes that the holder has sent: the subscriptions, and later the snapshot.
     received: Vec<u8>,
-    subscribed: Option<SubscribedSession>,
+    subscribed: Option<SessionAwaitingMessages>,
 }
 
 /// A session that is subscribed here and has no messages yet.
-struct SubscribedSession {
-    arriving: Box<dyn Arriving>,
+struct SessionAwaitingMessages {
+    arriving: Box<dyn ArrivingSessionHandle>,
     claim: Stamp,
     /// The number of this node's first publish that may have matched the session's new subscriptions here.
     next_from: u64,
 }
 
-impl<'a> ArrivalDriver<'a> {
-    async fn carry_out(&mut self, step: ArrivalStep) -> ArrivalOutcome {
+impl<'a> SessionFetchDriver<'a> {
+    async fn carry_out(&mut self, step: SessionFetchStep) -> SessionFetchStepOutcome {
         let (handovers, id, mut deadline) = (self.handovers, self.id, self.deadline);
         match step {
-            ArrivalStep::Ask => tokio::select! {
+            SessionFetchStep::Ask => tokio::select! {
                 answered = self.ask_former() => {
-                    answered.map_or(ArrivalOutcome::Interrupted, ArrivalOutcome::Answered)
+                    answered.map_or(SessionFetchStepOutcome::Interrupted, SessionFetchStepOutcome::Answered)
                 }
-                () = superseded(handovers, id) => ArrivalOutcome::Interrupted,
+                () = superseded(handovers, id) => SessionFetchStepOutcome::Interrupted,
             },
-            ArrivalStep::AwaitAll => {
+            SessionFetchStep::AwaitAll => {
                 // Without a former owner there is most likely no session to wait for.
                 let awaited = if self.former.is_some() { handovers.context.reachable() } else { Vec::new() };
                 tokio::select! {
-                    _ = deadline.bound(handovers, &awaited, self.hear_all_holders()) => ArrivalOutcome::Done,
-                    () = superseded(handovers, id) => ArrivalOutcome::Interrupted,
+                    _ = deadline.bound(handovers, &awaited, self.hear_all_holders()) => SessionFetchStepOutcome::Done,
+                    () = superseded(handovers, id) => SessionFetchStepOutcome::Interrupted,
                 }
             }
-            ArrivalStep::ListHolders => ArrivalOutcome::Listed(self.take_newer_holders()),
-            ArrivalStep::Take(ref holder) => {
+            SessionFetchStep::ListHolders => SessionFetchStepOutcome::Listed(self.take_newer_holders()),
+            SessionFetchStep::Take(ref holder) => {
                 let offer = SessionOffer::new(handovers, id, holder.clone());
-                self.transfer =
-                    Some(Transfer { offer, began: clock::now(), received: Vec::new(), subscribed: None });
+                self.transfer = Some(IncomingSessionTransfer {
+                    offer,
+                    began: clock::now(),
+                    received: Vec::new(),
+                    subscribed: None,
+                });
                 self.take(step).await
             }
-            ArrivalStep::Subscribe | ArrivalStep::TakeSnapshot | ArrivalStep::Install => {
+            SessionFetchStep::Subscribe | SessionFetchStep::TakeSnapshot | SessionFetchStep::Install => {
                 self.take(step).await
             }
-            ArrivalStep::Decline(failed) => {
+            SessionFetchStep::Decline(failed) => {
                 self.decline(failed);
-                ArrivalOutcome::Done
+                SessionFetchStepOutcome::Done
             }
-            ArrivalStep::Finish(_) => ArrivalOutcome::Done,
+            SessionFetchStep::Finish(_) => SessionFetchStepOutcome::Done,
         }
     }
 
     /// Waits for the answer of the former owner. Returns whether it offers the session. If that node is silent, the
     /// node with the replica of its sessions is asked. Returns `None` if the time is over.
     async fn ask_former(&mut self) -> Option<bool> {
-        let ArrivalDriver { handovers, id, discards, mut deadline, .. } = *self;
+        let SessionFetchDriver { handovers, id, discards, mut deadline, .. } = *self;
         let Some(former) = &self.former else { return Some(false) };
         let awaited = if discards { &[] } else { self.former.as_slice() };
         match deadline.bound(handovers, awaited, ask(handovers, id, former)).await {
@@ -152,33 +166,33 @@ impl<'a> ArrivalDriver<'a> {
 
     /// Carries out one step of the session's transfer, and aborts if a third node claims the session. That node may be
     /// waiting for this one, and the node that has the session serves only the newest claim.
-    async fn take(&mut self, step: ArrivalStep) -> ArrivalOutcome {
+    async fn take(&mut self, step: SessionFetchStep) -> SessionFetchStepOutcome {
         let (handovers, id) = (self.handovers, self.id);
         let Some(transfer) = &mut self.transfer else {
-            return ArrivalOutcome::Failed(ArrivalFailure::Unwanted);
+            return SessionFetchStepOutcome::Failed(SessionFetchFailure::Unwanted);
         };
         let work = async {
             match step {
-                ArrivalStep::Subscribe => transfer.subscribe().await,
-                ArrivalStep::TakeSnapshot => transfer.receive_snapshot().await,
-                ArrivalStep::Install => transfer.install().await,
+                SessionFetchStep::Subscribe => transfer.subscribe().await,
+                SessionFetchStep::TakeSnapshot => transfer.receive_snapshot().await,
+                SessionFetchStep::Install => transfer.install().await,
                 _ => transfer.receive_subscriptions().await,
             }
         };
         let done = tokio::select! {
             biased;
-            () = superseded(handovers, id) => Err(ArrivalFailure::Unwanted),
+            () = superseded(handovers, id) => Err(SessionFetchFailure::Unwanted),
             done = work => done,
         };
-        done.map_or_else(ArrivalOutcome::Failed, |()| ArrivalOutcome::Done)
+        done.map_or_else(SessionFetchStepOutcome::Failed, |()| SessionFetchStepOutcome::Done)
     }
 
     /// Takes the offers whose sessions are not older than the session that is already here. Older ones are merged into
     /// it later.
-    fn take_newer_holders(&self) -> Vec<Holder> {
+    fn take_newer_holders(&self) -> Vec<SessionOfferingNode> {
         let (host, handovers) = (&self.handovers.context.host, self.handovers);
         let departs = handovers.departures.lock().contains_key(self.id);
-        let stays = !departs && host.client_awareness(self.id) == ClientAwareness::Known;
+        let stays = !departs && host.client_awareness(self.id) == ClientSessionAwareness::Known;
         let own = host.session_claim(self.id).filter(|own| stays && own.0 < u64::MAX);
         handovers.arrivals.take_holders(self.id, own.unwrap_or_default())
     }
@@ -196,7 +210,7 @@ impl<'a> ArrivalDriver<'a> {
 
     /// Merges the sessions of further holders before the client is let in. One of them may be newer, such as the
     /// replica of a node that has restarted with an older state.
-    async fn merge_others(&mut self, mut holders: Vec<Holder>) {
+    async fn merge_others(&mut self, mut holders: Vec<SessionOfferingNode>) {
         let (handovers, id) = (self.handovers, self.id);
         let deadline = clock::now() + handovers.context.move_timeout() / 2;
         if handovers.sets.has_returning() {
@@ -209,28 +223,29 @@ impl<'a> ArrivalDriver<'a> {
         }
     }
 
-    fn decline(&mut self, failed: ArrivalFailure) {
-        if failed == ArrivalFailure::Silent {
+    fn decline(&mut self, failed: SessionFetchFailure) {
+        if failed == SessionFetchFailure::Silent {
             self.deadline.extend(self.handovers.context.move_timeout() / 2);
         }
         // Drops the half-received session before the offering node is told that it is declined.
-        let Some(Transfer { offer, .. }) = self.transfer.take() else { return };
+        let Some(IncomingSessionTransfer { offer, .. }) = self.transfer.take() else { return };
         // The former owner may never have got the session. So the retry asks the silent offering node, and then its
         // keeper.
-        if failed == ArrivalFailure::Silent && self.former.as_ref() != Some(&offer.holder.incarnation_id) {
+        if failed == SessionFetchFailure::Silent && self.former.as_ref() != Some(&offer.holder.incarnation_id)
+        {
             self.handovers.arrivals.ask_instead(self.id, &offer.holder.incarnation_id);
             self.former = Some(offer.holder.incarnation_id.clone());
         }
-        if failed != ArrivalFailure::Unknown {
+        if failed != SessionFetchFailure::Unknown {
             self.handovers.context.counters.takeovers_failed.inc();
             self.handovers.context.events.note_move(
-                MoveResult::Failed,
+                SessionMoveResult::Failed,
                 self.id,
                 &offer.holder.incarnation_id.name,
             );
         }
         tracing::debug!(client = self.id, from = %offer.holder.incarnation_id, ?failed, "session not taken over");
-        offer.send_step(OfferMessage::Declined);
+        offer.send_step(SessionOfferMessage::Declined);
     }
 }
 
@@ -289,7 +304,7 @@ async fn ask(handovers: &Handovers, id: &str, former: &IncarnationId) -> Option<
         // A keeper stays silent while it can reach the replica's node. So an offer from that node counts as the
         // keeper's "no".
         let has_replica_there =
-            |it: &Holder| handovers.keeper_of(&it.incarnation_id).as_ref() == Some(former);
+            |it: &SessionOfferingNode| handovers.keeper_of(&it.incarnation_id).as_ref() == Some(former);
         if handovers.arrivals.holders(id).iter().any(has_replica_there) {
             return Some(false);
         }
@@ -297,9 +312,9 @@ async fn ask(handovers: &Handovers, id: &str, former: &IncarnationId) -> Option<
     None
 }
 
-impl Transfer<'_> {
-    async fn receive_subscriptions(&mut self) -> Result<(), ArrivalFailure> {
-        self.offer.send_step(OfferMessage::Take { complete: true });
+impl IncomingSessionTransfer<'_> {
+    async fn receive_subscriptions(&mut self) -> Result<(), SessionFetchFailure> {
+        self.offer.send_step(SessionOfferMessage::Take { complete: true });
         self.received = self
             .offer
             .receive(self.offer.handovers.context.move_timeout_with(Some(&self.offer.holder.incarnation_id)))
@@ -307,23 +322,23 @@ impl Transfer<'_> {
         Ok(())
     }
 
-    async fn subscribe(&mut self) -> Result<(), ArrivalFailure> {
+    async fn subscribe(&mut self) -> Result<(), SessionFetchFailure> {
         let record = std::mem::take(&mut self.received);
         self.subscribed = Some(subscribe(self.offer.handovers, self.offer.id, &record).await?);
         Ok(())
     }
 
-    async fn receive_snapshot(&mut self) -> Result<(), ArrivalFailure> {
+    async fn receive_snapshot(&mut self) -> Result<(), SessionFetchFailure> {
         let handovers = self.offer.handovers;
         let peer = handovers
             .context
             .peers
             .find(&self.offer.holder.incarnation_id.name)
-            .ok_or(ArrivalFailure::Silent)?;
-        let SubscribedSession { arriving, next_from, .. } =
-            self.subscribed.as_ref().ok_or(ArrivalFailure::Gone)?;
+            .ok_or(SessionFetchFailure::Silent)?;
+        let SessionAwaitingMessages { arriving, next_from, .. } =
+            self.subscribed.as_ref().ok_or(SessionFetchFailure::Gone)?;
         let (sequence, routes, next_from) = (peer.last_forward(), arriving.routed_by(), *next_from);
-        self.offer.send_step(OfferMessage::ShipAfter { sequence, routes, next_from });
+        self.offer.send_step(SessionOfferMessage::ShipAfter { sequence, routes, next_from });
         // Waits for twice the timeout, because the sender may need a whole one to prepare the snapshot. A lost link
         // ends the wait.
         self.received = self
@@ -333,7 +348,7 @@ impl Transfer<'_> {
         Ok(())
     }
 
-    async fn install(&mut self) -> Result<(), ArrivalFailure> {
+    async fn install(&mut self) -> Result<(), SessionFetchFailure> {
         let (handovers, id) = (self.offer.handovers, self.offer.id);
         // Some publishes are both in the snapshot and in flight to this node, so the session must remember their IDs to
         // drop the duplicates. If no client waits, it is cheaper to let them arrive first.
@@ -344,9 +359,10 @@ impl Transfer<'_> {
             }
             false => await_sent(handovers).await,
         };
-        let SubscribedSession { arriving, claim, .. } = self.subscribed.take().ok_or(ArrivalFailure::Gone)?;
+        let SessionAwaitingMessages { arriving, claim, .. } =
+            self.subscribed.take().ok_or(SessionFetchFailure::Gone)?;
         let finish =
-            arriving.finish(&self.received, claim, &missing).map_err(|_| ArrivalFailure::Malformed)?;
+            arriving.finish(&self.received, claim, &missing).map_err(|_| SessionFetchFailure::Malformed)?;
         match is_urgent {
             true => {
                 if handovers.context.host.origins(id).is_none_or(|(_, is_behind)| is_behind) {
@@ -361,7 +377,7 @@ impl Transfer<'_> {
         handovers.arrivals.handle_arrived(id, &holder.incarnation_id);
         handovers.context.counters.takeovers_arrived.inc();
         handovers.context.counters.session_move_seconds.observe(clock::since(self.began).as_secs_f64());
-        handovers.context.events.note_move(MoveResult::Arrived, id, &holder.incarnation_id.name);
+        handovers.context.events.note_move(SessionMoveResult::Arrived, id, &holder.incarnation_id.name);
         tracing::debug!(client = id, from = %holder.incarnation_id, "session taken over");
         Ok(())
     }
@@ -391,38 +407,42 @@ async fn subscribe(
     handovers: &Handovers,
     id: &str,
     record: &[u8],
-) -> Result<SubscribedSession, ArrivalFailure> {
-    let claim = handovers.arrivals.claim(id).ok_or(ArrivalFailure::Unwanted)?;
+) -> Result<SessionAwaitingMessages, SessionFetchFailure> {
+    let claim = handovers.arrivals.claim(id).ok_or(SessionFetchFailure::Unwanted)?;
     // Publishes of this node from here on may be matched with the routes that are added now.
     let next_from = handovers.streams.publish_count();
-    let arriving = handovers.context.host.admit(id, record).map_err(|_| ArrivalFailure::Malformed)?;
+    let arriving = handovers.context.host.admit(id, record).map_err(|_| SessionFetchFailure::Malformed)?;
     if arriving.is_unknown() && handovers.arrivals.is_waited_for(id) {
-        return Err(ArrivalFailure::Unknown);
+        return Err(SessionFetchFailure::Unknown);
     }
     handovers.await_routed(arriving.routed_by()).await;
     grace_period::wait().await;
-    Ok(SubscribedSession { arriving, claim, next_from })
+    Ok(SessionAwaitingMessages { arriving, claim, next_from })
 }
 
 /// Another node's offer of a session, with the channel that receives that node's messages about it.
 pub(super) struct SessionOffer<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
-    holder: Holder,
-    steps: mpsc::Receiver<OfferMessage>,
+    holder: SessionOfferingNode,
+    steps: mpsc::Receiver<SessionOfferMessage>,
     /// Identifies the link or path to the offering node at the last check. A change may have lost messages.
     way: Option<(u64, u64)>,
 }
 
 impl<'a> SessionOffer<'a> {
-    pub(super) fn new(handovers: &'a Arc<Handovers>, id: &'a str, holder: Holder) -> SessionOffer<'a> {
+    pub(super) fn new(
+        handovers: &'a Arc<Handovers>,
+        id: &'a str,
+        holder: SessionOfferingNode,
+    ) -> SessionOffer<'a> {
         let (to_task, steps) = mpsc::channel(INBOX_MAX);
         handovers.offers.lock().insert((holder.incarnation_id.clone(), holder.offer), to_task);
         let way = handovers.context.way_to(&holder.incarnation_id);
         SessionOffer { handovers, id, holder, steps, way }
     }
 
-    pub(super) fn send_step(&self, step: OfferMessage) {
+    pub(super) fn send_step(&self, step: SessionOfferMessage) {
         self.handovers.context.send_step(&self.holder.incarnation_id, self.id, self.holder.offer, step);
     }
 
@@ -436,35 +456,40 @@ impl<'a> SessionOffer<'a> {
         self.handovers.context.host.when_stored(Box::new(move || {
             handovers.note_possible_stale_session(&id, clock::now());
             handovers.confirming.remove(&id);
-            handovers.context.send_step(&holder.incarnation_id, &id, holder.offer, OfferMessage::Installed);
+            handovers.context.send_step(
+                &holder.incarnation_id,
+                &id,
+                holder.offer,
+                SessionOfferMessage::Installed,
+            );
         }));
     }
 
     /// Receives all pieces up to the last one. Each piece extends the deadline.
-    pub(super) async fn receive(&mut self, patience: Duration) -> Result<Vec<u8>, ArrivalFailure> {
+    pub(super) async fn receive(&mut self, patience: Duration) -> Result<Vec<u8>, SessionFetchFailure> {
         let (mut received, mut pieces) = (Vec::new(), 0..);
-        let mut deadline = StepDeadline::after(patience);
+        let mut deadline = HandoverStepDeadline::after(patience);
         loop {
             match timeout(CHECK_EVERY, self.steps.recv()).await {
-                Ok(Some(OfferMessage::NumberedPiece { number, bytes, last })) => {
+                Ok(Some(SessionOfferMessage::NumberedPiece { number, bytes, last })) => {
                     if pieces.next() != Some(number) {
-                        return Err(ArrivalFailure::Silent); // One before it was lost on its way through a third node.
+                        return Err(SessionFetchFailure::Silent); // One before it was lost on its way through a third node.
                     }
                     received.extend_from_slice(&bytes);
                     if received.len() > SESSION_MAX {
-                        return Err(ArrivalFailure::Malformed);
+                        return Err(SessionFetchFailure::Malformed);
                     }
                     if last {
                         return Ok(received);
                     }
-                    deadline = StepDeadline::after(patience);
+                    deadline = HandoverStepDeadline::after(patience);
                 }
-                Ok(_) => return Err(ArrivalFailure::Gone),
+                Ok(_) => return Err(SessionFetchFailure::Gone),
                 Err(_)
                     if deadline.has_passed(self.handovers, [&self.holder.incarnation_id])
                         || !self.handovers.context.has_way_to(&self.holder.incarnation_id) =>
                 {
-                    return Err(ArrivalFailure::Silent);
+                    return Err(SessionFetchFailure::Silent);
                 }
                 Err(_) => {
                     let way = self.handovers.context.way_to(&self.holder.incarnation_id);

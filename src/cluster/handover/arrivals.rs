@@ -9,22 +9,22 @@ use rumormq_gossip::{IncarnationId, Stamp, Written};
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
-use super::{HandoverTask, Handovers, Holder, INBOX_MAX};
-use crate::cluster::sets::{Claimed, ROUTES, SESSIONS};
-use crate::cluster::wire::handover::OfferMessage;
+use super::{HandoverTask, Handovers, INBOX_MAX, SessionOfferingNode};
+use crate::cluster::sets::{OwnClaimResult, ROUTES, SESSIONS};
+use crate::cluster::wire::handover::SessionOfferMessage;
 use crate::machine::clock;
 
 /// Sessions that are on their way here, by client identifier. No other lock is taken while this one is held.
 #[derive(Default)]
-pub struct Arrivals {
-    entries: Mutex<HashMap<Box<str>, ArrivalEntry>>,
+pub struct SessionFetches {
+    entries: Mutex<HashMap<Box<str>, SessionFetchEntry>>,
 }
 
-struct ArrivalEntry {
+struct SessionFetchEntry {
     /// The claim with which this node wants the session.
     claim: Stamp,
     /// The nodes that have said that they have the session.
-    holders: Vec<Holder>,
+    holders: Vec<SessionOfferingNode>,
     /// The nodes that were asked for the session, in order: the former owner, and its keeper if that owner is silent.
     asked: Vec<IncarnationId>,
     /// Whether only the end of the session is awaited, and not the session itself.
@@ -40,15 +40,15 @@ struct ArrivalEntry {
     finished: watch::Receiver<bool>,
 }
 
-impl ArrivalEntry {
-    fn claimed(&self) -> Claimed {
+impl SessionFetchEntry {
+    fn claimed(&self) -> OwnClaimResult {
         let expects_stale_session = !self.discards && !self.asked.is_empty() && !self.arrived;
-        Claimed { stamp: self.claim, expects_stale_session }
+        OwnClaimResult { stamp: self.claim, expects_stale_session }
     }
 }
 
 /// The input of the task that fetches a claimed session.
-pub(super) struct ArrivalInput {
+pub(super) struct SessionFetchInput {
     pub id: Box<str>,
     /// The former owner, if that is another node.
     pub former: Option<IncarnationId>,
@@ -62,7 +62,7 @@ pub(super) struct ArrivalInput {
     pub finish: watch::Sender<bool>,
 }
 
-impl Arrivals {
+impl SessionFetches {
     /// Returns the claim of a session that is on its way.
     pub fn claim(&self, id: &str) -> Option<Stamp> {
         self.entries.lock().get(id).map(|entry| entry.claim)
@@ -89,14 +89,14 @@ impl Arrivals {
 
     /// Removes and returns the claim that was written for a connection that opens now. Returns `None` if the connection
     /// discards a session that has not ended yet.
-    pub fn take_claim(&self, id: &str, discard: bool) -> Option<Claimed> {
+    pub fn take_claim(&self, id: &str, discard: bool) -> Option<OwnClaimResult> {
         let entry = self.entries.lock().remove(id)?;
         (!discard || entry.discards && entry.is_denied).then(|| entry.claimed())
     }
 
     /// Removes an arrival that has finished and for which no connection waits, and returns its claim. `gone` is a
     /// connection that has stopped waiting.
-    fn take_unawaited(&self, id: &str, gone: Option<u64>) -> Option<Claimed> {
+    fn take_unawaited(&self, id: &str, gone: Option<u64>) -> Option<OwnClaimResult> {
         let mut entries = self.entries.lock();
         let entry = entries.get_mut(id)?;
         entry.waiters.retain(|waiter| Some(*waiter) != gone);
@@ -113,7 +113,7 @@ impl Arrivals {
     }
 
     /// Records a node's offer of a session. Gives the offer back if no running fetch can use it.
-    pub fn handle_holding(&self, id: &str, holder: Holder) -> Option<Holder> {
+    pub fn handle_holding(&self, id: &str, holder: SessionOfferingNode) -> Option<SessionOfferingNode> {
         match self.entries.lock().get_mut(id) {
             Some(entry) if !*entry.finished.borrow() && entry.holders.len() < INBOX_MAX => {
                 entry.holders.push(holder);
@@ -125,7 +125,7 @@ impl Arrivals {
     }
 
     /// Returns the nodes that have offered the session.
-    pub(super) fn holders(&self, id: &str) -> Vec<Holder> {
+    pub(super) fn holders(&self, id: &str) -> Vec<SessionOfferingNode> {
         self.entries.lock().get(id).map(|entry| entry.holders.clone()).unwrap_or_default()
     }
 
@@ -176,7 +176,7 @@ impl Arrivals {
 
     /// Wakes the connections that wait for this session, and returns the unused offers. The client may then claim the
     /// session anew, and later offers belong to that new fetch.
-    pub(super) fn finish(&self, id: &str, finish: &watch::Sender<bool>) -> Vec<Holder> {
+    pub(super) fn finish(&self, id: &str, finish: &watch::Sender<bool>) -> Vec<SessionOfferingNode> {
         let mut entries = self.entries.lock();
         let late = entries.get_mut(id).map(|entry| std::mem::take(&mut entry.holders)).unwrap_or_default();
         finish.send_replace(true);
@@ -184,7 +184,7 @@ impl Arrivals {
     }
 
     /// Removes and returns the offers of a session whose claims are at least as new as `from`.
-    pub(super) fn take_holders(&self, id: &str, from: Stamp) -> Vec<Holder> {
+    pub(super) fn take_holders(&self, id: &str, from: Stamp) -> Vec<SessionOfferingNode> {
         let mut entries = self.entries.lock();
         entries
             .get_mut(id)
@@ -239,7 +239,7 @@ impl Handovers {
     ) -> watch::Receiver<bool> {
         let arrivals = &self.arrivals;
         let (finish, finished) = watch::channel(false);
-        let entry = ArrivalEntry {
+        let entry = SessionFetchEntry {
             claim: Stamp(0),
             holders: Vec::new(),
             asked: Vec::new(),
@@ -267,7 +267,7 @@ impl Handovers {
             entry.asked.extend(former.clone());
         }
         let settled = self.sets.settled(SESSIONS, seq, now);
-        self.begin(HandoverTask::Arrive(ArrivalInput {
+        self.begin(HandoverTask::Arrive(SessionFetchInput {
             id: id.into(),
             former,
             discards,
@@ -279,14 +279,14 @@ impl Handovers {
     }
 
     /// Declines for now to merge an older session of the client. The node that has it will offer it again.
-    pub(super) fn put_off_merge(&self, id: &str, holder: &Holder) {
+    pub(super) fn put_off_merge(&self, id: &str, holder: &SessionOfferingNode) {
         self.expect_further_offer(id, holder);
-        self.context.send_step(&holder.incarnation_id, id, holder.offer, OfferMessage::Declined);
+        self.context.send_step(&holder.incarnation_id, id, holder.offer, SessionOfferMessage::Declined);
     }
 
     /// Keeps the information that a session needs for a merge until `holder` has had time to offer its older session
     /// again.
-    pub(super) fn expect_further_offer(&self, id: &str, holder: &Holder) {
+    pub(super) fn expect_further_offer(&self, id: &str, holder: &SessionOfferingNode) {
         // A node that misses the answer to its offer waits for a whole timeout before it offers again.
         let now = clock::now();
         self.context.activity.note();
@@ -304,8 +304,8 @@ mod tests {
 
     use super::*;
 
-    fn waited_for(finished: watch::Receiver<bool>) -> ArrivalEntry {
-        ArrivalEntry {
+    fn waited_for(finished: watch::Receiver<bool>) -> SessionFetchEntry {
+        SessionFetchEntry {
             claim: Stamp(7),
             holders: Vec::new(),
             asked: Vec::new(),
@@ -325,8 +325,8 @@ mod tests {
             incarnation: Incarnation(1),
         };
         for (from, expected) in [("former@h", false), ("older@h", true)] {
-            let arrivals = Arrivals::default();
-            let entry = ArrivalEntry {
+            let arrivals = SessionFetches::default();
+            let entry = SessionFetchEntry {
                 asked: vec![incarnation_id("former@h")],
                 ..waited_for(watch::channel(true).1)
             };
@@ -338,7 +338,7 @@ mod tests {
 
     #[test]
     fn an_arrival_is_forgotten_with_the_last_that_waits_for_it() {
-        let arrivals = Arrivals::default();
+        let arrivals = SessionFetches::default();
         let (finish, finished) = watch::channel(false);
         let entry = waited_for(finished.clone());
         arrivals.entries.lock().insert("x".into(), entry);

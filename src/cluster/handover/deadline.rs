@@ -15,7 +15,7 @@ use crate::machine::clock;
 
 /// The end of a wait for another node.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct StepDeadline {
+pub(super) struct HandoverStepDeadline {
     at: Instant,
     /// The latest time to which network delays can extend the deadline.
     limit: Instant,
@@ -24,16 +24,19 @@ pub(super) struct StepDeadline {
     claim: Option<(u64, Instant)>,
 }
 
-impl StepDeadline {
-    pub fn after(patience: Duration) -> StepDeadline {
+impl HandoverStepDeadline {
+    pub fn after(patience: Duration) -> HandoverStepDeadline {
         let at = clock::now() + patience;
-        StepDeadline { at, limit: at + BUSY_WAN_LINK, claim: None }
+        HandoverStepDeadline { at, limit: at + BUSY_WAN_LINK, claim: None }
     }
 
-    /// Like [`StepDeadline::after`], for the answers to the claim with this sequence number. A claim travels by gossip,
+    /// Like [`HandoverStepDeadline::after`], for the answers to the claim with this sequence number. A claim travels by gossip,
     /// and can be delayed while direct messages are not.
-    pub fn for_claim(sequence: u64, patience: Duration) -> StepDeadline {
-        StepDeadline { claim: Some((sequence, clock::now() + patience / 4)), ..StepDeadline::after(patience) }
+    pub fn for_claim(sequence: u64, patience: Duration) -> HandoverStepDeadline {
+        HandoverStepDeadline {
+            claim: Some((sequence, clock::now() + patience / 4)),
+            ..HandoverStepDeadline::after(patience)
+        }
     }
 
     /// Lets the wait last for at least this time from now.

@@ -1,5 +1,5 @@
 //! The decisions of a node that hands over a session. They need no socket, clock or task: the
-//! [driver](super::departure_driver) carries out each [`DepartureStep`] and reports its [`DepartureOutcome`].
+//! [driver](super::departure_driver) carries out each [`SessionSendStep`] and reports its [`SessionSendStepOutcome`].
 //!
 //! | state | step | good outcome | otherwise |
 //! |---|---|---|---|
@@ -20,12 +20,12 @@ use rumormq_gossip::Stamp;
 
 use crate::cluster::host::{ClaimPurpose, SessionPortion};
 use crate::cluster::sets::Claim;
-use crate::cluster::wire::handover::OfferMessage;
+use crate::cluster::wire::handover::SessionOfferMessage;
 
 /// The state machine with which this node hands over a session that another node has claimed.
 #[derive(Debug)]
-pub struct Departure {
-    state: DepartureState,
+pub struct SessionSendStateMachine {
+    state: SessionSendState,
     /// The time within which a connect should have its session. Some steps take a multiple of it.
     timeout: Duration,
     /// Whether the node with the newest claim has been told that the session is here.
@@ -35,7 +35,7 @@ pub struct Departure {
 /// The stage of handing over a session; the module's documentation lists the transitions. Each `u64` identifies the
 /// offer that the new owner has accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum DepartureState {
+enum SessionSendState {
     ReadingClaims,
     Releasing,
     Offering,
@@ -51,14 +51,14 @@ enum DepartureState {
 
 /// The next action for the task that hands over a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DepartureStep {
+pub enum SessionSendStep {
     /// Waits until the packets that the client has sent here are handled, and looks who owns the session. Leads to
-    /// [`DepartureOutcome::Claims`].
+    /// [`SessionSendStepOutcome::Claims`].
     ReadClaims,
     /// Claims the session again for this node. The fields are the session's current claim here, and the claim of its
     /// client's last connection.
     Reclaim(Stamp, Stamp),
-    /// Gives the session up for this claim. Leads to [`DepartureOutcome::Released`].
+    /// Gives the session up for this claim. Leads to [`SessionSendStepOutcome::Released`].
     Release(Claim, ClaimPurpose),
     /// Waits until all nodes have what the client has published here, and tells the new owner that there is no session.
     Deny,
@@ -68,7 +68,7 @@ pub enum DepartureStep {
         /// Whether the new owner has already been told that the session is here.
         is_known: bool,
     },
-    /// Waits for the new owner's next message, about this offer if one is given. Leads to [`DepartureOutcome::Received`].
+    /// Waits for the new owner's next message, about this offer if one is given. Leads to [`SessionSendStepOutcome::Received`].
     Receive {
         /// The number of the offer.
         offer: Option<u64>,
@@ -80,7 +80,7 @@ pub enum DepartureStep {
     /// Sends what the new owner needs to subscribe the session.
     SendRecord(u64),
     /// Waits until the publishes have arrived that other nodes had matched before they knew the new owner's routes.
-    Fence(Option<NewRoutes>),
+    Fence(Option<NewOwnerRouteWatermark>),
     /// Takes a snapshot of the session, or of a part of it, and sends it.
     SendSnapshot(u64, SessionPortion),
     /// Forgets the session, because the new owner has stored it.
@@ -92,9 +92,9 @@ pub enum DepartureStep {
 }
 
 /// How far a session's new owner was in its routes and publishes when it had added the session's subscriptions. See
-/// [`OfferMessage::ShipAfter`].
+/// [`SessionOfferMessage::ShipAfter`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NewRoutes {
+pub struct NewOwnerRouteWatermark {
     /// The last forward in the new owner's own stream to this node.
     pub sequence: u64,
     /// The sequence number of the new owner's last route change for the session.
@@ -105,13 +105,13 @@ pub struct NewRoutes {
 
 /// The result of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DepartureOutcome {
+pub enum SessionSendStepOutcome {
     /// The claims on the session.
     Claims(SessionClaims),
     /// Whether there is a session to hand over.
     Released(bool),
     /// A message of the new owner about the offer with this number.
-    Received(u64, OfferMessage),
+    Received(u64, SessionOfferMessage),
     /// The step is done.
     Done,
     /// The new owner does not answer, cannot be reached, or does not own the session any more.
@@ -135,22 +135,22 @@ pub struct SessionClaims {
     pub lacks_claim: bool,
 }
 
-impl Departure {
+impl SessionSendStateMachine {
     /// Creates the state machine, and returns it with its first step. The claiming node has already been offered the
     /// session.
-    pub fn new(timeout: Duration) -> (Departure, DepartureStep) {
+    pub fn new(timeout: Duration) -> (SessionSendStateMachine, SessionSendStep) {
         (
-            Departure { state: DepartureState::ReadingClaims, timeout, is_known: true },
-            DepartureStep::ReadClaims,
+            SessionSendStateMachine { state: SessionSendState::ReadingClaims, timeout, is_known: true },
+            SessionSendStep::ReadClaims,
         )
     }
 
     /// Handles the outcome of the last step, and returns the next step.
-    pub fn handle(&mut self, outcome: DepartureOutcome) -> DepartureStep {
+    pub fn handle(&mut self, outcome: SessionSendStepOutcome) -> SessionSendStep {
         let (state, step) = match (self.state, outcome) {
             (
-                DepartureState::ReadingClaims,
-                DepartureOutcome::Claims(SessionClaims {
+                SessionSendState::ReadingClaims,
+                SessionSendStepOutcome::Claims(SessionClaims {
                     owner: Some(claim),
                     own,
                     connected,
@@ -161,12 +161,12 @@ impl Departure {
                 let is_guess = claim.value.adopts && (Stamp(1)..=connected).contains(&claim.connected());
                 match own {
                     Some(own) if claim.discards(own) => {
-                        (DepartureState::Releasing, DepartureStep::Release(claim, ClaimPurpose::Discard))
+                        (SessionSendState::Releasing, SessionSendStep::Release(claim, ClaimPurpose::Discard))
                     }
                     // Claims the session again if the claim here is newer, or the other node has only adopted a session
                     // whose client is connected here. `u64::MAX` stands for a claim that is still being made.
                     Some(own) if own.0 < u64::MAX && (own > claim.stamp || is_connected && is_guess) => {
-                        (DepartureState::Over, DepartureStep::Reclaim(own, connected))
+                        (SessionSendState::Over, SessionSendStep::Reclaim(own, connected))
                     }
                     _ => {
                         let purpose = if claim.connected() > connected {
@@ -174,88 +174,99 @@ impl Departure {
                         } else {
                             ClaimPurpose::Keep
                         };
-                        (DepartureState::Releasing, DepartureStep::Release(claim, purpose))
+                        (SessionSendState::Releasing, SessionSendStep::Release(claim, purpose))
                     }
                 }
             }
             (
-                DepartureState::ReadingClaims,
-                DepartureOutcome::Claims(SessionClaims { end: Some(end), .. }),
-            ) => (DepartureState::Over, DepartureStep::Release(end, ClaimPurpose::Discard)),
+                SessionSendState::ReadingClaims,
+                SessionSendStepOutcome::Claims(SessionClaims { end: Some(end), .. }),
+            ) => (SessionSendState::Over, SessionSendStep::Release(end, ClaimPurpose::Discard)),
             // Another node has withdrawn its claim without getting the session, so this node claims the session again.
             (
-                DepartureState::ReadingClaims,
-                DepartureOutcome::Claims(SessionClaims {
-                    lacks_claim: true, own: Some(own), connected, ..
+                SessionSendState::ReadingClaims,
+                SessionSendStepOutcome::Claims(SessionClaims {
+                    lacks_claim: true,
+                    own: Some(own),
+                    connected,
+                    ..
                 }),
             ) if (1..u64::MAX).contains(&own.0) => {
-                (DepartureState::Over, DepartureStep::Reclaim(own, connected))
+                (SessionSendState::Over, SessionSendStep::Reclaim(own, connected))
             }
-            (DepartureState::Releasing, DepartureOutcome::Released(true)) => {
+            (SessionSendState::Releasing, SessionSendStepOutcome::Released(true)) => {
                 let is_known = std::mem::replace(&mut self.is_known, false);
-                (DepartureState::Offering, DepartureStep::Offer { is_known })
+                (SessionSendState::Offering, SessionSendStep::Offer { is_known })
             }
-            (DepartureState::Releasing, _) => (DepartureState::Over, DepartureStep::Deny),
-            (DepartureState::Offering, _) => (DepartureState::Offered, self.receive(None, 1)),
-            (DepartureState::Offered, DepartureOutcome::Received(offer, message)) => match message {
-                OfferMessage::Take { complete: true } => {
-                    (DepartureState::SendingRecord(offer), DepartureStep::SendRecord(offer))
+            (SessionSendState::Releasing, _) => (SessionSendState::Over, SessionSendStep::Deny),
+            (SessionSendState::Offering, _) => (SessionSendState::Offered, self.receive(None, 1)),
+            (SessionSendState::Offered, SessionSendStepOutcome::Received(offer, message)) => match message {
+                SessionOfferMessage::Take { complete: true } => {
+                    (SessionSendState::SendingRecord(offer), SessionSendStep::SendRecord(offer))
                 }
-                OfferMessage::Take { complete: false } => {
-                    (DepartureState::Fencing(offer, SessionPortion::StaleSession), DepartureStep::Fence(None))
-                }
-                OfferMessage::Installed => (DepartureState::Over, DepartureStep::Forget),
+                SessionOfferMessage::Take { complete: false } => (
+                    SessionSendState::Fencing(offer, SessionPortion::StaleSession),
+                    SessionSendStep::Fence(None),
+                ),
+                SessionOfferMessage::Installed => (SessionSendState::Over, SessionSendStep::Forget),
                 // Keeps the session to offer it again: the new owner may have declined only because its client was not
                 // connected yet.
-                OfferMessage::Declined => (DepartureState::Pausing, DepartureStep::Keep),
-                _ => (DepartureState::Offered, self.receive(None, 1)),
+                SessionOfferMessage::Declined => (SessionSendState::Pausing, SessionSendStep::Keep),
+                _ => (SessionSendState::Offered, self.receive(None, 1)),
             },
-            (DepartureState::SendingRecord(offer), DepartureOutcome::Done) => {
+            (SessionSendState::SendingRecord(offer), SessionSendStepOutcome::Done) => {
                 // Allows three timeouts, because the new owner waits for its routes to reach all nodes, as it does
                 // before a SUBACK.
-                (DepartureState::AwaitingRoutes(offer), self.receive(Some(offer), 3))
+                (SessionSendState::AwaitingRoutes(offer), self.receive(Some(offer), 3))
             }
             (
-                DepartureState::AwaitingRoutes(offer),
-                DepartureOutcome::Received(_, OfferMessage::ShipAfter { sequence, routes, next_from }),
+                SessionSendState::AwaitingRoutes(offer),
+                SessionSendStepOutcome::Received(
+                    _,
+                    SessionOfferMessage::ShipAfter { sequence, routes, next_from },
+                ),
             ) => {
-                let routes = NewRoutes { sequence, routes, next_from };
-                (DepartureState::Fencing(offer, SessionPortion::Whole), DepartureStep::Fence(Some(routes)))
+                let routes = NewOwnerRouteWatermark { sequence, routes, next_from };
+                (
+                    SessionSendState::Fencing(offer, SessionPortion::Whole),
+                    SessionSendStep::Fence(Some(routes)),
+                )
             }
-            (DepartureState::Fencing(offer, portion), DepartureOutcome::Done) => {
-                (DepartureState::SendingSnapshot(offer), DepartureStep::SendSnapshot(offer, portion))
+            (SessionSendState::Fencing(offer, portion), SessionSendStepOutcome::Done) => {
+                (SessionSendState::SendingSnapshot(offer), SessionSendStep::SendSnapshot(offer, portion))
             }
-            (DepartureState::SendingSnapshot(offer), DepartureOutcome::Done) => {
+            (SessionSendState::SendingSnapshot(offer), SessionSendStepOutcome::Done) => {
                 // The new owner has the session, and answers when it is stored.
                 let (patience, patience_if_superseded) = (3 * self.timeout, self.timeout / 4);
                 (
-                    DepartureState::AwaitingEnd,
-                    DepartureStep::Receive { offer: Some(offer), patience, patience_if_superseded },
+                    SessionSendState::AwaitingEnd,
+                    SessionSendStep::Receive { offer: Some(offer), patience, patience_if_superseded },
                 )
             }
-            (DepartureState::AwaitingEnd, DepartureOutcome::Received(_, OfferMessage::Installed)) => {
-                (DepartureState::Over, DepartureStep::Forget)
-            }
-            (DepartureState::ReadingClaims | DepartureState::Over, _) => {
-                (DepartureState::Over, DepartureStep::End)
-            }
-            (DepartureState::Pausing, _) => (DepartureState::ReadingClaims, DepartureStep::ReadClaims),
             (
-                DepartureState::Offered
-                | DepartureState::SendingRecord(_)
-                | DepartureState::AwaitingRoutes(_)
-                | DepartureState::Fencing(..)
-                | DepartureState::SendingSnapshot(_)
-                | DepartureState::AwaitingEnd,
+                SessionSendState::AwaitingEnd,
+                SessionSendStepOutcome::Received(_, SessionOfferMessage::Installed),
+            ) => (SessionSendState::Over, SessionSendStep::Forget),
+            (SessionSendState::ReadingClaims | SessionSendState::Over, _) => {
+                (SessionSendState::Over, SessionSendStep::End)
+            }
+            (SessionSendState::Pausing, _) => (SessionSendState::ReadingClaims, SessionSendStep::ReadClaims),
+            (
+                SessionSendState::Offered
+                | SessionSendState::SendingRecord(_)
+                | SessionSendState::AwaitingRoutes(_)
+                | SessionSendState::Fencing(..)
+                | SessionSendState::SendingSnapshot(_)
+                | SessionSendState::AwaitingEnd,
                 _,
-            ) => (DepartureState::Pausing, DepartureStep::Keep),
+            ) => (SessionSendState::Pausing, SessionSendStep::Keep),
         };
         self.state = state;
         step
     }
 
-    fn receive(&self, offer: Option<u64>, timeouts: u32) -> DepartureStep {
+    fn receive(&self, offer: Option<u64>, timeouts: u32) -> SessionSendStep {
         let patience = timeouts * self.timeout;
-        DepartureStep::Receive { offer, patience, patience_if_superseded: Duration::ZERO }
+        SessionSendStep::Receive { offer, patience, patience_if_superseded: Duration::ZERO }
     }
 }

@@ -1,4 +1,4 @@
-//! Carries out the steps of a [`Departure`].
+//! Carries out the steps of a [`SessionSendStateMachine`].
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -8,17 +8,19 @@ use rumormq_gossip::IncarnationId;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
-use super::deadline::StepDeadline;
-use super::departure::{Departure, DepartureOutcome, DepartureStep, NewRoutes, SessionClaims};
+use super::deadline::HandoverStepDeadline;
+use super::departure::{
+    NewOwnerRouteWatermark, SessionClaims, SessionSendStateMachine, SessionSendStep, SessionSendStepOutcome,
+};
 use super::lost_holders::IsJudged;
-use super::{FromOwner, Handovers, INBOX_MAX, STALE_SESSION_PATIENCE};
-use crate::cluster::fences::{CHECK_EVERY, FenceResult, Fenced};
-use crate::cluster::host::{Departing, SessionPortion};
+use super::{Handovers, INBOX_MAX, MessageFromNewOwner, STALE_SESSION_PATIENCE};
+use crate::cluster::fences::{CHECK_EVERY, InFlightPublishWaitResult, PublishFenceReply};
+use crate::cluster::host::{DepartingSessionHandle, SessionPortion};
 use crate::cluster::membership::Peer;
-use crate::cluster::observe::MoveResult;
+use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::sets::Claim;
-use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
-use crate::custody::{NodePhase, PinId};
+use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
+use crate::custody::{NodePhase, StreamRetentionPinId};
 use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
@@ -34,7 +36,7 @@ pub(super) async fn run(
     handovers: Arc<Handovers>,
     is_judged: IsJudged,
     id: Box<str>,
-    messages: mpsc::Receiver<FromOwner>,
+    messages: mpsc::Receiver<MessageFromNewOwner>,
 ) {
     // The first offer was sent just before this task began. It was lost if no link or path led to the new owner.
     let owner = handovers.sets.owner_elsewhere(&id).map(|it| it.owner);
@@ -59,7 +61,7 @@ pub(super) async fn run(
     }
     news.wait_while(clock::now() + JUDGED_WITHIN, || handovers.may_be_obsolete(&id, &is_judged)).await;
     handovers.revive(&id);
-    let mut driver = DepartureDriver {
+    let mut driver = SessionSendDriver {
         handovers: &handovers,
         id: &id,
         messages,
@@ -68,24 +70,24 @@ pub(super) async fn run(
         was_offered,
         session: None,
         began: clock::now(),
-        fence: FenceResult::default(),
+        fence: InFlightPublishWaitResult::default(),
         pins: Vec::new(),
     };
-    let (mut departure, mut step) = Departure::new(
+    let (mut departure, mut step) = SessionSendStateMachine::new(
         handovers.context.move_timeout_with(handovers.sets.owner_elsewhere(&id).map(|it| it.owner).as_ref()),
     );
-    while step != DepartureStep::End {
+    while step != SessionSendStep::End {
         step = departure.handle(driver.carry_out(step).await);
     }
-    let DepartureDriver { mut messages, mut later, pins, .. } = driver;
+    let SessionSendDriver { mut messages, mut later, pins, .. } = driver;
     handovers.pins.release_pins(&pins);
     handovers.departures.lock().remove(&id);
     while let Ok(message) = messages.try_recv() {
         later.push_back(message);
     }
-    for FromOwner { owner, offer, step } in later {
-        if matches!(step, OfferMessage::Take { .. }) {
-            handovers.context.send_step(&owner, &id, offer, OfferMessage::Gone);
+    for MessageFromNewOwner { owner, offer, step } in later {
+        if matches!(step, SessionOfferMessage::Take { .. }) {
+            handovers.context.send_step(&owner, &id, offer, SessionOfferMessage::Gone);
         }
     }
     // The session may have returned and moved away again in the meantime.
@@ -95,48 +97,48 @@ pub(super) async fn run(
     }
 }
 
-struct DepartureDriver<'a> {
+struct SessionSendDriver<'a> {
     handovers: &'a Arc<Handovers>,
     id: &'a str,
-    messages: mpsc::Receiver<FromOwner>,
+    messages: mpsc::Receiver<MessageFromNewOwner>,
     /// Messages that were set aside, because they are from another node or about another offer than the current one.
-    later: VecDeque<FromOwner>,
+    later: VecDeque<MessageFromNewOwner>,
     /// The node that gets the session.
     owner: IncarnationId,
     /// Whether a link or path led to the new owner when the first offer was sent.
     was_offered: bool,
-    session: Option<Box<dyn Departing>>,
+    session: Option<Box<dyn DepartingSessionHandle>>,
     began: Instant,
     /// The nodes whose publishes have arrived, and those that could not be reached.
-    fence: FenceResult,
+    fence: InFlightPublishWaitResult,
     /// The marks that make origins keep the messages which are missing from the snapshots sent so far.
-    pins: Vec<PinId>,
+    pins: Vec<StreamRetentionPinId>,
 }
 
-impl DepartureDriver<'_> {
-    async fn carry_out(&mut self, step: DepartureStep) -> DepartureOutcome {
+impl SessionSendDriver<'_> {
+    async fn carry_out(&mut self, step: SessionSendStep) -> SessionSendStepOutcome {
         let (handovers, id) = (self.handovers, self.id);
         match step {
-            DepartureStep::ReadClaims => DepartureOutcome::Claims(self.read_claims().await),
-            DepartureStep::Reclaim(own, connected) => {
+            SessionSendStep::ReadClaims => SessionSendStepOutcome::Claims(self.read_claims().await),
+            SessionSendStep::Reclaim(own, connected) => {
                 let claim = handovers.sets.reclaim(id, own, connected, clock::now());
                 tracing::debug!(client = id, ?claim, "session claimed again");
                 handovers.context.host.set_claim(id, claim);
-                DepartureOutcome::Done
+                SessionSendStepOutcome::Done
             }
-            DepartureStep::Release(claim, purpose) => {
+            SessionSendStep::Release(claim, purpose) => {
                 self.session = handovers.context.host.release(id, claim.stamp, purpose);
                 self.owner = claim.owner;
-                DepartureOutcome::Released(self.session.is_some())
+                SessionSendStepOutcome::Released(self.session.is_some())
             }
-            DepartureStep::Deny => {
+            SessionSendStep::Deny => {
                 handovers.fences.settle_publishes().await;
                 if handovers.context.host.session_claim(id).is_none() {
                     handovers.context.send(&self.owner, &HandoverMessage::Nothing { id: id.into() });
                 }
-                DepartureOutcome::Done
+                SessionSendStepOutcome::Done
             }
-            DepartureStep::Offer { is_known } => {
+            SessionSendStep::Offer { is_known } => {
                 if let Some(claim) =
                     handovers.context.host.session_claim(id).filter(|_| !is_known || !self.was_offered)
                 {
@@ -145,9 +147,9 @@ impl DepartureDriver<'_> {
                     handovers.context.send(&self.owner, &holding);
                 }
                 handovers.fences.settle_publishes().await;
-                DepartureOutcome::Done
+                SessionSendStepOutcome::Done
             }
-            DepartureStep::Receive { offer, mut patience, patience_if_superseded } => {
+            SessionSendStep::Receive { offer, mut patience, patience_if_superseded } => {
                 // Another site drops the offer of a node that it has not heard of yet, so the first ones are repeated soon.
                 if offer.is_none() {
                     let first = match handovers.context.phase() == NodePhase::Restored
@@ -159,26 +161,26 @@ impl DepartureDriver<'_> {
                     patience = patience.min(first + clock::since(self.began));
                 }
                 match self.receive(offer, patience, patience_if_superseded).await {
-                    Some((offer, message)) => DepartureOutcome::Received(offer, message),
-                    None => DepartureOutcome::Failed,
+                    Some((offer, message)) => SessionSendStepOutcome::Received(offer, message),
+                    None => SessionSendStepOutcome::Failed,
                 }
             }
-            DepartureStep::SendRecord(offer) => {
+            SessionSendStep::SendRecord(offer) => {
                 let record = self.session.as_ref().map(|session| session.record()).unwrap_or_default();
                 self.ship(offer, &record).await
             }
-            DepartureStep::Fence(after) => self.fence(after).await,
-            DepartureStep::SendSnapshot(offer, portion) => self.send_snapshot(offer, portion).await,
-            DepartureStep::Forget => {
+            SessionSendStep::Fence(after) => self.fence(after).await,
+            SessionSendStep::SendSnapshot(offer, portion) => self.send_snapshot(offer, portion).await,
+            SessionSendStep::Forget => {
                 let filters = self.session.as_ref().map(|session| session.filters()).unwrap_or_default();
                 handovers.pins.keep_routes(id, &std::mem::take(&mut self.pins), filters);
                 handovers.context.counters.takeovers_departed.inc();
-                handovers.context.events.note_move(MoveResult::Departed, id, &self.owner.name);
+                handovers.context.events.note_move(SessionMoveResult::Departed, id, &self.owner.name);
                 tracing::debug!(client = id, to = %self.owner, "session handed over");
                 self.session.take().inspect(|session| session.forget());
-                DepartureOutcome::Done
+                SessionSendStepOutcome::Done
             }
-            DepartureStep::Keep => {
+            SessionSendStep::Keep => {
                 // While the new owner answers, it may still confirm the last snapshot, so origins must go on keeping
                 // its messages.
                 if !handovers.context.answers(&self.owner) {
@@ -187,9 +189,9 @@ impl DepartureDriver<'_> {
                 self.session.take().inspect(|session| session.keep());
                 tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
                 let _ = timeout(OFFER_AGAIN, self.superseded()).await;
-                DepartureOutcome::Done
+                SessionSendStepOutcome::Done
             }
-            DepartureStep::End => DepartureOutcome::Done,
+            SessionSendStep::End => SessionSendStepOutcome::Done,
         }
     }
 
@@ -215,7 +217,7 @@ impl DepartureDriver<'_> {
         SessionClaims { owner, own, connected, is_connected, end, lacks_claim }
     }
 
-    async fn fence(&mut self, after: Option<NewRoutes>) -> DepartureOutcome {
+    async fn fence(&mut self, after: Option<NewOwnerRouteWatermark>) -> SessionSendStepOutcome {
         let (handovers, session) = (self.handovers, self.session.as_deref());
         let settled = clock::now() + handovers.context.move_timeout() / 2;
         while session.is_some_and(|session| !session.is_acknowledged()) && clock::now() < settled {
@@ -234,37 +236,37 @@ impl DepartureDriver<'_> {
                 () = self.superseded() => false,
             };
             if !knows {
-                return DepartureOutcome::Failed;
+                return SessionSendStepOutcome::Failed;
             }
         }
         let own = handovers.streams.publish_count();
-        let asked = after.map(|NewRoutes { sequence, next_from, .. }| {
-            (self.owner.clone(), Fenced { sequence, publishes: next_from })
+        let asked = after.map(|NewOwnerRouteWatermark { sequence, next_from, .. }| {
+            (self.owner.clone(), PublishFenceReply { sequence, publishes: next_from })
         });
         let patience = if after.is_some() { self.short() } else { STALE_SESSION_PATIENCE };
         let fence = tokio::select! {
             fence = handovers.fences.fence(asked, to, patience, false) => fence,
             // Stops waiting for publishes in flight if a third node claims the session, so that this claim is not
             // delayed.
-            () = self.superseded() => return DepartureOutcome::Failed,
+            () = self.superseded() => return SessionSendStepOutcome::Failed,
         };
         // Tells the sessions of all current origins. The new owner assumes that the session knows each origin that was
         // just waited for.
         handovers.readers.meet_present_origins();
         self.fence = fence;
         self.fence.received.push((handovers.streams.number(), own));
-        DepartureOutcome::Done
+        SessionSendStepOutcome::Done
     }
 
-    async fn send_snapshot(&mut self, offer: u64, portion: SessionPortion) -> DepartureOutcome {
+    async fn send_snapshot(&mut self, offer: u64, portion: SessionPortion) -> SessionSendStepOutcome {
         let fence = std::mem::take(&mut self.fence);
         let frozen = self
             .session
             .as_ref()
             .and_then(|session| self.handovers.pins.freeze(self.id, &**session, fence, portion, &self.owner));
         let Some((state, pins)) = frozen else {
-            self.handovers.context.send_step(&self.owner, self.id, offer, OfferMessage::Gone);
-            return DepartureOutcome::Failed;
+            self.handovers.context.send_step(&self.owner, self.id, offer, SessionOfferMessage::Gone);
+            return SessionSendStepOutcome::Failed;
         };
         let new: Vec<_> = pins.into_iter().filter(|pin| !self.pins.contains(pin)).collect();
         self.pins.extend(new);
@@ -279,12 +281,12 @@ impl DepartureDriver<'_> {
         }
     }
 
-    async fn ship(&self, offer: u64, bytes: &[u8]) -> DepartureOutcome {
+    async fn ship(&self, offer: u64, bytes: &[u8]) -> SessionSendStepOutcome {
         let is_sent = self.handovers.context.send_pieces(&self.owner, bytes, |number, bytes, last| {
-            let step = OfferMessage::NumberedPiece { number, bytes: bytes.to_vec(), last };
+            let step = SessionOfferMessage::NumberedPiece { number, bytes: bytes.to_vec(), last };
             HandoverMessage::Session { id: self.id.into(), offer, step }
         });
-        if is_sent.await { DepartureOutcome::Done } else { DepartureOutcome::Failed }
+        if is_sent.await { SessionSendStepOutcome::Done } else { SessionSendStepOutcome::Failed }
     }
 
     /// Returns the next message of the new owner, about this offer if one is given. Messages of other nodes are kept
@@ -294,16 +296,17 @@ impl DepartureDriver<'_> {
         offer: Option<u64>,
         patience: Duration,
         patience_if_superseded: Duration,
-    ) -> Option<(u64, OfferMessage)> {
+    ) -> Option<(u64, SessionOfferMessage)> {
         let owner = self.owner.clone();
-        let wanted =
-            |message: &FromOwner| message.owner == owner && offer.is_none_or(|offer| offer == message.offer);
+        let wanted = |message: &MessageFromNewOwner| {
+            message.owner == owner && offer.is_none_or(|offer| offer == message.offer)
+        };
         if let Some(at) = self.later.iter().position(wanted)
             && let Some(message) = self.later.remove(at)
         {
             return Some((message.offer, message.step));
         }
-        let (mut deadline, mut is_superseded) = (StepDeadline::after(patience), false);
+        let (mut deadline, mut is_superseded) = (HandoverStepDeadline::after(patience), false);
         let way = self.handovers.context.way_to(&owner);
         while self.handovers.context.has_way_to(&owner) {
             // Follows the timeout as it shrinks with the network's congestion. The offer must be repeated soon, because

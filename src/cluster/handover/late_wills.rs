@@ -11,7 +11,7 @@ use rumormq_gossip::{NodeName, Stamp};
 
 use super::Handovers;
 use crate::cluster::membership::Peer;
-use crate::cluster::sets::{Claim, RetainAt};
+use crate::cluster::sets::{Claim, RetainedWriteOrder};
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
@@ -37,13 +37,13 @@ impl Handovers {
     /// Returns how a retained will is ordered against other retained messages of its topic. `connected` is the claim of
     /// the will's connection. Returns `None` if the will must not be published, because its client has long been
     /// connected to another node.
-    pub fn place_will(&self, id: &str, connected: Stamp, now: Instant) -> Option<RetainAt> {
+    pub fn place_will(&self, id: &str, connected: Stamp, now: Instant) -> Option<RetainedWriteOrder> {
         if let Some(later) =
             self.sets.owner_elsewhere(id).map(|it| it.connected()).filter(|it| *it > connected)
         {
             let age = Duration::from_millis(clock::cluster_ms().saturating_sub(later.ms()));
             return (age < TAKEOVER_TIMEOUTS * self.context.move_timeout())
-                .then_some(RetainAt::Before(later));
+                .then_some(RetainedWriteOrder::Before(later));
         }
         // Only a peer with a direct link counts as answering. A relayed path may rest on news from before this node was
         // suspended.
@@ -60,14 +60,14 @@ impl Handovers {
         if silent.is_empty() && self.context.sites.statuses().is_empty() {
             // A node that is back may not have told yet where the client has connected meanwhile.
             return Some(if self.sets.has_met_lately(now) {
-                RetainAt::Next(connected)
+                RetainedWriteOrder::Next(connected)
             } else {
-                RetainAt::Now
+                RetainedWriteOrder::Now
             });
         }
         let until = now + self.context.config.gossip.forget_after;
         self.late_wills.0.lock().insert(id.into(), (Stamp::at(clock::cluster_time()), silent), until, now);
-        Some(RetainAt::Next(connected))
+        Some(RetainedWriteOrder::Next(connected))
     }
 
     /// Tells a session's new owner if this node has published the client's will after the client had connected there.

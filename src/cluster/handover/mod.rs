@@ -20,7 +20,7 @@
 //! | 7. The holder sends the snapshot, with its positions in the streams of origins that it cannot reach. | `NumberedPiece` | holder, owner |
 //! | 8. The owner goes on with the session, and lets the client in. | | |
 //! | 9. The holder forgets the session as soon as it is stored: on the owner's disk, and on the node that has the owner's replica. | `Installed` | owner, holder |
-//! | 10. The owner reads what origins that could not be reached have for the session. Then it tells the former owner, which lets them delete it. | `ReleasedPart` | owner, former owner |
+//! | 10. The owner reads what origins that could not be reached have for the session. Then it tells the former owner, which lets them delete it. | `FinishedCatchUpRange` | owner, former owner |
 //!
 //! If anything fails, the owner tries the next holder. If there is none, the client gets a new session. The first
 //! holder keeps its session and offers it again (`Declined`, `Gone`). It is then merged, like a stale session.
@@ -62,21 +62,21 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::fences::{Fenced, Fences};
-use crate::cluster::forward::Streams;
-use crate::cluster::pins::Pins;
-use crate::cluster::readers::Readers;
-use crate::cluster::sets::{Claim, Sets};
+use crate::cluster::fences::{InFlightPublishFences, PublishFenceReply};
+use crate::cluster::forward::ForwardStreams;
+use crate::cluster::pins::MovedSessionPins;
+use crate::cluster::readers::CatchUpReaders;
+use crate::cluster::sets::{Claim, ReplicatedSets};
 use crate::cluster::wakeups::earliest;
-use crate::cluster::wire::handover::{HandoverMessage, OfferMessage};
+use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
 use crate::machine::spawn_in;
-use arrivals::{ArrivalInput, Arrivals};
+use arrivals::{SessionFetchInput, SessionFetches};
 pub use drain::{DrainTarget, preferred_node};
 use late_wills::LateWills;
 use lost_holders::IsJudged;
-use move_permits::MovePermits;
-pub use pending_session::{PendingSession, Superseded};
-use stale_sessions::StaleSessions;
+use move_permits::SessionMovePermits;
+pub use pending_session::{ConnectionSuperseded, PendingSession};
+use stale_sessions::ExpectedStaleSessions;
 
 /// How many messages of one handover may wait for its task.
 const INBOX_MAX: usize = 1024;
@@ -89,22 +89,22 @@ const MERGES_MAX: usize = 1024;
 /// Manages the sessions that are moving to or from this node. Its locks are held only for look-ups.
 pub struct Handovers {
     context: Arc<ClusterContext>,
-    streams: Arc<Streams>,
-    sets: Arc<Sets>,
-    fences: Arc<Fences>,
-    pins: Arc<Pins>,
-    readers: Arc<Readers>,
-    arrivals: Arrivals,
-    moves: Arc<MovePermits>,
+    streams: Arc<ForwardStreams>,
+    sets: Arc<ReplicatedSets>,
+    fences: Arc<InFlightPublishFences>,
+    pins: Arc<MovedSessionPins>,
+    readers: Arc<CatchUpReaders>,
+    arrivals: SessionFetches,
+    moves: Arc<SessionMovePermits>,
     /// The tasks that handle messages of new owners, by client identifier.
-    departures: Mutex<HashMap<Box<str>, mpsc::Sender<FromOwner>>>,
+    departures: Mutex<HashMap<Box<str>, mpsc::Sender<MessageFromNewOwner>>>,
     /// For each restarted node, the clients whose sessions were moving to it when it last asked. See
     /// [`Handovers::hands_back_to`].
     moves_at_last_round: Mutex<HashMap<NodeName, (IncarnationId, ClientIds)>>,
     /// The channels to the tasks that receive sessions, by offering node and number of the offer.
-    offers: Mutex<HashMap<(IncarnationId, u64), mpsc::Sender<OfferMessage>>>,
+    offers: Mutex<HashMap<(IncarnationId, u64), mpsc::Sender<SessionOfferMessage>>>,
     late_wills: LateWills,
-    stale_sessions: StaleSessions,
+    stale_sessions: ExpectedStaleSessions,
     /// For each client, how many stale sessions are being merged or wait for that.
     merging: CountsByClient,
     /// For each client, how many nodes that have sent its session wait for the confirmation that it is stored here.
@@ -116,10 +116,10 @@ pub struct Handovers {
 type ClientIds = HashSet<Box<str>>;
 
 /// A message of a new owner about a session that is here.
-struct FromOwner {
+struct MessageFromNewOwner {
     owner: IncarnationId,
     offer: u64,
-    step: OfferMessage,
+    step: SessionOfferMessage,
 }
 
 /// A count for each client.
@@ -147,14 +147,14 @@ impl CountsByClient {
 
 /// A request to spawn a task that fetches, hands over or merges a session.
 enum HandoverTask {
-    Arrive(ArrivalInput),
-    Depart { id: Box<str>, messages: mpsc::Receiver<FromOwner> },
-    Merge { id: Box<str>, holder: Holder },
+    Arrive(SessionFetchInput),
+    Depart { id: Box<str>, messages: mpsc::Receiver<MessageFromNewOwner> },
+    Merge { id: Box<str>, holder: SessionOfferingNode },
 }
 
 /// A node that offers a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Holder {
+struct SessionOfferingNode {
     incarnation_id: IncarnationId,
     offer: u64,
     claim: Stamp,
@@ -164,21 +164,21 @@ impl Handovers {
     /// Creates the manager of session moves, with no move in progress.
     pub fn new(
         context: Arc<ClusterContext>,
-        streams: Arc<Streams>,
-        sets: Arc<Sets>,
-        fences: Arc<Fences>,
-        pins: Arc<Pins>,
-        readers: Arc<Readers>,
+        streams: Arc<ForwardStreams>,
+        sets: Arc<ReplicatedSets>,
+        fences: Arc<InFlightPublishFences>,
+        pins: Arc<MovedSessionPins>,
+        readers: Arc<CatchUpReaders>,
     ) -> Handovers {
         let (jobs, waiting_jobs) = mpsc::unbounded_channel();
         Handovers {
-            arrivals: Arrivals::default(),
+            arrivals: SessionFetches::default(),
             moves: Arc::default(),
             departures: Mutex::default(),
             moves_at_last_round: Mutex::default(),
             offers: Mutex::default(),
             late_wills: LateWills::default(),
-            stale_sessions: StaleSessions::default(),
+            stale_sessions: ExpectedStaleSessions::default(),
             merging: CountsByClient::default(),
             confirming: CountsByClient::default(),
             jobs,
@@ -197,7 +197,7 @@ impl Handovers {
         let _ = self.jobs.send(job);
     }
 
-    fn begin_merge(&self, id: Box<str>, holder: Holder) {
+    fn begin_merge(&self, id: Box<str>, holder: SessionOfferingNode) {
         self.merging.add(&id);
         self.begin(HandoverTask::Merge { id, holder });
     }
@@ -306,7 +306,7 @@ impl Handovers {
     pub(super) fn handle_handover(self: &Arc<Self>, from: &IncarnationId, message: HandoverMessage) {
         match message {
             HandoverMessage::Holding { id, offer, claim } => {
-                let holder = Holder { incarnation_id: from.clone(), offer, claim };
+                let holder = SessionOfferingNode { incarnation_id: from.clone(), offer, claim };
                 if let Some(holder) = self.arrivals.handle_holding(&id, holder) {
                     self.begin_merge(id, holder);
                 }
@@ -338,27 +338,27 @@ impl Handovers {
             }
             HandoverMessage::Nothing { id } => self.arrivals.handle_nothing(&id, from),
             HandoverMessage::Session { id, offer, step } => match step {
-                OfferMessage::Take { .. }
-                | OfferMessage::ShipAfter { .. }
-                | OfferMessage::Installed
-                | OfferMessage::Declined => {
+                SessionOfferMessage::Take { .. }
+                | SessionOfferMessage::ShipAfter { .. }
+                | SessionOfferMessage::Installed
+                | SessionOfferMessage::Declined => {
                     let task = self.departures.lock().get(&id).cloned();
-                    let message = FromOwner { owner: from.clone(), offer, step };
+                    let message = MessageFromNewOwner { owner: from.clone(), offer, step };
                     // If the task cannot take the message, it is lost as on a broken link.
                     if task.is_none_or(|task| task.try_send(message).is_err()) {
-                        self.context.send_step(from, &id, offer, OfferMessage::Gone);
+                        self.context.send_step(from, &id, offer, SessionOfferMessage::Gone);
                     }
                 }
-                OfferMessage::NumberedPiece { .. } | OfferMessage::Gone => {
+                SessionOfferMessage::NumberedPiece { .. } | SessionOfferMessage::Gone => {
                     let task = self.offers.lock().get(&(from.clone(), offer)).cloned();
                     let _ = task.map(|task| task.try_send(step));
                 }
-                OfferMessage::Unused1 | OfferMessage::Unused2 => {}
+                SessionOfferMessage::Unused1 | SessionOfferMessage::Unused2 => {}
             },
             HandoverMessage::Adopt { id } => self.adopt(from, &id),
             HandoverMessage::Fence { token } => self.fences.answer_fence(from.clone(), token, None),
             HandoverMessage::Fenced { token, sequence } => {
-                self.fences.handle_fenced(token, Fenced { sequence, publishes: 0 });
+                self.fences.handle_fenced(token, PublishFenceReply { sequence, publishes: 0 });
             }
             HandoverMessage::FenceAfter { token, owner, routes } => {
                 self.fences.answer_fence(
@@ -368,7 +368,7 @@ impl Handovers {
                 );
             }
             HandoverMessage::FencedAfter { token, sequence, publishes, .. } => {
-                self.fences.handle_fenced(token, Fenced { sequence, publishes });
+                self.fences.handle_fenced(token, PublishFenceReply { sequence, publishes });
             }
             HandoverMessage::Unused1
             | HandoverMessage::Unused2

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::cluster::link_state::Delay;
+use crate::cluster::link_state::PathDelay;
 use crate::machine::clock;
 
 /// The most moves at a time.
@@ -22,7 +22,7 @@ const PAUSE_IN_QUEUE_DELAYS: u32 = 32;
 
 /// A semaphore for session moves, whose limit follows the state of the network.
 #[derive(Default)]
-pub struct MovePermits {
+pub struct SessionMovePermits {
     running: AtomicUsize,
     is_thin: AtomicBool,
     /// When the last move has begun.
@@ -31,12 +31,12 @@ pub struct MovePermits {
 }
 
 /// The right to move one session.
-pub struct MovePermit(Arc<MovePermits>);
+pub struct SessionMovePermit(Arc<SessionMovePermits>);
 
-impl MovePermits {
+impl SessionMovePermits {
     /// Waits for a permit to move a session. `delay` returns the current network delay to the node that has the
     /// session.
-    pub async fn acquire(self: Arc<Self>, delay: impl Fn() -> Delay) -> MovePermit {
+    pub async fn acquire(self: Arc<Self>, delay: impl Fn() -> PathDelay) -> SessionMovePermit {
         loop {
             let delay = delay();
             let most = if delay.is_thin && !delay.round_trip.is_zero() {
@@ -58,7 +58,7 @@ impl MovePermits {
                 if before + 1 < most {
                     self.wake_next();
                 }
-                return MovePermit(self);
+                return SessionMovePermit(self);
             }
             self.freed.notified().await;
         }
@@ -71,7 +71,7 @@ impl MovePermits {
     }
 }
 
-impl Drop for MovePermit {
+impl Drop for SessionMovePermit {
     fn drop(&mut self) {
         debug_assert!(self.0.running.load(Ordering::Acquire) > 0, "a permit was not counted");
         self.0.running.fetch_sub(1, Ordering::AcqRel);
@@ -88,8 +88,10 @@ mod tests {
     #[test]
     fn a_thin_network_has_one_move_and_serves_the_latest_client_first() {
         for (is_thin, most) in [(false, MOVES_MAX), (true, 1)] {
-            let (permits, delay) =
-                (Arc::<MovePermits>::default(), Delay { round_trip: THIN_TIME, is_thin, ..Delay::default() });
+            let (permits, delay) = (
+                Arc::<SessionMovePermits>::default(),
+                PathDelay { round_trip: THIN_TIME, is_thin, ..PathDelay::default() },
+            );
             let acquire = || Box::pin(permits.clone().acquire(move || delay));
             let mut held = Vec::from_iter(std::iter::from_fn(|| acquire().now_or_never()));
             let mut waiting = [acquire(), acquire()];

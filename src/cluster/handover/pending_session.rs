@@ -8,12 +8,12 @@ use tokio::sync::watch;
 
 use super::Handovers;
 use crate::cluster::membership::Peer;
-use crate::cluster::sets::{Claimed, WantedSession};
+use crate::cluster::sets::{OwnClaimResult, RequestedSessionKind};
 use crate::cluster::wire::handover::HandoverMessage;
 
 /// The error for a connection whose client has opened a newer one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Superseded;
+pub struct ConnectionSuperseded;
 
 /// A connection's wait for its session.
 pub struct PendingSession {
@@ -25,12 +25,12 @@ pub struct PendingSession {
 
 impl PendingSession {
     /// Waits until the session is here, or until this node stops looking for it.
-    pub async fn wait(&mut self) -> Result<(), Superseded> {
+    pub async fn wait(&mut self) -> Result<(), ConnectionSuperseded> {
         let _ = self.finished.wait_for(|finished| *finished).await;
         let is_last = self.handovers.arrivals.is_last(&self.id, self.waiter);
         match is_last && self.handovers.sets.owner_elsewhere(&self.id).is_none() {
             true => Ok(()),
-            false => Err(Superseded),
+            false => Err(ConnectionSuperseded),
         }
     }
 }
@@ -62,7 +62,7 @@ impl Handovers {
     pub fn ask_for_session(
         self: &Arc<Self>,
         id: &str,
-        wanted: WantedSession,
+        wanted: RequestedSessionKind,
         now: Instant,
     ) -> Option<PendingSession> {
         let discard = wanted.discard;
@@ -109,7 +109,13 @@ impl Handovers {
 
     /// Makes this node the owner of a session that it has already, or that no other node needs to be asked for.
     /// The claim is not older than `own`, with which the session is here.
-    pub fn claim_session(&self, id: &str, wanted: WantedSession, own: Stamp, now: Instant) -> Claimed {
+    pub fn claim_session(
+        &self,
+        id: &str,
+        wanted: RequestedSessionKind,
+        own: Stamp,
+        now: Instant,
+    ) -> OwnClaimResult {
         let (me, discard) = (self.context.me(), wanted.discard);
         match self.arrivals.take_claim(id, discard) {
             // Reuses the claim made for the fetch, if it is still valid. It is not if the fetched session belonged to
@@ -118,7 +124,7 @@ impl Handovers {
             _ => {
                 let Written { stamp, replaced, .. } = self.sets.write_claim(id, wanted, false, own, now);
                 let expects_stale_session = !discard && replaced.is_some_and(|winner| winner.replica != me);
-                Claimed { stamp, expects_stale_session }
+                OwnClaimResult { stamp, expects_stale_session }
             }
         }
     }

@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use super::arrival::ArrivalFailure;
+use super::arrival::SessionFetchFailure;
 use super::arrival_driver::SessionOffer;
-use super::{Handovers, Holder, STALE_SESSION_PATIENCE};
-use crate::cluster::host::{ClientAwareness, Merged};
-use crate::cluster::observe::MoveResult;
+use super::{Handovers, STALE_SESSION_PATIENCE, SessionOfferingNode};
+use crate::cluster::host::{ClientSessionAwareness, MergedSessionPart};
+use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::wakeups::{next_round, next_slow_round};
-use crate::cluster::wire::handover::OfferMessage;
+use crate::cluster::wire::handover::SessionOfferMessage;
 use crate::custody::NodePhase;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
@@ -30,10 +30,10 @@ const PATIENCE: Duration = Duration::from_secs(5);
 
 /// The clients of which another node may still offer an older session. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
-pub(super) struct StaleSessions(Mutex<StaleSessionTable>);
+pub(super) struct ExpectedStaleSessions(Mutex<ExpectedStaleSessionTable>);
 
 #[derive(Debug)]
-struct StaleSessionTable {
+struct ExpectedStaleSessionTable {
     /// For each client, the time by which its older session should be offered. The entry expires `PATIENCE` later.
     clients: ExpiringMap<Box<str>, Instant>,
     /// The time until which an older session is expected for every client, listed or not.
@@ -42,9 +42,9 @@ struct StaleSessionTable {
     together: Option<Instant>,
 }
 
-impl Default for StaleSessionTable {
-    fn default() -> StaleSessionTable {
-        StaleSessionTable {
+impl Default for ExpectedStaleSessionTable {
+    fn default() -> ExpectedStaleSessionTable {
+        ExpectedStaleSessionTable {
             clients: ExpiringMap::new(MAX, WhenFull::Refuse),
             all_until: None,
             together: None,
@@ -52,7 +52,7 @@ impl Default for StaleSessionTable {
     }
 }
 
-impl StaleSessions {
+impl ExpectedStaleSessions {
     fn insert(&self, client: &str, now: Instant) {
         self.insert_due(client, now, now);
     }
@@ -121,14 +121,14 @@ impl Handovers {
 
 /// Merges a stale session into the session here: the messages that the client may not have, and subscriptions
 /// that it assumes to have.
-pub(super) async fn merge(handovers: Arc<Handovers>, id: Box<str>, holder: Holder) {
+pub(super) async fn merge(handovers: Arc<Handovers>, id: Box<str>, holder: SessionOfferingNode) {
     try_merge(&handovers, &id, &holder).await;
     // Ends only this merge. Further nodes, which had no link when the session was claimed, may still offer older
     // sessions.
     handovers.merging.remove(&id);
 }
 
-async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
+async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &SessionOfferingNode) {
     let mut offer = SessionOffer::new(handovers, id, holder.clone());
     let is_here = handovers.context.host.session_claim(id).is_some();
     // A starting node may own a session that it does not have: it may have claimed the session again while handing it
@@ -137,17 +137,21 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
         && handovers.context.phase() == NodePhase::Restored
         && handovers.sets.session_owner(id).is_some();
     if handovers.sets.owner_elsewhere(id).is_some() || !is_here && !is_missing {
-        return offer.send_step(OfferMessage::Declined);
+        return offer.send_step(SessionOfferMessage::Declined);
     }
-    match if is_missing { ClientAwareness::Unknown } else { handovers.context.host.client_awareness(id) } {
-        ClientAwareness::Known => {}
+    match if is_missing {
+        ClientSessionAwareness::Unknown
+    } else {
+        handovers.context.host.client_awareness(id)
+    } {
+        ClientSessionAwareness::Known => {}
         // Postpones the merge. The client has just connected, and may still make the subscriptions that the older
         // session's messages belong to.
-        ClientAwareness::Recent => {
+        ClientSessionAwareness::Recent => {
             return handovers.put_off_merge(id, holder);
         }
         // The client knows only the stale session, so this node claims that one.
-        ClientAwareness::Unknown => {
+        ClientSessionAwareness::Unknown => {
             let (now, holder) = (clock::now(), Some(holder.incarnation_id.clone()));
             handovers.begin_arrival(
                 id,
@@ -160,29 +164,29 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &Holder) {
             return;
         }
     }
-    offer.send_step(OfferMessage::Take { complete: false });
+    offer.send_step(SessionOfferMessage::Take { complete: false });
     tracing::debug!(client = id, from = %holder.incarnation_id, "taking a stale session");
     let received = offer.receive(STALE_SESSION_PATIENCE + handovers.context.move_timeout()).await;
     match received.map(|state| handovers.context.host.merge(id, &state)) {
-        Ok(Ok(Merged::Subscriptions { routed_by })) => {
+        Ok(Ok(MergedSessionPart::Subscriptions { routed_by })) => {
             // Only the subscriptions were merged. Until all nodes know the new routes, messages still go to the older
             // session, which is offered again.
             handovers.readers.watch(id);
             handovers.await_routed(routed_by).await;
             handovers.put_off_merge(id, holder);
         }
-        Ok(Ok(Merged::All)) => {
+        Ok(Ok(MergedSessionPart::All)) => {
             handovers.readers.watch(id);
             handovers.context.counters.takeovers_merged.inc();
-            handovers.context.events.note_move(MoveResult::Merged, id, &holder.incarnation_id.name);
+            handovers.context.events.note_move(SessionMoveResult::Merged, id, &holder.incarnation_id.name);
             handovers.expect_further_offer(id, holder);
             offer.confirm();
         }
         // Another node has taken the session from this holder.
-        Err(ArrivalFailure::Gone) => {}
+        Err(SessionFetchFailure::Gone) => {}
         _ => {
             handovers.context.counters.takeovers_failed.inc();
-            handovers.context.events.note_move(MoveResult::Failed, id, &holder.incarnation_id.name);
+            handovers.context.events.note_move(SessionMoveResult::Failed, id, &holder.incarnation_id.name);
             handovers.put_off_merge(id, holder);
         }
     }
@@ -220,7 +224,7 @@ mod tests {
 
     #[test]
     fn an_older_session_is_expected_until_all_nodes_are_reachable_for_a_while() {
-        let (copies, began) = (StaleSessions::default(), Instant::now());
+        let (copies, began) = (ExpectedStaleSessions::default(), Instant::now());
         let after = |secs| began + Duration::from_secs(secs);
         copies.insert("x", after(0));
         assert!(copies.take_finished(true, Duration::ZERO, after(0)).0.is_empty());
@@ -235,7 +239,7 @@ mod tests {
 
     #[test]
     fn a_full_table_expects_a_stale_session_of_every_client() {
-        let (table, now) = (StaleSessions::default(), Instant::now());
+        let (table, now) = (ExpectedStaleSessions::default(), Instant::now());
         (0..MAX).for_each(|number| table.insert(&number.to_string(), now));
         assert!(!table.contains("further"));
         table.insert("further", now);

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Stamp};
 
-use super::Holder;
-use super::arrival::{self, ArrivalFailure, SessionArrival};
-use super::departure::{self, Departure, NewRoutes, SessionClaims};
+use super::SessionOfferingNode;
+use super::arrival::{self, SessionFetchFailure, SessionFetchStateMachine};
+use super::departure::{self, NewOwnerRouteWatermark, SessionClaims, SessionSendStateMachine};
 use crate::cluster::host::{ClaimPurpose, SessionPortion};
 use crate::cluster::sets::{Claim, ClaimValue};
-use crate::cluster::wire::handover::OfferMessage;
+use crate::cluster::wire::handover::SessionOfferMessage;
 
 use proptest::prelude::*;
 
@@ -24,27 +24,29 @@ fn claim(owner: &str, stamp: u64) -> Claim {
     Claim { owner: node(owner), stamp: Stamp(stamp), value: ClaimValue::default() }
 }
 
-fn holder(name: &str, claim: u64) -> Holder {
-    Holder { incarnation_id: node(name), offer: claim, claim: Stamp(claim) }
+fn holder(name: &str, claim: u64) -> SessionOfferingNode {
+    SessionOfferingNode { incarnation_id: node(name), offer: claim, claim: Stamp(claim) }
 }
 
 /// Returns the step that follows these outcomes.
-fn departs(outcomes: impl IntoIterator<Item = departure::DepartureOutcome>) -> departure::DepartureStep {
-    let (mut departure, first) = Departure::new(TIMEOUT);
+fn departs(
+    outcomes: impl IntoIterator<Item = departure::SessionSendStepOutcome>,
+) -> departure::SessionSendStep {
+    let (mut departure, first) = SessionSendStateMachine::new(TIMEOUT);
     outcomes.into_iter().fold(first, |_, outcome| departure.handle(outcome))
 }
 
 fn arrives(
     discards: bool,
-    outcomes: impl IntoIterator<Item = arrival::ArrivalOutcome>,
-) -> arrival::ArrivalStep {
-    let (mut arrival, first) = SessionArrival::new(discards);
+    outcomes: impl IntoIterator<Item = arrival::SessionFetchStepOutcome>,
+) -> arrival::SessionFetchStep {
+    let (mut arrival, first) = SessionFetchStateMachine::new(discards);
     outcomes.into_iter().fold(first, |_, outcome| arrival.handle(outcome))
 }
 
 #[test]
 fn the_claim_decides_what_becomes_of_a_session() {
-    use departure::{DepartureOutcome::Claims, DepartureStep as Step};
+    use departure::{SessionSendStep as Step, SessionSendStepOutcome::Claims};
     let checked = |value: ClaimValue, own: u64| {
         let owner = Some(Claim { value, ..claim("b@h", 9) });
         departs([Claims(SessionClaims { owner, own: Some(Stamp(own)), ..SessionClaims::default() })])
@@ -61,7 +63,7 @@ fn the_claim_decides_what_becomes_of_a_session() {
     let end = Some(claim("b@h", 9));
     let ended = Claims(SessionClaims { end, ..SessionClaims::default() });
     assert!(matches!(departs([ended.clone()]), Step::Release(_, ClaimPurpose::Discard)));
-    assert_eq!(departs([ended, departure::DepartureOutcome::Released(false)]), Step::End);
+    assert_eq!(departs([ended, departure::SessionSendStepOutcome::Released(false)]), Step::End);
 }
 
 /// The node with the session may see only the last of several claims.
@@ -80,7 +82,7 @@ fn a_void_will_stays_void_after_further_claims() {
 
 #[test]
 fn a_holder_without_the_session_says_so() {
-    use departure::{DepartureOutcome::*, DepartureStep as Step};
+    use departure::{SessionSendStep as Step, SessionSendStepOutcome::*};
     let checked = Claims(SessionClaims { owner: Some(claim("b@h", 9)), ..SessionClaims::default() });
     assert_eq!(departs([checked.clone(), Released(false)]), Step::Deny);
     assert_eq!(departs([checked, Released(false), Done]), Step::End);
@@ -88,11 +90,11 @@ fn a_holder_without_the_session_says_so() {
 
 #[test]
 fn the_newest_session_is_taken_first() {
-    use arrival::{ArrivalOutcome::*, ArrivalStep as Step};
+    use arrival::{SessionFetchStep as Step, SessionFetchStepOutcome::*};
     let listed = Listed(vec![holder("a@h", 3), holder("b@h", 7), holder("c@h", 5)]);
     let first = [Answered(true), listed.clone()];
     assert_eq!(arrives(false, first.clone()), Step::Take(holder("b@h", 7)));
-    let declined = first.clone().into_iter().chain([Failed(self::ArrivalFailure::Silent), Done]);
+    let declined = first.clone().into_iter().chain([Failed(self::SessionFetchFailure::Silent), Done]);
     assert_eq!(arrives(false, declined), Step::Take(holder("c@h", 5)));
     let taken = first.into_iter().chain([Done, Done, Done, Done]);
     assert_eq!(arrives(false, taken), Step::Finish(vec![holder("a@h", 3), holder("c@h", 5)]));
@@ -101,8 +103,9 @@ fn the_newest_session_is_taken_first() {
 /// The former owner may have claimed the session without receiving it.
 #[test]
 fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
-    use arrival::{ArrivalOutcome::*, ArrivalStep as Step};
-    let missing = [Answered(true), Listed(vec![holder("a@h", 3)]), Failed(self::ArrivalFailure::Gone), Done];
+    use arrival::{SessionFetchStep as Step, SessionFetchStepOutcome::*};
+    let missing =
+        [Answered(true), Listed(vec![holder("a@h", 3)]), Failed(self::SessionFetchFailure::Gone), Done];
     assert_eq!(arrives(false, missing.clone()), Step::AwaitAll);
     let others = missing.into_iter().chain([Done, Listed(vec![])]);
     assert_eq!(arrives(false, others), Step::Finish(vec![]), "it waits only once");
@@ -112,9 +115,14 @@ fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
 
 #[test]
 fn a_session_is_asked_for_again_if_the_last_offer_is_withdrawn() {
-    use arrival::{ArrivalOutcome::*, ArrivalStep as Step};
-    let withdrawn =
-        [Answered(false), Done, Listed(vec![holder("a@h", 3)]), Failed(self::ArrivalFailure::Gone), Done];
+    use arrival::{SessionFetchStep as Step, SessionFetchStepOutcome::*};
+    let withdrawn = [
+        Answered(false),
+        Done,
+        Listed(vec![holder("a@h", 3)]),
+        Failed(self::SessionFetchFailure::Gone),
+        Done,
+    ];
     assert_eq!(arrives(false, withdrawn.clone()), Step::Ask);
     assert_eq!(arrives(false, [withdrawn.clone(), withdrawn].concat()), Step::Finish(vec![]), "only once");
 }
@@ -122,8 +130,8 @@ fn a_session_is_asked_for_again_if_the_last_offer_is_withdrawn() {
 /// A session that moves from one node to another, over links that lose messages.
 #[derive(Default)]
 struct World {
-    to_owner: VecDeque<OfferMessage>,
-    to_holder: VecDeque<OfferMessage>,
+    to_owner: VecDeque<SessionOfferMessage>,
+    to_holder: VecDeque<SessionOfferMessage>,
     /// Whether the holder has the session.
     is_held: bool,
     /// Whether the owner has continued with it.
@@ -140,19 +148,26 @@ impl World {
 
     fn send_piece(&mut self) {
         if !self.fails() {
-            self.to_owner.push_back(OfferMessage::NumberedPiece { number: 0, bytes: Vec::new(), last: true });
+            self.to_owner.push_back(SessionOfferMessage::NumberedPiece {
+                number: 0,
+                bytes: Vec::new(),
+                last: true,
+            });
         }
     }
 
-    fn send_to_holder(&mut self, step: OfferMessage) {
+    fn send_to_holder(&mut self, step: SessionOfferMessage) {
         if !self.fails() {
             self.to_holder.push_back(step);
         }
     }
 
     /// Carries out a step of the holder. Returns `None` if it waits for a message.
-    fn holder_does(&mut self, step: &departure::DepartureStep) -> Option<departure::DepartureOutcome> {
-        use departure::{DepartureOutcome as Outcome, DepartureStep as Step};
+    fn holder_does(
+        &mut self,
+        step: &departure::SessionSendStep,
+    ) -> Option<departure::SessionSendStepOutcome> {
+        use departure::{SessionSendStep as Step, SessionSendStepOutcome as Outcome};
         Some(match step {
             Step::ReadClaims => Outcome::Claims(SessionClaims {
                 owner: Some(claim("b@h", 9)),
@@ -174,7 +189,7 @@ impl World {
                 Outcome::Done
             }
             Step::Fence(after) => {
-                assert_eq!(*after, Some(NewRoutes { sequence: 1, routes: 2, next_from: 3 }));
+                assert_eq!(*after, Some(NewOwnerRouteWatermark { sequence: 1, routes: 2, next_from: 3 }));
                 if self.fails() { Outcome::Failed } else { Outcome::Done }
             }
             Step::SendSnapshot(_, portion) => {
@@ -192,11 +207,11 @@ impl World {
     }
 
     /// Carries out a step of the new owner. Returns `None` if it waits for a message.
-    fn owner_does(&mut self, step: &arrival::ArrivalStep) -> Option<arrival::ArrivalOutcome> {
-        use arrival::{ArrivalOutcome as Outcome, ArrivalStep as Step};
+    fn owner_does(&mut self, step: &arrival::SessionFetchStep) -> Option<arrival::SessionFetchStepOutcome> {
+        use arrival::{SessionFetchStep as Step, SessionFetchStepOutcome as Outcome};
         let receive = |world: &mut World| match world.to_owner.pop_front() {
             Some(_) => Some(Outcome::Done),
-            None if world.fails() => Some(Outcome::Failed(ArrivalFailure::Silent)),
+            None if world.fails() => Some(Outcome::Failed(SessionFetchFailure::Silent)),
             None => None,
         };
         match step {
@@ -207,15 +222,15 @@ impl World {
                 Some(Outcome::Listed(if is_offered { vec![holder("a@h", 1)] } else { Vec::new() }))
             }
             Step::Take(_) | Step::TakeSnapshot => receive(self),
-            Step::Subscribe if self.fails() => Some(Outcome::Failed(ArrivalFailure::Malformed)),
+            Step::Subscribe if self.fails() => Some(Outcome::Failed(SessionFetchFailure::Malformed)),
             Step::Subscribe => Some(Outcome::Done),
             Step::Install => {
                 self.is_installed = true;
-                self.send_to_holder(OfferMessage::Installed);
+                self.send_to_holder(SessionOfferMessage::Installed);
                 Some(Outcome::Done)
             }
             Step::Decline(_) => {
-                self.send_to_holder(OfferMessage::Declined);
+                self.send_to_holder(SessionOfferMessage::Declined);
                 Some(Outcome::Done)
             }
             Step::Finish(_) => None,
@@ -223,11 +238,11 @@ impl World {
     }
 
     /// Sends the message with which the owner begins a step.
-    fn owner_begins(&mut self, step: &arrival::ArrivalStep) {
+    fn owner_begins(&mut self, step: &arrival::SessionFetchStep) {
         let message = match step {
-            arrival::ArrivalStep::Take(_) => OfferMessage::Take { complete: true },
-            arrival::ArrivalStep::TakeSnapshot => {
-                OfferMessage::ShipAfter { sequence: 1, routes: 2, next_from: 3 }
+            arrival::SessionFetchStep::Take(_) => SessionOfferMessage::Take { complete: true },
+            arrival::SessionFetchStep::TakeSnapshot => {
+                SessionOfferMessage::ShipAfter { sequence: 1, routes: 2, next_from: 3 }
             }
             _ => return,
         };
@@ -240,16 +255,16 @@ proptest! {
     #[test]
     fn a_session_is_never_lost(failures in prop::collection::vec(prop::bool::weighted(0.3), 0..40)) {
         let mut world = World { is_held: true, failures: failures.into(), ..World::default() };
-        let (mut departure, mut holder_step) = Departure::new(TIMEOUT);
-        let (mut arrival, mut owner_step) = SessionArrival::new(false);
+        let (mut departure, mut holder_step) = SessionSendStateMachine::new(TIMEOUT);
+        let (mut arrival, mut owner_step) = SessionFetchStateMachine::new(false);
         for _ in 0..500 {
             let held = world.holder_does(&holder_step);
             let owned = world.owner_does(&owner_step);
             if held.is_none() && owned.is_none() {
                 // Both wait for a message that was lost. The holder notices first.
-                holder_step = departure.handle(departure::DepartureOutcome::Failed);
-                if !matches!(owner_step, arrival::ArrivalStep::Finish(_)) {
-                    owner_step = arrival.handle(arrival::ArrivalOutcome::Failed(ArrivalFailure::Silent));
+                holder_step = departure.handle(departure::SessionSendStepOutcome::Failed);
+                if !matches!(owner_step, arrival::SessionFetchStep::Finish(_)) {
+                    owner_step = arrival.handle(arrival::SessionFetchStepOutcome::Failed(SessionFetchFailure::Silent));
                     world.owner_begins(&owner_step);
                 }
                 continue;
@@ -262,18 +277,18 @@ proptest! {
                 world.owner_begins(&owner_step);
             }
             prop_assert!(world.is_held || world.is_installed);
-            if matches!(owner_step, arrival::ArrivalStep::Finish(_)) {
+            if matches!(owner_step, arrival::SessionFetchStep::Finish(_)) {
                 if world.is_installed {
                     // An offer of a session that was taken is answered at once.
-                    world.to_holder.push_back(OfferMessage::Installed);
+                    world.to_holder.push_back(SessionOfferMessage::Installed);
                 } else {
                     // The next connection of the client begins anew.
-                    (arrival, owner_step) = SessionArrival::new(false);
+                    (arrival, owner_step) = SessionFetchStateMachine::new(false);
                     world.to_owner.clear();
                     world.to_holder.clear();
                 }
             }
-            if holder_step == departure::DepartureStep::End {
+            if holder_step == departure::SessionSendStep::End {
                 break;
             }
         }

@@ -10,24 +10,24 @@ use crate::cluster::link::MalformedWanFrame;
 
 /// The zstd compression level.
 const LEVEL: i32 = 3;
-/// The most uncompressed bytes that one call of `ChunkReader::read` produces.
+/// The most uncompressed bytes that one call of `LinkStreamDemultiplexer::read` produces.
 const STEP: usize = 64 << 10;
 /// The most bytes in one chunk of a multiplexed stream.
 const CHUNK_MAX: usize = 32 << 10;
 
 /// The size of the zstd window, as a power of two.
 #[derive(Clone, Copy, Debug)]
-pub enum Compression {
+pub enum CompressionWindow {
     /// 128 KiB, which saves memory on the many links within a site.
     Small = 17,
     Large = 21,
 }
 
 /// Multiplexes three byte streams into one, and optionally compresses it.
-pub struct ChunkWriter(Option<Encoder<'static, Vec<u8>>>);
+pub struct LinkStreamMultiplexer(Option<Encoder<'static, Vec<u8>>>);
 
 /// Decompresses the bytes of a link, and splits them into their three streams.
-pub struct ChunkReader {
+pub struct LinkStreamDemultiplexer {
     decoder: Option<Decoder<'static>>,
     /// The bytes of a chunk that is not complete.
     plain: Vec<u8>,
@@ -37,16 +37,16 @@ pub struct ChunkReader {
     pub streams: [Vec<u8>; 3],
 }
 
-impl ChunkWriter {
-    pub fn new(compression: Option<Compression>) -> io::Result<ChunkWriter> {
-        let Some(bits) = compression.map(|it| it as u32) else { return Ok(ChunkWriter(None)) };
+impl LinkStreamMultiplexer {
+    pub fn new(compression: Option<CompressionWindow>) -> io::Result<LinkStreamMultiplexer> {
+        let Some(bits) = compression.map(|it| it as u32) else { return Ok(LinkStreamMultiplexer(None)) };
         let mut encoder = Encoder::new(Vec::new(), LEVEL)?;
         for size in
             [CParameter::WindowLog(bits), CParameter::HashLog(bits - 4), CParameter::ChainLog(bits - 5)]
         {
             encoder.set_parameter(size)?;
         }
-        Ok(ChunkWriter(Some(encoder)))
+        Ok(LinkStreamMultiplexer(Some(encoder)))
     }
 
     /// Multiplexes and compresses `streams`. The result is flushed, so the receiver can decode all of it at once.
@@ -65,13 +65,18 @@ impl ChunkWriter {
     }
 }
 
-impl ChunkReader {
-    pub fn new(is_compressed: bool) -> io::Result<ChunkReader> {
+impl LinkStreamDemultiplexer {
+    pub fn new(is_compressed: bool) -> io::Result<LinkStreamDemultiplexer> {
         let mut decoder = is_compressed.then(Decoder::new).transpose()?;
         decoder
             .iter_mut()
-            .try_for_each(|it| it.set_parameter(DParameter::WindowLogMax(Compression::Large as u32)))?;
-        Ok(ChunkReader { decoder, plain: Vec::new(), was_full: false, streams: Default::default() })
+            .try_for_each(|it| it.set_parameter(DParameter::WindowLogMax(CompressionWindow::Large as u32)))?;
+        Ok(LinkStreamDemultiplexer {
+            decoder,
+            plain: Vec::new(),
+            was_full: false,
+            streams: Default::default(),
+        })
     }
 
     /// Reads a bounded part of `input` into the streams. Returns whether another call may give more.

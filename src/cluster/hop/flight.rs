@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use crate::cluster::link_state::LinkProof;
+use crate::cluster::link_state::LinkLivenessProof;
 
 /// The lowest and highest limit on the unconfirmed bytes of long frames. A link starts with the lowest.
 const WINDOW: (usize, usize) = (8 << 10, 8 << 20);
@@ -14,16 +14,16 @@ const WINDOW: (usize, usize) = (8 << 10, 8 << 20);
 const QUEUE: Duration = Duration::from_millis(100);
 
 /// A congestion window for long frames: the writes that no ping answer has confirmed yet, and a limit on their bytes.
-pub struct LongFrameWindow {
+pub struct LongFrameCongestionWindow {
     window: usize,
     /// The time and the bytes of each write.
     parts: VecDeque<(Instant, usize)>,
     adjusted: Instant,
 }
 
-impl LongFrameWindow {
-    pub fn new(now: Instant) -> LongFrameWindow {
-        LongFrameWindow { window: WINDOW.0, parts: VecDeque::new(), adjusted: now }
+impl LongFrameCongestionWindow {
+    pub fn new(now: Instant) -> LongFrameCongestionWindow {
+        LongFrameCongestionWindow { window: WINDOW.0, parts: VecDeque::new(), adjusted: now }
     }
 
     pub fn handle_written(&mut self, bytes: usize, now: Instant) {
@@ -32,7 +32,11 @@ impl LongFrameWindow {
 
     /// Confirms the writes up to the last answered ping, and adjusts the window. `shortest` is the link's shortest
     /// round trip. Returns whether the next write of a long frame must wait.
-    pub fn is_full(&mut self, LinkProof { answered, asked }: LinkProof, shortest: Duration) -> bool {
+    pub fn is_full(
+        &mut self,
+        LinkLivenessProof { answered, asked }: LinkLivenessProof,
+        shortest: Duration,
+    ) -> bool {
         let was_limited = 2 * self.bytes() >= self.window;
         // The times in pings are rounded down.
         self.parts.retain(|(written, _)| *written > asked + Duration::from_micros(10));

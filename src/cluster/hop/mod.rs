@@ -25,19 +25,19 @@ mod streams;
 #[cfg(test)]
 mod tests;
 
-pub use chunks::Compression;
-pub use flight::LongFrameWindow;
-pub use packer::{LinkWriteBatch, Packer};
+pub use chunks::CompressionWindow;
+pub use flight::LongFrameCongestionWindow;
+pub use packer::{LinkWriteBatch, RelayedFrameDedupEncoder};
 pub use queue::HopQueue;
-pub use records::{Decoded, RecordDecoder, WanControl};
-pub use streams::{HopSource, HopWriteSize, PART_MAX, StreamReader, StreamWriter};
+pub use records::{HopDecoderOutput, HopRecordDecoder, WanControl};
+pub use streams::{HopFrameSource, HopWriteSize, PART_MAX, SlowHopReader, SlowHopWriter};
 
 /// Fuzzes the decoders with `data` as the bytes received from a peer.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let ignore = |_: Decoded<'_>| Ok::<_, crate::cluster::link::MalformedWanFrame>(());
-    let _ = RecordDecoder::default().read(&mut data.to_vec(), ignore);
+    let ignore = |_: HopDecoderOutput<'_>| Ok::<_, crate::cluster::link::MalformedWanFrame>(());
+    let _ = HopRecordDecoder::default().read(&mut data.to_vec(), ignore);
     for is_compressed in [false, true] {
-        let _ = StreamReader::new(is_compressed).map(|mut reader| reader.read(&mut &*data, ignore));
+        let _ = SlowHopReader::new(is_compressed).map(|mut reader| reader.read(&mut &*data, ignore));
     }
 }

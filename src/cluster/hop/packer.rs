@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::queue::QueuedFrame;
-use super::records::RecordEncoder;
+use super::records::HopRecordEncoder;
 use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
@@ -23,7 +23,7 @@ pub struct LinkWriteBatch<'a> {
     /// This node's frames that the peer relays. They go first, so that the peer passes them on before it reads later
     /// frames for itself.
     pub carried: Vec<(Arc<RoutedHead>, Vec<u8>)>,
-    /// This node's frames for the peer itself. `Packer::pack` also leaves its output in this buffer.
+    /// This node's frames for the peer itself. `RelayedFrameDedupEncoder::pack` also leaves its output in this buffer.
     pub own: &'a mut Vec<u8>,
     /// The frames that this node relays for others. They go last, so that they cannot overtake earlier changes of the
     /// replicated sets.
@@ -32,19 +32,24 @@ pub struct LinkWriteBatch<'a> {
 
 /// Encodes the relayed frames of a link, so that a message for several nodes is sent only once.
 #[derive(Debug)]
-pub struct Packer {
+pub struct RelayedFrameDedupEncoder {
     /// The routing header for frames that go to the peer itself.
     direct: Arc<RoutedHead>,
-    encoder: RecordEncoder,
+    encoder: HopRecordEncoder,
     /// When records were last written. `carried` is when this node last routed its own frames through the peer.
     used: Option<Instant>,
     carried: Option<Instant>,
 }
 
-impl Packer {
+impl RelayedFrameDedupEncoder {
     /// Creates the packer of a new link.
-    pub fn new(direct: RoutedHead) -> Packer {
-        Packer { direct: Arc::new(direct), encoder: RecordEncoder::default(), used: None, carried: None }
+    pub fn new(direct: RoutedHead) -> RelayedFrameDedupEncoder {
+        RelayedFrameDedupEncoder {
+            direct: Arc::new(direct),
+            encoder: HopRecordEncoder::default(),
+            used: None,
+            carried: None,
+        }
     }
 
     /// Encodes the frames of a batch, and leaves the bytes to write in its buffer `own`.
@@ -65,7 +70,7 @@ impl Packer {
             self.used = Some(now);
             Vec::from(std::mem::take(&mut self.encoder.out)).chunks(FRAME_MAX).for_each(append);
         } else if self.used.take_if(|at| now >= *at + FORGOTTEN_AFTER).is_some() {
-            self.encoder = RecordEncoder::default();
+            self.encoder = HopRecordEncoder::default();
             append(&[]);
         }
     }

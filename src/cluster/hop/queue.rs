@@ -43,7 +43,7 @@ pub struct HopQueue {
     /// The frames that are neither publishes nor urgent, such as moving sessions, replicas and requests.
     others: VecDeque<QueuedFrame>,
     /// The waiting publishes, in one queue for each origin and class. Empty queues are removed.
-    flows: BTreeMap<(u64, Class), OriginQueue>,
+    flows: BTreeMap<(u64, FrameSchedulingClass), OriginQueue>,
     bytes: usize,
     at_most_once_bytes: usize,
     direct_bytes: usize,
@@ -52,7 +52,7 @@ pub struct HopQueue {
 
 /// The scheduling class of a frame. Frames of one origin and class keep their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Class {
+enum FrameSchedulingClass {
     Urgent,
     Stream,
     AtMostOnce,
@@ -66,24 +66,24 @@ struct OriginQueue {
     credit: isize,
 }
 
-impl Class {
-    fn of(frame: LinkFrame<'_>, is_direct: bool) -> Class {
+impl FrameSchedulingClass {
+    fn of(frame: LinkFrame<'_>, is_direct: bool) -> FrameSchedulingClass {
         match frame.kind {
             // `LETTER` shares the class of `GOSSIP` to keep their order: the offer of a session must arrive before the
             // acknowledgement of the claim on it.
             kind::PING | kind::PONG | kind::GOSSIP | kind::LETTER | kind::WANT_QUIC if is_direct => {
-                Class::Urgent
+                FrameSchedulingClass::Urgent
             }
-            kind::FORWARD if !is_direct && frame.body.first() == Some(&0) => Class::AtMostOnce,
-            kind::FORWARD | kind::FORWARD_SKIP | kind::ASK_POSITION => Class::Stream,
+            kind::FORWARD if !is_direct && frame.body.first() == Some(&0) => FrameSchedulingClass::AtMostOnce,
+            kind::FORWARD | kind::FORWARD_SKIP | kind::ASK_POSITION => FrameSchedulingClass::Stream,
             kind::FORWARD_ACK
             | kind::POSITION
             | kind::LETTER_ACK
             | kind::SHARE_REPORT
             | kind::SHARE_REPORT_ACK
             | kind::MEMBERSHIP
-            | kind::FAR_GOSSIP => Class::Urgent,
-            _ => Class::Other,
+            | kind::FAR_GOSSIP => FrameSchedulingClass::Urgent,
+            _ => FrameSchedulingClass::Other,
         }
     }
 }
@@ -95,24 +95,25 @@ impl HopQueue {
         let (origin, head, mut rest, mut dropped) =
             (origin_of(&head.from), Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
         let is_direct = head.is_direct();
-        while let Ok(Some((class, length))) =
-            LinkFrame::parse(&rest).map(|it| it.map(|(frame, length)| (Class::of(frame, is_direct), length)))
+        while let Ok(Some((class, length))) = LinkFrame::parse(&rest)
+            .map(|it| it.map(|(frame, length)| (FrameSchedulingClass::of(frame, is_direct), length)))
         {
             let frame = rest.split_to(length);
             if is_direct {
                 self.direct_bytes += length;
-            } else if self.bytes > BYTES_MAX + if class == Class::Urgent { URGENT_RESERVE } else { 0 }
-                || class == Class::AtMostOnce && self.at_most_once_bytes > AT_MOST_ONCE_MAX
+            } else if self.bytes
+                > BYTES_MAX + if class == FrameSchedulingClass::Urgent { URGENT_RESERVE } else { 0 }
+                || class == FrameSchedulingClass::AtMostOnce && self.at_most_once_bytes > AT_MOST_ONCE_MAX
             {
                 dropped += 1;
                 continue;
             }
             self.bytes += length;
-            self.at_most_once_bytes += if class == Class::AtMostOnce { length } else { 0 };
+            self.at_most_once_bytes += if class == FrameSchedulingClass::AtMostOnce { length } else { 0 };
             self.arrivals += 1;
             let frames = match class {
-                Class::Urgent => &mut self.urgent,
-                Class::Other => &mut self.others,
+                FrameSchedulingClass::Urgent => &mut self.urgent,
+                FrameSchedulingClass::Other => &mut self.others,
                 _ => {
                     &mut self
                         .flows
@@ -177,13 +178,15 @@ impl HopQueue {
             let (&key, flow) = entitled.min_by_key(|(_, flow)| flow.frames.front().map(|it| it.arrival))?;
             debug_assert!(!flow.frames.is_empty(), "an empty flow must have been removed");
             let queued = flow.frames.pop_front()?;
-            let is_stale = key.1 == Class::AtMostOnce && now > queued.since + AT_MOST_ONCE_WAITS;
+            let is_stale =
+                key.1 == FrameSchedulingClass::AtMostOnce && now > queued.since + AT_MOST_ONCE_WAITS;
             flow.credit -= if is_stale { 0 } else { queued.frame.len() as isize };
             if flow.frames.is_empty() {
                 self.flows.remove(&key);
             }
             self.count_taken(&queued);
-            self.at_most_once_bytes -= if key.1 == Class::AtMostOnce { queued.frame.len() } else { 0 };
+            self.at_most_once_bytes -=
+                if key.1 == FrameSchedulingClass::AtMostOnce { queued.frame.len() } else { 0 };
             if !is_stale {
                 return Some(queued);
             }

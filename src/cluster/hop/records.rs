@@ -56,14 +56,14 @@ enum HopRecord<'a> {
 
 /// One result of decoding the records of a hop.
 #[derive(Debug, PartialEq)]
-pub enum Decoded<'a> {
+pub enum HopDecoderOutput<'a> {
     /// Whole frames that share this routing header.
     Frames(&'a RoutedHead, &'a [u8]),
     Control(WanControl),
 }
 
 /// The result of decoding one record.
-enum Applied {
+enum HopRecordOutcome {
     /// A frame with this routing header was appended to the output.
     Frame(Arc<RoutedHead>),
     Control(WanControl),
@@ -73,7 +73,7 @@ enum Applied {
 /// The last numbers sent for one pair of nodes, against which the next ones are delta-encoded. A QoS 0 publish has no
 /// stream position, and leaves `position` unchanged.
 #[derive(Clone, Copy, Debug, Default)]
-struct DeltaBases {
+struct DeltaEncodingBases {
     position: u64,
     publish: u64,
     index: u64,
@@ -89,8 +89,8 @@ struct RecentMessageCache {
 
 /// Encodes frames as records, and replaces a recently sent message by a reference to it.
 #[derive(Debug, Default)]
-pub struct RecordEncoder {
-    channels: BTreeMap<Arc<RoutedHead>, (u32, DeltaBases)>,
+pub struct HopRecordEncoder {
+    channels: BTreeMap<Arc<RoutedHead>, (u32, DeltaEncodingBases)>,
     recent: RecentMessageCache,
     indexes: HashMap<Bytes, u64, FastHasher>,
     /// The records that were not taken yet.
@@ -101,8 +101,8 @@ pub struct RecordEncoder {
 
 /// Turns records back into frames, and resolves the references to recently received messages.
 #[derive(Debug, Default)]
-pub struct RecordDecoder {
-    channels: Vec<(Arc<RoutedHead>, DeltaBases)>,
+pub struct HopRecordDecoder {
+    channels: Vec<(Arc<RoutedHead>, DeltaEncodingBases)>,
     recent: RecentMessageCache,
 }
 
@@ -141,7 +141,7 @@ fn encoded(value: &impl Serialize) -> Vec<u8> {
     postcard::to_stdvec(value).unwrap_or_default()
 }
 
-impl RecordEncoder {
+impl HopRecordEncoder {
     /// Appends a control message to `out`, and returns its encoded length.
     pub fn encode_control(&mut self, control: WanControl) -> usize {
         let purpose = if matches!(control, WanControl::Gossip(_)) {
@@ -172,7 +172,7 @@ impl RecordEncoder {
             if self.channels.len() == CHANNELS_MAX {
                 self.channels.clear();
             }
-            self.channels.insert(head.clone(), (self.channels.len() as u32, DeltaBases::default()));
+            self.channels.insert(head.clone(), (self.channels.len() as u32, DeltaEncodingBases::default()));
             self.append(&HopRecord::Channel(RoutedHead::clone(head)), purpose);
         }
         let Some((channel, steps)) = self.channels.get_mut(head) else { return };
@@ -210,12 +210,12 @@ impl RecordEncoder {
     }
 }
 
-impl RecordDecoder {
+impl HopRecordDecoder {
     /// Removes the complete records from `stream`, and gives their content to `handle`.
     pub fn read<E: From<MalformedWanFrame>>(
         &mut self,
         stream: &mut Vec<u8>,
-        mut handle: impl FnMut(Decoded<'_>) -> Result<(), E>,
+        mut handle: impl FnMut(HopDecoderOutput<'_>) -> Result<(), E>,
     ) -> Result<(), E> {
         let (mut used, mut frames, mut way) = (0, Vec::new(), None::<Arc<RoutedHead>>);
         loop {
@@ -226,22 +226,22 @@ impl RecordDecoder {
             };
             used += length;
             match applied {
-                Applied::Frame(head) if way.as_ref() == Some(&head) && before < BATCH_MAX => {}
-                Applied::Frame(head) => {
+                HopRecordOutcome::Frame(head) if way.as_ref() == Some(&head) && before < BATCH_MAX => {}
+                HopRecordOutcome::Frame(head) => {
                     if let Some(former) = way.replace(head) {
-                        handle(Decoded::Frames(&former, frames.get(..before).unwrap_or_default()))?;
+                        handle(HopDecoderOutput::Frames(&former, frames.get(..before).unwrap_or_default()))?;
                     }
                     frames.drain(..before);
                 }
-                Applied::Control(control) => handle(Decoded::Control(control))?,
-                Applied::Nothing => {}
+                HopRecordOutcome::Control(control) => handle(HopDecoderOutput::Control(control))?,
+                HopRecordOutcome::Nothing => {}
             }
         }
         stream.drain(..used);
         if stream.is_empty() {
             stream.shrink_to(BATCH_MAX);
         }
-        way.map_or(Ok(()), |head| handle(Decoded::Frames(&head, &frames)))
+        way.map_or(Ok(()), |head| handle(HopDecoderOutput::Frames(&head, &frames)))
     }
 
     /// Reads the first record of `input`. Returns it with its length, or `None` while it is incomplete.
@@ -249,7 +249,7 @@ impl RecordDecoder {
         &mut self,
         input: &[u8],
         frames: &mut Vec<u8>,
-    ) -> Result<Option<(Applied, usize)>, MalformedWanFrame> {
+    ) -> Result<Option<(HopRecordOutcome, usize)>, MalformedWanFrame> {
         let (length, rest) = match postcard::take_from_bytes::<usize>(input) {
             Ok((length, rest)) if length <= RECORD_MAX => (length, rest),
             Err(postcard::Error::DeserializeUnexpectedEnd) => return Ok(None),
@@ -260,19 +260,19 @@ impl RecordDecoder {
         Ok(Some((self.apply(record, frames).ok_or(MalformedWanFrame)?, input.len() - rest.len() + length)))
     }
 
-    fn apply(&mut self, record: HopRecord<'_>, frames: &mut Vec<u8>) -> Option<Applied> {
+    fn apply(&mut self, record: HopRecord<'_>, frames: &mut Vec<u8>) -> Option<HopRecordOutcome> {
         let (channel, flags, position, index) = match record {
-            HopRecord::Control(control) => return Some(Applied::Control(control)),
+            HopRecord::Control(control) => return Some(HopRecordOutcome::Control(control)),
             HopRecord::Channel(head) => {
                 if self.channels.len() == CHANNELS_MAX {
                     self.channels.clear();
                 }
-                self.channels.push((Arc::new(head), DeltaBases::default()));
-                return Some(Applied::Nothing);
+                self.channels.push((Arc::new(head), DeltaEncodingBases::default()));
+                return Some(HopRecordOutcome::Nothing);
             }
             HopRecord::Frame(channel, kind, flags, body) => {
                 append_frame(frames, kind, flags, [body, &[]])?;
-                return Some(Applied::Frame(self.channels.get(channel as usize)?.0.clone()));
+                return Some(HopRecordOutcome::Frame(self.channels.get(channel as usize)?.0.clone()));
             }
             HopRecord::Forward(channel, flags, position, publish, rest) => {
                 let steps = &mut self.channels.get_mut(channel as usize)?.1;
@@ -289,7 +289,7 @@ impl RecordDecoder {
             .get(take_step(&mut steps.index, index).checked_sub(self.recent.first)? as usize)?;
         let position = if flags & AT_MOST_ONCE == 0 { take_step(&mut steps.position, position) } else { 0 };
         append_frame(frames, kind::FORWARD, flags & !AT_MOST_ONCE, [&encoded(&position), message])?;
-        Some(Applied::Frame(head.clone()))
+        Some(HopRecordOutcome::Frame(head.clone()))
     }
 }
 

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::Message;
 
-use super::chunks::{ChunkReader, ChunkWriter, Compression};
+use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::queue::{HopQueue, QueuedFrame};
-use super::records::{Decoded, RecordDecoder, RecordEncoder, WanControl};
+use super::records::{HopDecoderOutput, HopRecordDecoder, HopRecordEncoder, WanControl};
 use crate::cluster::link::MalformedWanFrame;
 use crate::cluster::wire::BytesByPurpose;
 
@@ -23,7 +23,7 @@ const LONG_FROM: usize = 16 << 10;
 const WRITE_TAKES: Duration = Duration::from_millis(100);
 
 /// Supplies this node's own frames, and the changes of the replicated sets, to the writer of a hop.
-pub trait HopSource {
+pub trait HopFrameSource {
     /// Moves the node's own frames into the queue of the hop. Returns whether there were any.
     fn refill(&mut self, now: Instant) -> bool;
 
@@ -33,11 +33,11 @@ pub trait HopSource {
 }
 
 /// Builds the writes for a slow hop. It splits long frames, so that urgent frames can overtake them.
-pub struct StreamWriter {
-    chunks: ChunkWriter,
-    urgent: RecordEncoder,
-    others: RecordEncoder,
-    forwards: RecordEncoder,
+pub struct SlowHopWriter {
+    chunks: LinkStreamMultiplexer,
+    urgent: HopRecordEncoder,
+    others: HopRecordEncoder,
+    forwards: HopRecordEncoder,
     /// The most bytes of a stream in the present write.
     part: usize,
     /// Whether the last write was cut short by a limit, so that more bytes may be waiting.
@@ -67,14 +67,14 @@ pub struct HopWrite {
     pub dropped: u64,
 }
 
-/// Decodes the bytes of a `StreamWriter` into frames and control messages.
-pub struct StreamReader {
-    chunks: ChunkReader,
-    decoders: [RecordDecoder; 3],
+/// Decodes the bytes of a `SlowHopWriter` into frames and control messages.
+pub struct SlowHopReader {
+    chunks: LinkStreamDemultiplexer,
+    decoders: [HopRecordDecoder; 3],
 }
 
 /// A source that supplies no frames and no messages.
-impl HopSource for () {
+impl HopFrameSource for () {
     fn refill(&mut self, _: Instant) -> bool {
         false
     }
@@ -101,11 +101,11 @@ impl HopWriteSize {
     }
 }
 
-impl StreamWriter {
-    pub fn new(compression: Option<Compression>, started: Instant) -> io::Result<StreamWriter> {
+impl SlowHopWriter {
+    pub fn new(compression: Option<CompressionWindow>, started: Instant) -> io::Result<SlowHopWriter> {
         let (chunks, [urgent, others, forwards]) =
-            (ChunkWriter::new(compression)?, <[RecordEncoder; 3]>::default());
-        Ok(StreamWriter {
+            (LinkStreamMultiplexer::new(compression)?, <[HopRecordEncoder; 3]>::default());
+        Ok(SlowHopWriter {
             chunks,
             urgent,
             others,
@@ -123,7 +123,7 @@ impl StreamWriter {
         &mut self,
         size: HopWriteSize,
         queue: &Mutex<HopQueue>,
-        source: &mut dyn HopSource,
+        source: &mut dyn HopFrameSource,
         now: Instant,
     ) -> io::Result<HopWrite> {
         self.part = size.0;
@@ -143,7 +143,7 @@ impl StreamWriter {
             .map(|it| if self.holds_long && self.is_long(it) { 0 } else { self.part });
         let streams =
             [(&mut self.urgent, usize::MAX), (&mut self.others, most[0]), (&mut self.forwards, most[1])];
-        let [urgent, others, forwards] = streams.map(|(RecordEncoder { out, uncounted, .. }, most)| {
+        let [urgent, others, forwards] = streams.map(|(HopRecordEncoder { out, uncounted, .. }, most)| {
             let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
             uncounted.move_to(&mut part.content, bytes.len());
             if out.is_empty() {
@@ -168,14 +168,14 @@ impl StreamWriter {
         self.is_long(&self.others) || self.is_long(&self.forwards)
     }
 
-    fn is_long(&self, stream: &RecordEncoder) -> bool {
+    fn is_long(&self, stream: &HopRecordEncoder) -> bool {
         stream.out.len() > LONG_FROM.max(2 * self.part)
     }
 
     fn encode_forwards(
         &mut self,
         queue: &Mutex<HopQueue>,
-        source: &mut dyn HopSource,
+        source: &mut dyn HopFrameSource,
         part: &mut HopWrite,
         now: Instant,
     ) {
@@ -196,7 +196,7 @@ impl StreamWriter {
     }
 
     /// Encodes the next non-urgent message of the replicated sets. Returns whether there was one.
-    fn encode_sets(&mut self, source: &mut dyn HopSource, part: &mut HopWrite, now: Instant) -> bool {
+    fn encode_sets(&mut self, source: &mut dyn HopFrameSource, part: &mut HopWrite, now: Instant) -> bool {
         let bytes =
             source.poll_sets(false, now).map(|it| self.forwards.encode_control(WanControl::Gossip(it)));
         part.plain += bytes.unwrap_or_default();
@@ -207,7 +207,7 @@ impl StreamWriter {
     fn encode_urgent(
         &mut self,
         queue: &Mutex<HopQueue>,
-        source: &mut dyn HopSource,
+        source: &mut dyn HopFrameSource,
         part: &mut HopWrite,
         now: Instant,
     ) {
@@ -229,14 +229,17 @@ impl StreamWriter {
 }
 
 /// Appends a frame to a stream, and returns its length.
-fn encode(stream: &mut RecordEncoder, queued: &QueuedFrame) -> usize {
+fn encode(stream: &mut HopRecordEncoder, queued: &QueuedFrame) -> usize {
     stream.encode_frame(&queued.head, &queued.frame);
     queued.frame.len()
 }
 
-impl StreamReader {
-    pub fn new(is_compressed: bool) -> io::Result<StreamReader> {
-        Ok(StreamReader { chunks: ChunkReader::new(is_compressed)?, decoders: Default::default() })
+impl SlowHopReader {
+    pub fn new(is_compressed: bool) -> io::Result<SlowHopReader> {
+        Ok(SlowHopReader {
+            chunks: LinkStreamDemultiplexer::new(is_compressed)?,
+            decoders: Default::default(),
+        })
     }
 
     /// Reads a bounded part of `input`, and gives the complete records to `handle`. Returns whether another call may
@@ -244,7 +247,7 @@ impl StreamReader {
     pub fn read<E: From<MalformedWanFrame>>(
         &mut self,
         input: &mut &[u8],
-        mut handle: impl FnMut(Decoded<'_>) -> Result<(), E>,
+        mut handle: impl FnMut(HopDecoderOutput<'_>) -> Result<(), E>,
     ) -> Result<bool, E> {
         let has_more = self.chunks.read(input)?;
         for (stream, decoder) in self.chunks.streams.iter_mut().zip(&mut self.decoders) {

@@ -4,9 +4,9 @@ use std::time::{Duration, Instant};
 use proptest::collection::vec;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
-use super::chunks::{ChunkReader, ChunkWriter, Compression};
-use super::records::RecordEncoder;
-use super::{Decoded, HopQueue, HopWriteSize, RecordDecoder, StreamReader, StreamWriter};
+use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
+use super::records::HopRecordEncoder;
+use super::{HopDecoderOutput, HopQueue, HopRecordDecoder, HopWriteSize, SlowHopReader, SlowHopWriter};
 use crate::cluster::link::MalformedWanFrame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
@@ -36,14 +36,14 @@ proptest! {
     ) {
         let kind = |is_forward| if is_forward { kind::FORWARD } else { kind::HANDOVER };
         let frames: Vec<_> = frames.iter().map(|it| (way(9, it.0), frame_of(kind(it.1), it.2, it.3, &it.4))).collect();
-        let mut encoder = RecordEncoder::default();
+        let mut encoder = HopRecordEncoder::default();
         frames.iter().for_each(|(way, frame)| encoder.encode_frame(way, frame));
-        let sent = ChunkWriter::new(is_compressed.then_some(Compression::Small)).unwrap().write([b"urgent", encoder.out.make_contiguous(), b""]).unwrap();
-        let mut reader = ChunkReader::new(is_compressed).unwrap();
+        let sent = LinkStreamMultiplexer::new(is_compressed.then_some(CompressionWindow::Small)).unwrap().write([b"urgent", encoder.out.make_contiguous(), b""]).unwrap();
+        let mut reader = LinkStreamDemultiplexer::new(is_compressed).unwrap();
         sent.chunks(piece).flat_map(|piece| [piece].into_iter().chain([&[][..]; 20])).for_each(|mut piece| while reader.read(&mut piece).unwrap() {});
         let mut read = Vec::new();
-        RecordDecoder::default().read::<MalformedWanFrame>(&mut reader.streams[1], |decoded| {
-            let Decoded::Frames(way, mut rest) = decoded else { panic!("{decoded:?}") };
+        HopRecordDecoder::default().read::<MalformedWanFrame>(&mut reader.streams[1], |decoded| {
+            let HopDecoderOutput::Frames(way, mut rest) = decoded else { panic!("{decoded:?}") };
             while let Some((_, length)) = frame::LinkFrame::parse(rest).unwrap() {
                 read.push((Arc::new(way.clone()), rest.split_off(..length).unwrap().to_vec()));
             }
@@ -55,7 +55,7 @@ proptest! {
 
 #[test]
 fn a_message_for_a_further_node_takes_a_few_bytes() {
-    let mut encoder = RecordEncoder::default();
+    let mut encoder = HopRecordEncoder::default();
     for publish in 1..=100 {
         (1..=3).for_each(|to| {
             encoder.encode_frame(&way(0, to), &frame_of(kind::FORWARD, publish, publish, &[7; 1000]))
@@ -84,7 +84,8 @@ fn acknowledgements_overtake_origins_share_and_qos_0_gets_stale() {
 #[test]
 fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_order() {
     let (queue, now) = (parking_lot::Mutex::<HopQueue>::default(), Instant::now());
-    let (mut writer, mut reader) = (StreamWriter::new(None, now).unwrap(), StreamReader::new(false).unwrap());
+    let (mut writer, mut reader) =
+        (SlowHopWriter::new(None, now).unwrap(), SlowHopReader::new(false).unwrap());
     let forwards =
         [frame_of(kind::FORWARD, 1, 1, &[7; 100_000]), frame_of(kind::FORWARD, 0, 2, &[])].concat();
     let urgent = [frame_of(kind::LETTER, 1, 1, &[]), frame_of(kind::GOSSIP, 1, 1, &[])].concat();
@@ -93,8 +94,8 @@ fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_orde
         queue.lock().push(&way(1, 1), frames, now);
         let part =
             writer.poll_part(HopWriteSize::FIRST, &queue, &mut (), now + Duration::from_secs(60)).unwrap();
-        let note = |decoded: Decoded<'_>| {
-            let Decoded::Frames(_, frames) = decoded else { return Err(MalformedWanFrame) };
+        let note = |decoded: HopDecoderOutput<'_>| {
+            let HopDecoderOutput::Frames(_, frames) = decoded else { return Err(MalformedWanFrame) };
             read.extend_from_slice(frames);
             Ok(())
         };

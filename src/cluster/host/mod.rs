@@ -15,31 +15,31 @@ use std::time::Instant;
 use rumormq_gossip::{Entry, IncarnationId, Stamp};
 use tokio::sync::oneshot;
 
-use crate::cluster::wire::Rebalance;
-use crate::cluster::wire::forward::Addressees;
-use crate::custody::SessionPart;
+use crate::cluster::wire::GroupRebalanceMessage;
+use crate::cluster::wire::forward::ForwardRecipients;
+use crate::custody::SessionCatchUpRange;
 use crate::machine::FastHasher;
 use crate::machine::clock;
-use crate::message::{ApplicationMessage, LeaseId, PublishId, ShareOutcome, TokenOrigin};
-use crate::router::{MemberCount, PeerIndex, PeerMembers};
+use crate::message::{ApplicationMessage, DeliveryTokenOrigin, JobLeaseId, PublishId, SharedDeliveryOutcome};
+use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 use crate::topic::{SubscriptionFilter, TopicFilter};
-pub use readers::{ReaderHost, StepReply};
+pub use readers::{CatchUpHost, CatchUpReply};
 pub use replicas::{ReplicaHost, ReplicatedSession};
-pub(crate) use shared_message::DiskPlace;
-pub use shared_message::{GroupEntry, SharedMessage};
+pub(crate) use shared_message::DiskEntryHandle;
+pub use shared_message::{GroupBacklogEntry, SharedMessage};
 
 /// The broker as the cluster sees it, with one trait for each subject.
 pub trait Host:
-    RouteHost + SharedDataHost + ForwardHost + SessionHost + ReaderHost + ReplicaHost + Send + Sync + 'static
+    RouteHost + ReplicatedDataHost + ForwardHost + SessionHost + CatchUpHost + ReplicaHost + Send + Sync + 'static
 {
 }
 
 impl<T> Host for T where
     T: RouteHost
-        + SharedDataHost
+        + ReplicatedDataHost
         + ForwardHost
         + SessionHost
-        + ReaderHost
+        + CatchUpHost
         + ReplicaHost
         + Send
         + Sync
@@ -56,7 +56,7 @@ pub trait RouteHost {
     fn remove_route(&self, filter: &TopicFilter, peer: PeerIndex);
 
     /// Sets how many members the group of a shared subscription has on a peer.
-    fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerMembers);
+    fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerGroupMembers);
 
     /// Notes that the group has no members on the peer any more.
     fn remove_peer_members(&self, share: &SubscriptionFilter, peer: PeerIndex);
@@ -65,12 +65,12 @@ pub trait RouteHost {
     fn is_routed(&self, topic: &str, peer: PeerIndex) -> bool;
 
     /// Returns the members that the group has on this node.
-    fn own_members(&self, share: &SubscriptionFilter) -> MemberCount;
+    fn own_members(&self, share: &SubscriptionFilter) -> GroupMemberCount;
 }
 
 /// Receives changes of the replicated data other than routes: retained messages, access decisions and exclusive
 /// subscriptions.
-pub trait SharedDataHost {
+pub trait ReplicatedDataHost {
     /// Sets the current state of a topic with a retained message: a message, or none.
     fn show_retained(&self, entry: &Entry, source: RetainedSource, time: HybridTime);
 
@@ -78,7 +78,7 @@ pub trait SharedDataHost {
     fn hide_retained(&self, key: &[u8], stamp: Option<Stamp>);
 
     /// Notes the current value of a key in the set of operators' decisions about clients. Called while the replicated
-    /// sets are locked, and so is [`SharedDataHost::hide_access`].
+    /// sets are locked, and so is [`ReplicatedDataHost::hide_access`].
     fn show_access(&self, entry: &Entry);
 
     /// Notes that a key of the set of operators' decisions has no value any more.
@@ -95,7 +95,7 @@ pub trait SharedDataHost {
 /// Publishes from other nodes, and those that wait for other nodes.
 pub trait ForwardHost {
     /// Creates the handler for the forwards of one link. `origin` is told what happens to messages for groups.
-    fn open_inbound(&self, origin: Arc<dyn TokenOrigin>) -> Box<dyn Inbound>;
+    fn open_inbound(&self, origin: Arc<dyn DeliveryTokenOrigin>) -> Box<dyn InboundForwardHandler>;
 
     /// Chooses new members for messages of shared subscriptions. Their members were lost or could not be reached.
     /// `except` was tried just before.
@@ -103,11 +103,11 @@ pub trait ForwardHost {
 
     /// Handles another node's reports on the queue jobs that this node has sent to its workers. The caller may hold any
     /// lock.
-    fn handle_lease_reports(&self, from: &IncarnationId, reports: Vec<(LeaseId, ShareOutcome)>);
+    fn handle_lease_reports(&self, from: &IncarnationId, reports: Vec<(JobLeaseId, SharedDeliveryOutcome)>);
 
     /// Handles another node's message about the load of its members of a group, which serves to move messages to idle
     /// members.
-    fn handle_rebalance(&self, from: &IncarnationId, rebalance: Rebalance, now: Instant);
+    fn handle_rebalance(&self, from: &IncarnationId, rebalance: GroupRebalanceMessage, now: Instant);
 
     /// Wakes publishers that waited for missing routes. The routes have arrived, or the wait has timed out.
     fn handle_caught_up(&self);
@@ -135,20 +135,20 @@ pub trait SessionHost {
     /// Gives up a session for another node's claim `to`. The client's connection ends. Nothing happens if this node has
     /// a later claim, or is making one. Returns `None` if there is nothing to hand over: there is no session, or it
     /// ends with its connection or because of the claim.
-    fn release(&self, id: &str, to: Stamp, purpose: ClaimPurpose) -> Option<Box<dyn Departing>>;
+    fn release(&self, id: &str, to: Stamp, purpose: ClaimPurpose) -> Option<Box<dyn DepartingSessionHandle>>;
 
     /// Prepares for a session that is moving here. It is subscribed as `record` says, and messages for it are held.
-    fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn Arriving>, MalformedSession>;
+    fn admit(&self, id: &str, record: &[u8]) -> Result<Box<dyn ArrivingSessionHandle>, MalformedSession>;
 
     /// Returns whether the client knows of its session on this node.
-    fn client_awareness(&self, id: &str) -> ClientAwareness;
+    fn client_awareness(&self, id: &str) -> ClientSessionAwareness;
 
     /// Returns whether the session on this node has begun after this claim, and no other one was merged into it.
     fn has_begun_without(&self, id: &str, claim: Stamp) -> bool;
 
     /// Adds the messages of a stale session that the client may not have to the session here. If the stale session has
     /// further subscriptions, these are added first.
-    fn merge(&self, id: &str, state: &[u8]) -> Result<Merged, MalformedSession>;
+    fn merge(&self, id: &str, state: &[u8]) -> Result<MergedSessionPart, MalformedSession>;
 
     /// Returns the clients whose sessions are fully in memory, and keep information for a merge with an older session.
     fn sessions_with_notes(&self) -> Vec<Box<str>>;
@@ -183,7 +183,7 @@ pub struct HybridTime {
 
 /// The part of a stale session that was merged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Merged {
+pub enum MergedSessionPart {
     /// The subscriptions and the messages were merged.
     All,
     /// Only the subscriptions were merged. Their messages go to the older session until all nodes know the new routes.
@@ -195,7 +195,7 @@ pub enum Merged {
 
 /// Whether a client knows of its session on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ClientAwareness {
+pub enum ClientSessionAwareness {
     /// The client knows of the session, because it has used it or has been connected for some time.
     Known,
     /// The client is connected, but may not have received its CONNACK yet.
@@ -226,7 +226,7 @@ pub enum SessionPortion {
 }
 
 /// A session that is kept until another node has it.
-pub trait Departing: Send + Sync {
+pub trait DepartingSessionHandle: Send + Sync {
     /// Returns the session's encoded subscriptions, which the new owner needs before the snapshot.
     fn record(&self) -> Vec<u8>;
 
@@ -243,10 +243,10 @@ pub trait Departing: Send + Sync {
     fn claim(&self) -> u64;
 
     /// Returns the session's encoded snapshot, or `None` if the session has ended or is in use again. `is_far` says
-    /// whether the new owner is in another site. See [`Positions::export`](crate::custody::SessionPositions::export).
+    /// whether the new owner is in another site. See [`Positions::export`](crate::custody::SessionCatchUpPositions::export).
     fn state(
         &self,
-        own: &mut SessionPart,
+        own: &mut SessionCatchUpRange,
         reached: &[(u64, u64)],
         portion: SessionPortion,
         is_far: bool,
@@ -260,7 +260,7 @@ pub trait Departing: Send + Sync {
 }
 
 /// A session that is moving to this node. If this is dropped, the session is not expected any more.
-pub trait Arriving: Send {
+pub trait ArrivingSessionHandle: Send {
     /// Returns the sequence number of the last route change that the session's subscriptions have caused.
     fn routed_by(&self) -> u64;
 
@@ -288,7 +288,7 @@ pub type FinishArrival = Box<dyn FnOnce(&[u64]) + Send>;
 pub struct MalformedSession;
 
 /// Handles the forwards of one link.
-pub trait Inbound: Send {
+pub trait InboundForwardHandler: Send {
     /// Begins a turn: a series of deliveries from the link, which `finish` ends.
     fn begin(&mut self, now: Instant);
 
@@ -299,11 +299,11 @@ pub trait Inbound: Send {
         publish: PublishId,
         application: &ApplicationMessage<'_>,
         retained: Option<Stamp>,
-        addressees: Addressees<'_>,
+        addressees: ForwardRecipients<'_>,
     ) -> bool;
 
     /// Notes that the origin waits until persistent sessions have acknowledged their messages, or these are written.
-    /// From now on, call [`Inbound::hold_receipt`] after each message.
+    /// From now on, call [`InboundForwardHandler::hold_receipt`] after each message.
     fn defer_receipts(&mut self);
 
     /// Calls `receipt` if the last delivered message is the first since `begin` for which the origin has to wait. The
@@ -323,7 +323,7 @@ pub trait Inbound: Send {
 }
 
 /// A publisher that waits until its publishes are safe.
-pub trait Confirm: Send + Sync {
+pub trait WaitingPublisher: Send + Sync {
     /// Confirms the publishes of these receipts, each for one destination. That node has the publish, or it is in the
     /// buffer for that node. Then sends the acknowledgements that are complete.
     fn confirm(&self, receipts: &[Receipt], now: Instant);
@@ -332,7 +332,7 @@ pub trait Confirm: Send + Sync {
 /// A handle with which a waiting publisher is told that one publish is safe for one destination.
 pub struct Receipt {
     /// The publisher.
-    pub to: Arc<dyn Confirm>,
+    pub to: Arc<dyn WaitingPublisher>,
     /// The position of the publish among those of the publisher.
     pub slot: u64,
 }
@@ -363,8 +363,8 @@ pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
 
 /// Identifies a retained message that was written to the replicated set of retained messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Retained {
-    /// The number to wait for with [`Sets::when_retained`](super::sets::Sets::when_retained).
+pub struct RetainedWrite {
+    /// The number to wait for with [`Sets::when_retained`](super::sets::ReplicatedSets::when_retained).
     pub sequence: u64,
     /// Distinguishes the message from earlier and later ones of its topic, on all nodes.
     pub stamp: Stamp,

@@ -7,9 +7,9 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::MalformedSession;
-use crate::cluster::activity::Activity;
+use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{Outdated, ReplicaHead, ReplicaId, ReplicaSummary, SessionStreamPosition};
+use crate::custody::{ReplicaId, ReplicaMetadata, ReplicaSummary, SessionStreamPosition, SupersededDiskData};
 
 /// Describes a client's session that is in a replica on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ pub trait ReplicaHost {
     fn replicas(&self) -> Vec<ReplicaSummary>;
 
     /// Applies `change` to the metadata of a replica.
-    fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaHead));
+    fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaMetadata));
 
     /// Notes that a replica's node has fallen silent while this process was suspended, so the replica may lack its last
     /// changes.
@@ -87,7 +87,8 @@ pub trait ReplicaHost {
 
     /// Returns which state on a restarted node's disk is outdated by a replica. `last` is the incarnation and the
     /// number of the last batch on that disk.
-    fn outdates(&self, replica: ReplicaId, last: Option<&(IncarnationId, u64)>) -> Option<Outdated>;
+    fn outdates(&self, replica: ReplicaId, last: Option<&(IncarnationId, u64)>)
+    -> Option<SupersededDiskData>;
 
     /// Ends the sessions that this node has restored from its disk, except those for which the client, or another
     /// node's version of the session, has turned up.
@@ -125,7 +126,7 @@ pub trait ReplicaHost {
     fn restored_batches(&self) -> Vec<(IncarnationId, u64)>;
 
     /// Returns the signal with which the broker and the cluster wake their periodic work.
-    fn activity(&self) -> Arc<Activity>;
+    fn activity(&self) -> Arc<PeriodicWorkSignal>;
 
     /// Asks the saver to save this node's changes soon. Saving also makes the node look for a keeper.
     fn want_batch(&self);

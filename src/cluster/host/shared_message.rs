@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::{Confirm, Receipt};
+use super::{Receipt, WaitingPublisher};
 use crate::backlog::{BacklogEntry, EncodedDelivery, MessageStub};
-use crate::machine::clock::Clocks;
-use crate::message::{Message, OnDisk, PublishId};
+use crate::machine::clock::InstantWallConverter;
+use crate::message::{Message, MessageDiskCopySlot, PublishId};
 use crate::topic::SubscriptionFilter;
 
 /// A message with the shared subscription that it is for.
@@ -15,12 +15,12 @@ pub struct SharedMessage {
     /// The shared subscription.
     pub share: Arc<SubscriptionFilter>,
     /// The message, as the subscription's backlog has it.
-    pub entry: GroupEntry,
+    pub entry: GroupBacklogEntry,
 }
 
 /// A message in the backlog of a shared subscription.
 #[derive(Clone, Debug)]
-pub struct GroupEntry {
+pub struct GroupBacklogEntry {
     /// The message.
     pub message: Arc<Message>,
     /// The key for the strategies that choose a member by hash.
@@ -29,18 +29,18 @@ pub struct GroupEntry {
     pub place: u64,
     /// Whether another node has returned the message since it last waited in the backlog.
     pub(crate) was_returned: bool,
-    pub(crate) on_disk: Option<Arc<DiskPlace>>,
+    pub(crate) on_disk: Option<Arc<DiskEntryHandle>>,
 }
 
 /// A handle to a message's entry on disk. It is dropped, which frees the entry, when a session or another node has the
 /// message.
 #[derive(Debug)]
-pub(crate) struct DiskPlace(pub OnDisk);
+pub(crate) struct DiskEntryHandle(pub MessageDiskCopySlot);
 
 impl SharedMessage {
     /// Returns a message for which a member has to be chosen.
     pub fn new(message: Arc<Message>, share: Arc<SubscriptionFilter>, key: u64) -> SharedMessage {
-        SharedMessage { share, entry: GroupEntry::new(message, key, 0) }
+        SharedMessage { share, entry: GroupBacklogEntry::new(message, key, 0) }
     }
 
     /// Returns the publish ID of a message that has its backlog position. A new row for a sink gets an ID from `node`
@@ -55,10 +55,10 @@ impl SharedMessage {
     }
 }
 
-impl GroupEntry {
+impl GroupBacklogEntry {
     /// Creates an entry that is not on disk.
-    pub fn new(message: Arc<Message>, key: u64, place: u64) -> GroupEntry {
-        GroupEntry { message, key, place, was_returned: false, on_disk: None }
+    pub fn new(message: Arc<Message>, key: u64, place: u64) -> GroupBacklogEntry {
+        GroupBacklogEntry { message, key, place, was_returned: false, on_disk: None }
     }
 
     /// Takes the handle to the message's entry on disk, if any. Returns a function that makes receipts, each of which
@@ -69,11 +69,11 @@ impl GroupEntry {
     }
 }
 
-impl Confirm for DiskPlace {
+impl WaitingPublisher for DiskEntryHandle {
     fn confirm(&self, _receipts: &[Receipt], _now: Instant) {}
 }
 
-impl BacklogEntry for GroupEntry {
+impl BacklogEntry for GroupBacklogEntry {
     const IDLE_CAPACITY: usize = 0;
 
     fn number(&self) -> u64 {
@@ -98,8 +98,12 @@ impl BacklogEntry for GroupEntry {
         (self.message.publish, EncodedDelivery::from_slice(&self.key.to_le_bytes()), self.message.taken_at)
     }
 
-    fn load(stub: &MessageStub, message: Message, _clocks: Clocks) -> Option<GroupEntry> {
-        Some(GroupEntry::new(
+    fn load(
+        stub: &MessageStub,
+        message: Message,
+        _clocks: InstantWallConverter,
+    ) -> Option<GroupBacklogEntry> {
+        Some(GroupBacklogEntry::new(
             Arc::new(message),
             u64::from_le_bytes(stub.how[..].try_into().ok()?),
             stub.number,

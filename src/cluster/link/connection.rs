@@ -11,7 +11,7 @@ use crate::machine::socket::{PacketCount, SocketControl, SocketStream};
 pub type Halves = Join<ReadHalf, WriteHalf>;
 
 /// An open connection before the handshake. Its other end is not authenticated yet.
-pub struct NodeConnection {
+pub struct UnauthenticatedConnection {
     /// The connection's bytes.
     pub stream: Halves,
     /// The connection's transport.
@@ -26,17 +26,17 @@ pub enum TransportHandle {
     Quic(QuicConnection),
 }
 
-impl From<SocketStream> for NodeConnection {
-    fn from(stream: SocketStream) -> NodeConnection {
+impl From<SocketStream> for UnauthenticatedConnection {
+    fn from(stream: SocketStream) -> UnauthenticatedConnection {
         stream.repeat_evenly();
         let carrier = TransportHandle::Tcp(stream.control());
-        NodeConnection { stream: join(Box::new(stream.reader), Box::new(stream.writer)), carrier }
+        UnauthenticatedConnection { stream: join(Box::new(stream.reader), Box::new(stream.writer)), carrier }
     }
 }
 
-impl From<QuicStream> for NodeConnection {
-    fn from(QuicStream { read, write, connection }: QuicStream) -> NodeConnection {
-        NodeConnection {
+impl From<QuicStream> for UnauthenticatedConnection {
+    fn from(QuicStream { read, write, connection }: QuicStream) -> UnauthenticatedConnection {
+        UnauthenticatedConnection {
             stream: join(Box::new(read), Box::new(write)),
             carrier: TransportHandle::Quic(connection),
         }

@@ -5,7 +5,7 @@ use std::io;
 use rumormq_gossip::{IncarnationId, MessageError};
 
 use super::handshake::HandshakeError;
-use super::secure::SecureError;
+use super::secure::SecureChannelError;
 use crate::cluster::wire::forward::MalformedForward;
 use crate::cluster::wire::frame::{FrameError, LinkFrame};
 
@@ -44,7 +44,7 @@ pub enum LinkError {
     Superseded,
     /// A record cannot be decrypted.
     #[error(transparent)]
-    Secure(#[from] SecureError),
+    Secure(#[from] SecureChannelError),
     /// A frame is too long.
     #[error(transparent)]
     Frame(#[from] FrameError),

@@ -10,10 +10,11 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio_rustls::rustls;
 
 use super::hello::{self, HelloError, LinkHello};
-use super::identity::NodeIdentity;
-use super::preamble::{Preamble, PreambleError};
+use super::identity::CertifiedNodeNames;
+use super::preamble::{LinkSecurityPreamble, PreambleError};
 use super::secure::{
-    self, HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, SecureError, respond,
+    self, HANDSHAKE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel, SecureChannelError,
+    respond,
 };
 use super::tls::{LinkStream, LinkTls};
 use crate::cluster::wire::frame::{self, FrameError, LinkFrame};
@@ -37,11 +38,11 @@ impl LinkCredentials {
         let mut body = Vec::new();
         hello.encode(&mut body);
         let proof = if self.psks.is_empty() { 0 } else { HANDSHAKE_LEN };
-        Preamble::LEN + proof + frame::HEAD_LEN + body.len()
+        LinkSecurityPreamble::LEN + proof + frame::HEAD_LEN + body.len()
     }
 
-    fn preamble(&self) -> Preamble {
-        Preamble::new(self.tls.is_some(), !self.psks.is_empty())
+    fn preamble(&self) -> LinkSecurityPreamble {
+        LinkSecurityPreamble::new(self.tls.is_some(), !self.psks.is_empty())
     }
 }
 
@@ -53,7 +54,7 @@ pub enum HandshakeError {
     Preamble(#[from] PreambleError),
     /// The peer does not have the key, or its records cannot be decrypted.
     #[error(transparent)]
-    Secure(#[from] SecureError),
+    Secure(#[from] SecureChannelError),
     /// The peer shows no valid certificate, or refuses the certificate of this node.
     #[error("TLS with the peer fails: {}", crate::pki::explain(.0))]
     Tls(rustls::Error),
@@ -63,7 +64,7 @@ pub enum HandshakeError {
         /// The name in the peer's HELLO.
         name: NodeName,
         /// The nodes that the certificate is for.
-        identity: NodeIdentity,
+        identity: CertifiedNodeNames,
     },
     /// The peer's first frame is not valid.
     #[error(transparent)]
@@ -112,7 +113,7 @@ impl HandshakeError {
 }
 
 /// A stream after the handshake, with the peer's HELLO.
-pub struct Established<S> {
+pub struct EstablishedStream<S> {
     /// The stream.
     pub stream: LinkStream<S>,
     /// Encrypts outgoing frames. `None` on a trusted network and with TLS.
@@ -137,7 +138,7 @@ pub async fn shake_hands<S: AsyncRead + AsyncWrite + Unpin>(
     dialled: bool,
     credentials: &LinkCredentials,
     hello: impl FnOnce() -> LinkHello,
-) -> Result<Established<S>, HandshakeError> {
+) -> Result<EstablishedStream<S>, HandshakeError> {
     let theirs = exchange_preambles(&mut stream, credentials).await?;
     shake_hands_with(stream, theirs, dialled.then_some(&|_| true), credentials, hello).await
 }
@@ -146,9 +147,9 @@ pub async fn shake_hands<S: AsyncRead + AsyncWrite + Unpin>(
 pub async fn exchange_preambles(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     credentials: &LinkCredentials,
-) -> Result<[u8; Preamble::LEN], HandshakeError> {
+) -> Result<[u8; LinkSecurityPreamble::LEN], HandshakeError> {
     stream.write_all(&credentials.preamble().bytes()).await?;
-    let mut theirs = [0; Preamble::LEN];
+    let mut theirs = [0; LinkSecurityPreamble::LEN];
     stream.read_exact(&mut theirs).await?;
     Ok(theirs)
 }
@@ -162,11 +163,11 @@ pub type Accepts<'a> = &'a (dyn Fn(&LinkHello) -> bool + Sync);
 /// because that node would replace a working link with the new one.
 pub async fn shake_hands_with<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
-    theirs: [u8; Preamble::LEN],
+    theirs: [u8; LinkSecurityPreamble::LEN],
     accepts: Option<Accepts<'_>>,
     credentials: &LinkCredentials,
     hello: impl FnOnce() -> LinkHello,
-) -> Result<Established<S>, HandshakeError> {
+) -> Result<EstablishedStream<S>, HandshakeError> {
     let (mut established, mine) = match accepts {
         None => {
             let mut mine = None;
@@ -224,11 +225,11 @@ pub async fn read_hello<S: AsyncRead + AsyncWrite + Unpin>(
 /// Runs the handshake until the peer's HELLO has arrived. If `hello` returns this node's HELLO, that is sent first.
 async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
-    theirs: [u8; Preamble::LEN],
+    theirs: [u8; LinkSecurityPreamble::LEN],
     dialled: bool,
     credentials: &LinkCredentials,
     hello: impl FnOnce() -> Option<LinkHello>,
-) -> Result<Established<S>, HandshakeError> {
+) -> Result<EstablishedStream<S>, HandshakeError> {
     let preamble = credentials.preamble();
     preamble.expect(&theirs)?;
     let mut certificates = Box::default();
@@ -276,7 +277,7 @@ async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
         return Err(HandshakeError::OtherNode { name: hello.incarnation_id.name, identity });
     }
     let protocol = hello.protocol.max;
-    Ok(Established { stream, sealer, opener, input, plain, hello, protocol, certificates })
+    Ok(EstablishedStream { stream, sealer, opener, input, plain, hello, protocol, certificates })
 }
 
 /// Proves with a Noise handshake that both ends have a cookie in common, and returns its keys. Does nothing without
@@ -296,13 +297,13 @@ async fn prove_cookie<S: AsyncRead + AsyncWrite + Unpin>(
         stream.flush().await?;
         return Ok(Some(channel));
     }
-    let (initiator, proof) = Initiator::new(prologue, first)?;
+    let (initiator, proof) = NoiseInitiator::new(prologue, first)?;
     stream.write_all(&proof).await?;
     stream.flush().await?;
     match stream.read_exact(&mut message).await {
         Ok(_) => Ok(Some(initiator.finish(&message)?)),
         // A responder that does not accept the cookie closes the connection.
-        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Err(SecureError::Refused.into()),
+        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Err(SecureChannelError::Refused.into()),
         Err(error) => Err(error.into()),
     }
 }
@@ -312,7 +313,7 @@ pub fn open_into(
     opener: &mut Option<RecordOpener>,
     input: &mut BytesMut,
     plain: &mut Vec<u8>,
-) -> Result<(), SecureError> {
+) -> Result<(), SecureChannelError> {
     match opener {
         None => {
             plain.extend_from_slice(input);

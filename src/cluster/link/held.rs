@@ -14,14 +14,14 @@ const NOT_AGAIN_FOR: Duration = Duration::from_secs(5);
 
 /// Delays the acknowledgement of forwarded publishes while subscribers catch up, which slows down the origin.
 #[derive(Debug, Default)]
-pub struct HeldAck {
+pub struct ForwardAckThrottle {
     since: Option<Instant>,
     /// The greatest number of messages that have waited for clients while the acknowledgement was held back.
     most: usize,
     useless_until: Option<Instant>,
 }
 
-impl HeldAck {
+impl ForwardAckThrottle {
     /// Returns whether an acknowledgement is held back.
     pub fn is_held(&self) -> bool {
         self.since.is_some()
@@ -30,7 +30,7 @@ impl HeldAck {
     /// Returns whether to acknowledge now, while `waiting` messages wait for clients. If not, ask again soon.
     pub fn may_send(&mut self, waiting: usize, now: Instant) -> bool {
         if waiting == 0 || self.useless_until.is_some_and(|until| now < until) {
-            *self = HeldAck { useless_until: self.useless_until, ..HeldAck::default() };
+            *self = ForwardAckThrottle { useless_until: self.useless_until, ..ForwardAckThrottle::default() };
             return true;
         }
         self.most = self.most.max(waiting);
@@ -39,7 +39,10 @@ impl HeldAck {
             return false;
         }
         let useless = waiting == self.most;
-        *self = HeldAck { useless_until: useless.then(|| now + NOT_AGAIN_FOR), ..HeldAck::default() };
+        *self = ForwardAckThrottle {
+            useless_until: useless.then(|| now + NOT_AGAIN_FOR),
+            ..ForwardAckThrottle::default()
+        };
         true
     }
 }
@@ -50,7 +53,7 @@ mod tests {
 
     #[test]
     fn acknowledgements_are_held_while_clients_take_what_waits() {
-        let mut held = HeldAck::default();
+        let mut held = ForwardAckThrottle::default();
         let began = Instant::now();
         let mut at = |ms: u64, waiting| held.may_send(waiting, began + Duration::from_millis(ms));
         assert!(at(0, 0));

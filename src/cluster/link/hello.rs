@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cluster::addresses::ADDRESSES_MAX;
 use crate::cluster::link_state::TransportChoice;
-use crate::cluster::sites::SiteGreeting;
+use crate::cluster::sites::SiteHandshakeSettings;
 use crate::cluster::time::{ClockReading, ClockState};
 
 /// Longest HELLO, in bytes. The version vectors of 500 members take a tenth of it.
@@ -37,7 +37,7 @@ pub struct LinkHello {
     /// The node.
     pub incarnation_id: IncarnationId,
     /// The addresses of the node.
-    pub addresses: Addresses,
+    pub addresses: AdvertisedAddresses,
     /// The encoded digest that says how far the node has the replicated sets. It is opaque here.
     pub gossip: Vec<u8>,
     /// The number of the last forward that the node received in each stream towards it, by the stream's origin.
@@ -47,7 +47,7 @@ pub struct LinkHello {
     /// The state of the node's clocks, such as the offset of its wall clock from the cluster's time.
     pub clock: ClockState,
     /// The node's site. Between two sites, the connection becomes a WAN link.
-    pub site: SiteGreeting,
+    pub site: SiteHandshakeSettings,
     /// The transport that the node wants for links.
     pub transport: TransportChoice,
     /// The node's current addresses for links, if it listens on all interfaces.
@@ -73,7 +73,7 @@ pub struct ProtocolRange {
 
 /// The addresses of a node that it tells to others, each as `HOST:PORT`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Addresses {
+pub struct AdvertisedAddresses {
     /// For other nodes.
     pub cluster: String,
     /// For MQTT clients over TCP.
@@ -143,7 +143,7 @@ impl LinkHello {
         raw_entry(out, GOSSIP, &self.gossip);
         entry(out, FORWARDS_RECEIVED, &self.forwards_received);
         entry(out, TIME_MS, &self.time_ms);
-        if self.site != SiteGreeting::default() {
+        if self.site != SiteHandshakeSettings::default() {
             entry(out, SITE, &self.site);
         }
         if self.transport != TransportChoice::Tcp {
@@ -184,7 +184,7 @@ impl LinkHello {
             (ADDRESSES, hello.addresses.are_valid()),
             (FORWARDS_RECEIVED, hello.forwards_received.len() <= MAX_STREAMS),
             (LISTENS_AT, hello.listens_at.len() <= ADDRESSES_MAX),
-            (SITE, SiteGreeting::is_name(&hello.site.name)),
+            (SITE, SiteHandshakeSettings::is_name(&hello.site.name)),
         ];
         match bounds.iter().find(|(_, holds)| !holds) {
             Some((tag, _)) => Err(HelloError::Malformed(*tag)),
@@ -205,7 +205,7 @@ pub fn negotiate(mine: &LinkHello, theirs: &LinkHello) -> Result<u16, HelloError
     Ok(highest)
 }
 
-impl Addresses {
+impl AdvertisedAddresses {
     /// Returns whether each address is a `HOST:PORT` of bounded length.
     pub fn are_valid(&self) -> bool {
         [Some(&self.cluster), self.mqtt.as_ref(), self.http.as_ref()].into_iter().flatten().all(|address| {
@@ -277,13 +277,17 @@ mod tests {
 
     fn hello() -> LinkHello {
         LinkHello {
-            site: SiteGreeting::default(),
+            site: SiteHandshakeSettings::default(),
             transport: TransportChoice::Tcp,
             listens_at: Vec::new(),
             cluster: "blue".into(),
             protocol: ProtocolRange { min: 1, max: 3 },
             incarnation_id: incarnation_id("a@host", 7),
-            addresses: Addresses { cluster: "host:7883".into(), mqtt: Some("[::1]:1883".into()), http: None },
+            addresses: AdvertisedAddresses {
+                cluster: "host:7883".into(),
+                mqtt: Some("[::1]:1883".into()),
+                http: None,
+            },
             gossip: vec![1, 2, 3],
             forwards_received: BTreeMap::from([(incarnation_id("b@host", 1), 9)]),
             time_ms: 1234,

@@ -17,12 +17,12 @@ const NODE_SCHEME: &str = "rumormq:";
 /// the hosts that it has as DNS names or addresses; the first label of a DNS name may be `*`. The common name is
 /// ignored.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NodeIdentity(Vec<AlternativeName>);
+pub struct CertifiedNodeNames(Vec<AlternativeName>);
 
-impl NodeIdentity {
+impl CertifiedNodeNames {
     /// Reads the certificate's names.
-    pub fn of(certificate: &CertificateDer<'_>) -> NodeIdentity {
-        NodeIdentity(alternative_names(certificate))
+    pub fn of(certificate: &CertificateDer<'_>) -> CertifiedNodeNames {
+        CertifiedNodeNames(alternative_names(certificate))
     }
 
     /// Returns whether the certificate is for this node.
@@ -39,7 +39,7 @@ impl NodeIdentity {
     }
 }
 
-impl fmt::Display for NodeIdentity {
+impl fmt::Display for CertifiedNodeNames {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         /// Limits the number of names, so that a peer cannot fill the log.
         const SHOWN: usize = 8;
@@ -91,7 +91,7 @@ mod tests {
     }
 
     fn names(names: &[AlternativeName], node: &str) -> bool {
-        NodeIdentity(names.to_vec()).names(&NodeName::parse(node).unwrap())
+        CertifiedNodeNames(names.to_vec()).names(&NodeName::parse(node).unwrap())
     }
 
     #[test]
@@ -125,9 +125,9 @@ mod tests {
 
     #[test]
     fn long_lists_are_cut() {
-        let many = NodeIdentity((0..20).map(|number| dns(&format!("h{number}"))).collect());
+        let many = CertifiedNodeNames((0..20).map(|number| dns(&format!("h{number}"))).collect());
         assert_eq!(many.to_string(), "h0, h1, h2, h3, h4, h5, h6, h7, ...");
-        assert_eq!(NodeIdentity(vec![dns(&"x".repeat(500))]).to_string().len(), 100);
-        assert_eq!(NodeIdentity(Vec::new()).to_string(), "nobody");
+        assert_eq!(CertifiedNodeNames(vec![dns(&"x".repeat(500))]).to_string().len(), 100);
+        assert_eq!(CertifiedNodeNames(Vec::new()).to_string(), "nobody");
     }
 }

@@ -23,7 +23,7 @@ const GIVE_UP: Duration = Duration::from_secs(2);
 
 /// Schedules the extra pings after a burst of frames, which make TCP notice a lost last packet sooner.
 #[derive(Debug)]
-pub struct LossProbes {
+pub struct TailLossProbes {
     /// The number of pings in a row that got no answer.
     unanswered: u32,
     /// The time of the last frames to which the peer should answer.
@@ -31,19 +31,19 @@ pub struct LossProbes {
     /// When the first frame of the current burst was written.
     began: Instant,
     /// When to check whether the peer has sent anything since `since`.
-    armed: Option<Armed>,
+    armed: Option<LossProbeTimer>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Armed {
+struct LossProbeTimer {
     since: Instant,
     due: Instant,
 }
 
-impl LossProbes {
+impl TailLossProbes {
     /// Creates the state of a new link.
-    pub fn new(now: Instant) -> LossProbes {
-        LossProbes { unanswered: 0, written: now, began: now, armed: None }
+    pub fn new(now: Instant) -> TailLossProbes {
+        TailLossProbes { unanswered: 0, written: now, began: now, armed: None }
     }
 
     /// Handles that frames were written, other than answers to pings.
@@ -60,12 +60,12 @@ impl LossProbes {
         }
     }
 
-    /// Returns when to call [`LossProbes::handle_due`].
+    /// Returns when to call [`TailLossProbes::handle_due`].
     pub fn due(&self) -> Option<Instant> {
         self.armed.map(|armed| armed.due)
     }
 
-    /// Handles that the time of [`LossProbes::due`] has come, and returns whether to ping. `heard` is when something
+    /// Handles that the time of [`TailLossProbes::due`] has come, and returns whether to ping. `heard` is when something
     /// last arrived from the peer.
     pub fn handle_due(&mut self, heard: Instant, round_trip: Duration, now: Instant) -> bool {
         let Some(armed) = self.armed.take() else { return false };
@@ -80,7 +80,7 @@ impl LossProbes {
 
     fn arm(&mut self, round_trip: Duration, now: Instant) {
         let patience = if self.unanswered < QUICK { PATIENCE } else { LATER };
-        self.armed = Some(Armed { since: now, due: now + patience.max(2 * round_trip) });
+        self.armed = Some(LossProbeTimer { since: now, due: now + patience.max(2 * round_trip) });
     }
 }
 
@@ -95,7 +95,7 @@ mod tests {
     /// Runs the state until `until`, and returns the times of its pings in milliseconds. `heard` returns when something
     /// last had arrived from the peer.
     fn pings(
-        probes: &mut LossProbes,
+        probes: &mut TailLossProbes,
         start: Instant,
         round_trip: Duration,
         until: u64,
@@ -115,7 +115,7 @@ mod tests {
     #[test]
     fn an_answer_in_time_needs_no_probe() {
         let start = Instant::now();
-        let mut probes = LossProbes::new(start);
+        let mut probes = TailLossProbes::new(start);
         assert_eq!(probes.due(), None);
         probes.handle_written(ms(1), true, start);
         assert_eq!(pings(&mut probes, start, ms(1), 1000, |_| 1), [0; 0]);
@@ -125,7 +125,7 @@ mod tests {
     #[test]
     fn silence_is_probed_more_and_more_seldom_and_not_for_ever() {
         let start = Instant::now();
-        let mut probes = LossProbes::new(start);
+        let mut probes = TailLossProbes::new(start);
         probes.handle_written(ms(1), true, start);
         let pings = pings(&mut probes, start, ms(1), 10_000, |_| 0);
         assert_eq!(pings[..12], [20, 40, 60, 80, 100, 120, 140, 160, 180, 280, 380, 480]);
@@ -136,7 +136,7 @@ mod tests {
     #[test]
     fn an_answer_to_a_probe_ends_the_probing() {
         let start = Instant::now();
-        let mut probes = LossProbes::new(start);
+        let mut probes = TailLossProbes::new(start);
         probes.handle_written(ms(1), true, start);
         assert_eq!(pings(&mut probes, start, ms(1), 1000, |at| if at > 40 { 41 } else { 0 }), [20, 40]);
     }
@@ -144,7 +144,7 @@ mod tests {
     #[test]
     fn a_link_that_always_receives_needs_no_probe() {
         let start = Instant::now();
-        let mut probes = LossProbes::new(start);
+        let mut probes = TailLossProbes::new(start);
         for at in 0..100 {
             probes.handle_written(ms(1), true, start + ms(at));
             assert_eq!(pings(&mut probes, start, ms(1), at, |at| at / 10 * 10), [0; 0]);
@@ -154,7 +154,7 @@ mod tests {
     #[test]
     fn distant_peers_have_more_time_and_a_slow_network_gets_no_probes() {
         let start = Instant::now();
-        let mut probes = LossProbes::new(start);
+        let mut probes = TailLossProbes::new(start);
         probes.handle_written(ms(150), true, start);
         assert_eq!(probes.due(), None);
         probes.handle_written(ms(30), true, start);

@@ -28,17 +28,19 @@ mod preamble;
 mod secure;
 mod tls;
 
-pub use connection::{Halves, NodeConnection, TransportHandle};
+pub use connection::{Halves, TransportHandle, UnauthenticatedConnection};
 pub use error::{LinkError, MalformedWanFrame, read_body};
 pub use gossip::{GossipDecoder, GossipEncoder};
 pub use handshake::{
-    Accepts, Established, HandshakeError, LinkCredentials, exchange_preambles, open_into, read_hello,
+    Accepts, EstablishedStream, HandshakeError, LinkCredentials, exchange_preambles, open_into, read_hello,
     shake_hands, shake_hands_with,
 };
-pub use held::HeldAck;
-pub use hello::{Addresses, LinkHello, ProtocolRange, QUIET_PROTOCOL, SUPPORTED_PROTOCOLS};
-pub use loss_probes::LossProbes;
-pub use pings::{PingVerdict, Pings};
-pub use preamble::Preamble;
-pub use secure::{HANDSHAKE_LEN, Initiator, RecordOpener, RecordSealer, SecureChannel, prologue, respond};
+pub use held::ForwardAckThrottle;
+pub use hello::{AdvertisedAddresses, LinkHello, ProtocolRange, QUIET_PROTOCOL, SUPPORTED_PROTOCOLS};
+pub use loss_probes::TailLossProbes;
+pub use pings::{LinkPingState, PingVerdict};
+pub use preamble::LinkSecurityPreamble;
+pub use secure::{
+    HANDSHAKE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel, prologue, respond,
+};
 pub use tls::{LinkTls, LinkTlsError, LinkTlsFiles, ReadHalf, WriteHalf};

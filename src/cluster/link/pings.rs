@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::Conditions;
+use rumormq_gossip::probe::NetworkConditions;
 
 /// A frame that has got no answer for this time and four round trips is followed by a ping.
 const PING_AFTER: Duration = Duration::from_millis(200);
@@ -18,11 +18,11 @@ const PIGGYBACK_AFTER: (Duration, Duration) = (Duration::from_millis(400), Durat
 /// If a timeout is handled this much too late, the process did not run, and answers may wait in its sockets.
 const PAUSE_FROM: Duration = Duration::from_millis(200);
 
-/// The pings of one link. Its reader and writer call `handle_*`; its watch calls [`Pings::handle_timeout`].
+/// The pings of one link. Its reader and writer call `handle_*`; its watch calls [`LinkPingState::handle_timeout`].
 #[derive(Debug)]
-pub struct Pings {
+pub struct LinkPingState {
     /// The state of the network at the last timeout.
-    pub network: Conditions,
+    pub network: NetworkConditions,
     /// When the first ping since the last pong was sent. Only a pong shows that the outgoing direction works.
     pub unanswered_since: Option<Instant>,
     pinged: Instant,
@@ -50,10 +50,10 @@ pub enum PingVerdict {
     Never,
 }
 
-impl Pings {
+impl LinkPingState {
     /// Creates the state of a new link, which begins with a ping.
-    pub fn new(network: Conditions, now: Instant) -> Pings {
-        Pings {
+    pub fn new(network: NetworkConditions, now: Instant) -> LinkPingState {
+        LinkPingState {
             network,
             unanswered_since: None,
             pinged: now,
@@ -155,7 +155,7 @@ impl Pings {
         if self.is_silent { PingVerdict::Silent } else { state }
     }
 
-    /// Returns when to call [`Pings::handle_timeout`].
+    /// Returns when to call [`LinkPingState::handle_timeout`].
     pub fn poll_timeout(&self) -> Instant {
         self.due
     }
@@ -208,8 +208,9 @@ mod tests {
     }
 
     /// Returns a link whose first ping was answered, and that has then sent a frame.
-    fn after_question(delay: Duration, start: Instant) -> Pings {
-        let mut pings = Pings::new(Conditions { delay, ..Conditions::default() }, start);
+    fn after_question(delay: Duration, start: Instant) -> LinkPingState {
+        let mut pings =
+            LinkPingState::new(NetworkConditions { delay, ..NetworkConditions::default() }, start);
         assert!(pings.handle_write(false, false, start));
         pings.handle_read(false, start);
         pings.handle_timeout(IDLE, Duration::ZERO, start);
@@ -218,7 +219,7 @@ mod tests {
         pings
     }
 
-    fn run_until(pings: &mut Pings, wanted: PingVerdict) -> Instant {
+    fn run_until(pings: &mut LinkPingState, wanted: PingVerdict) -> Instant {
         loop {
             let now = pings.poll_timeout();
             if pings.handle_timeout(IDLE, Duration::ZERO, now) == wanted {

@@ -4,7 +4,7 @@
 
 /// The protection of a link, which follows the preamble.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Preamble {
+pub enum LinkSecurityPreamble {
     /// Frames without protection.
     Plain,
     /// A Noise handshake, then frames in encrypted records.
@@ -35,38 +35,43 @@ pub enum PreambleError {
     PeerHasNoTls,
 }
 
-impl Preamble {
+impl LinkSecurityPreamble {
     /// Length in bytes.
     pub const LEN: usize = 6;
 
     /// The first bytes of a new node that has an invitation, and wants no link yet.
-    pub const INVITATION: [u8; Preamble::LEN] = *b"RMQI\x01\x01";
+    pub const INVITATION: [u8; LinkSecurityPreamble::LEN] = *b"RMQI\x01\x01";
 
-    const ALL: [Preamble; 4] = [Preamble::Plain, Preamble::Sealed, Preamble::Tls, Preamble::TlsAndCookie];
+    const ALL: [LinkSecurityPreamble; 4] = [
+        LinkSecurityPreamble::Plain,
+        LinkSecurityPreamble::Sealed,
+        LinkSecurityPreamble::Tls,
+        LinkSecurityPreamble::TlsAndCookie,
+    ];
 
     /// Returns the preamble of a node.
-    pub fn new(has_tls: bool, has_cookie: bool) -> Preamble {
+    pub fn new(has_tls: bool, has_cookie: bool) -> LinkSecurityPreamble {
         match (has_tls, has_cookie) {
-            (false, false) => Preamble::Plain,
-            (false, true) => Preamble::Sealed,
-            (true, false) => Preamble::Tls,
-            (true, true) => Preamble::TlsAndCookie,
+            (false, false) => LinkSecurityPreamble::Plain,
+            (false, true) => LinkSecurityPreamble::Sealed,
+            (true, false) => LinkSecurityPreamble::Tls,
+            (true, true) => LinkSecurityPreamble::TlsAndCookie,
         }
     }
 
     /// Returns the bytes of the preamble.
-    pub const fn bytes(self) -> [u8; Preamble::LEN] {
+    pub const fn bytes(self) -> [u8; LinkSecurityPreamble::LEN] {
         match self {
-            Preamble::Plain => *b"RMQL\x01\x01",
-            Preamble::Sealed => *b"RMQL\x01\x02",
-            Preamble::Tls => *b"RMQL\x01\x03",
-            Preamble::TlsAndCookie => *b"RMQL\x01\x04",
+            LinkSecurityPreamble::Plain => *b"RMQL\x01\x01",
+            LinkSecurityPreamble::Sealed => *b"RMQL\x01\x02",
+            LinkSecurityPreamble::Tls => *b"RMQL\x01\x03",
+            LinkSecurityPreamble::TlsAndCookie => *b"RMQL\x01\x04",
         }
     }
 
     /// Checks that the peer's preamble is the same as that of this node.
-    pub fn expect(self, theirs: &[u8; Preamble::LEN]) -> Result<(), PreambleError> {
-        let theirs = Preamble::ALL.into_iter().find(|preamble| preamble.bytes() == *theirs);
+    pub fn expect(self, theirs: &[u8; LinkSecurityPreamble::LEN]) -> Result<(), PreambleError> {
+        let theirs = LinkSecurityPreamble::ALL.into_iter().find(|preamble| preamble.bytes() == *theirs);
         let theirs = theirs.ok_or(PreambleError::Unknown)?;
         match (self.has_tls(), theirs.has_tls()) {
             (false, true) => Err(PreambleError::PeerWantsTls),
@@ -78,11 +83,11 @@ impl Preamble {
     }
 
     fn has_tls(self) -> bool {
-        matches!(self, Preamble::Tls | Preamble::TlsAndCookie)
+        matches!(self, LinkSecurityPreamble::Tls | LinkSecurityPreamble::TlsAndCookie)
     }
 
     fn has_cookie(self) -> bool {
-        matches!(self, Preamble::Sealed | Preamble::TlsAndCookie)
+        matches!(self, LinkSecurityPreamble::Sealed | LinkSecurityPreamble::TlsAndCookie)
     }
 }
 
@@ -92,8 +97,9 @@ mod tests {
 
     #[test]
     fn a_mismatch_names_the_side_without_tls_or_cookie() {
-        for (mine, theirs) in
-            Preamble::ALL.into_iter().flat_map(|mine| Preamble::ALL.map(|theirs| (mine, theirs)))
+        for (mine, theirs) in LinkSecurityPreamble::ALL
+            .into_iter()
+            .flat_map(|mine| LinkSecurityPreamble::ALL.map(|theirs| (mine, theirs)))
         {
             let expected = match (mine.has_tls(), theirs.has_tls(), mine.has_cookie(), theirs.has_cookie()) {
                 (false, true, ..) => Err(PreambleError::PeerWantsTls),
@@ -103,8 +109,8 @@ mod tests {
                 _ => Ok(()),
             };
             assert_eq!(mine.expect(&theirs.bytes()), expected, "{mine:?} meets {theirs:?}");
-            assert_eq!(Preamble::new(mine.has_tls(), mine.has_cookie()), mine);
+            assert_eq!(LinkSecurityPreamble::new(mine.has_tls(), mine.has_cookie()), mine);
         }
-        assert_eq!(Preamble::Plain.expect(b"GET / "), Err(PreambleError::Unknown));
+        assert_eq!(LinkSecurityPreamble::Plain.expect(b"GET / "), Err(PreambleError::Unknown));
     }
 }

@@ -15,7 +15,7 @@ use rumormq_gossip::seal::LinkPsk;
 use snow::{Builder, HandshakeState};
 use zeroize::Zeroizing;
 
-use super::preamble::Preamble;
+use super::preamble::LinkSecurityPreamble;
 
 /// Length of each message of the handshake: an ephemeral key and an authenticator.
 pub const HANDSHAKE_LEN: usize = 32 + TAG_LEN;
@@ -32,7 +32,7 @@ const RECORDS_PER_KEY: u64 = 1 << 20;
 
 /// The reason why a link cannot be trusted, or no longer. Each of them ends the link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum SecureError {
+pub enum SecureChannelError {
     /// The peer has none of the accepted cookies, belongs to another cluster, or its message was changed on the way.
     #[error("the peer has no accepted cookie of this cluster")]
     Handshake,
@@ -51,7 +51,7 @@ pub enum SecureError {
 }
 
 /// The handshake at the end that opened the connection, while it waits for the reply.
-pub struct Initiator(HandshakeState);
+pub struct NoiseInitiator(HandshakeState);
 
 /// The keys of a link.
 pub struct SecureChannel {
@@ -67,16 +67,19 @@ pub struct RecordSealer(RecordKey);
 /// Decrypts incoming frames. The reading task owns it.
 pub struct RecordOpener(RecordKey);
 
-impl Initiator {
+impl NoiseInitiator {
     /// Begins a handshake. Returns its state and the message to send.
-    pub fn new(prologue: &[u8], psk: &LinkPsk) -> Result<(Initiator, [u8; HANDSHAKE_LEN]), SecureError> {
-        let mut state = builder(prologue, psk)?.build_initiator().map_err(|_| SecureError::Machine)?;
+    pub fn new(
+        prologue: &[u8],
+        psk: &LinkPsk,
+    ) -> Result<(NoiseInitiator, [u8; HANDSHAKE_LEN]), SecureChannelError> {
+        let mut state = builder(prologue, psk)?.build_initiator().map_err(|_| SecureChannelError::Machine)?;
         let message = write(&mut state)?;
-        Ok((Initiator(state), message))
+        Ok((NoiseInitiator(state), message))
     }
 
     /// Handles the reply.
-    pub fn finish(mut self, reply: &[u8; HANDSHAKE_LEN]) -> Result<SecureChannel, SecureError> {
+    pub fn finish(mut self, reply: &[u8; HANDSHAKE_LEN]) -> Result<SecureChannel, SecureChannelError> {
         read(&mut self.0, reply)?;
         Ok(SecureChannel::new(self.0))
     }
@@ -88,15 +91,15 @@ pub fn respond(
     prologue: &[u8],
     psks: &[LinkPsk],
     message: &[u8; HANDSHAKE_LEN],
-) -> Result<([u8; HANDSHAKE_LEN], SecureChannel), SecureError> {
+) -> Result<([u8; HANDSHAKE_LEN], SecureChannel), SecureChannelError> {
     for psk in psks {
-        let mut state = builder(prologue, psk)?.build_responder().map_err(|_| SecureError::Machine)?;
+        let mut state = builder(prologue, psk)?.build_responder().map_err(|_| SecureChannelError::Machine)?;
         if read(&mut state, message).is_ok() {
             let reply = write(&mut state)?;
             return Ok((reply, SecureChannel::new(state)));
         }
     }
-    Err(SecureError::Handshake)
+    Err(SecureChannelError::Handshake)
 }
 
 impl SecureChannel {
@@ -113,7 +116,7 @@ impl SecureChannel {
 
 impl RecordSealer {
     /// Appends `plain`, of any length, to `out` in encrypted records. The bytes are copied once and encrypted in place.
-    pub fn seal(&mut self, plain: &[u8], out: &mut Vec<u8>) -> Result<(), SecureError> {
+    pub fn seal(&mut self, plain: &[u8], out: &mut Vec<u8>) -> Result<(), SecureChannelError> {
         let records = plain.len().div_ceil(MAX_RECORD_PLAIN_LEN);
         out.reserve(plain.len() + records * (LEN_LEN + TAG_LEN));
         for piece in plain.chunks(MAX_RECORD_PLAIN_LEN) {
@@ -121,12 +124,12 @@ impl RecordSealer {
             out.extend_from_slice(&((piece.len() + TAG_LEN) as u16).to_le_bytes());
             let start = out.len();
             out.extend_from_slice(piece);
-            let record = out.get_mut(start..).ok_or(SecureError::Machine)?;
+            let record = out.get_mut(start..).ok_or(SecureChannelError::Machine)?;
             let tag = self
                 .0
                 .key
                 .seal_in_place_separate_tag(nonce, Aad::empty(), record)
-                .map_err(|_| SecureError::Machine)?;
+                .map_err(|_| SecureChannelError::Machine)?;
             out.extend_from_slice(tag.as_ref());
         }
         Ok(())
@@ -137,19 +140,22 @@ impl RecordOpener {
     /// Decrypts the complete records at the start of `input` in place, and appends their content to `out`. Returns the
     /// number of bytes of `input` that were used. The rest is the beginning of a record: pass it again when more bytes
     /// have arrived.
-    pub fn open(&mut self, input: &mut [u8], out: &mut Vec<u8>) -> Result<usize, SecureError> {
+    pub fn open(&mut self, input: &mut [u8], out: &mut Vec<u8>) -> Result<usize, SecureChannelError> {
         let mut done = 0;
         while let Some((len, rest)) = input.get_mut(done..).and_then(<[u8]>::split_first_chunk_mut::<LEN_LEN>)
         {
             let len = u16::from_le_bytes(*len) as usize;
             // Nodes write no empty records, so this one is forged.
             if len <= TAG_LEN {
-                return Err(SecureError::Record);
+                return Err(SecureChannelError::Record);
             }
             let Some(record) = rest.get_mut(..len) else { break };
             let nonce = self.0.next_nonce()?;
-            let plain =
-                self.0.key.open_in_place(nonce, Aad::empty(), record).map_err(|_| SecureError::Record)?;
+            let plain = self
+                .0
+                .key
+                .open_in_place(nonce, Aad::empty(), record)
+                .map_err(|_| SecureChannelError::Record)?;
             out.extend_from_slice(plain);
             done += LEN_LEN + len;
         }
@@ -175,10 +181,10 @@ impl RecordKey {
         }
     }
 
-    fn next_nonce(&mut self) -> Result<Nonce, SecureError> {
+    fn next_nonce(&mut self) -> Result<Nonce, SecureChannelError> {
         // The last number is reserved for replacing keys.
         if self.records == u64::MAX {
-            return Err(SecureError::Exhausted);
+            return Err(SecureChannelError::Exhausted);
         }
         if self.records > 0 && self.records.is_multiple_of(self.records_per_key) {
             self.replace_key()?;
@@ -188,12 +194,12 @@ impl RecordKey {
         Ok(nonce)
     }
 
-    fn replace_key(&mut self) -> Result<(), SecureError> {
+    fn replace_key(&mut self) -> Result<(), SecureChannelError> {
         let mut next = Zeroizing::new([0; 32]);
         let _tag = self
             .key
             .seal_in_place_separate_tag(nonce(u64::MAX), Aad::empty(), next.as_mut())
-            .map_err(|_| SecureError::Machine)?;
+            .map_err(|_| SecureChannelError::Machine)?;
         self.key = less_safe(&next);
         self.bytes = next;
         Ok(())
@@ -213,28 +219,28 @@ fn nonce(number: u64) -> Nonce {
 
 /// Returns the prologue, on which both ends must agree in addition to the key: the preamble, the cluster's name, and
 /// the binding to the TLS session, if there is one.
-pub fn prologue(preamble: Preamble, cluster: &str, binding: &[u8]) -> Vec<u8> {
+pub fn prologue(preamble: LinkSecurityPreamble, cluster: &str, binding: &[u8]) -> Vec<u8> {
     [&preamble.bytes(), cluster.as_bytes(), binding].concat()
 }
 
-fn builder<'a>(prologue: &'a [u8], psk: &'a LinkPsk) -> Result<Builder<'a>, SecureError> {
-    let params = PATTERN.parse().map_err(|_| SecureError::Machine)?;
+fn builder<'a>(prologue: &'a [u8], psk: &'a LinkPsk) -> Result<Builder<'a>, SecureChannelError> {
+    let params = PATTERN.parse().map_err(|_| SecureChannelError::Machine)?;
     Builder::new(params)
         .prologue(prologue)
         .and_then(|builder| builder.psk(0, psk.as_bytes()))
-        .map_err(|_| SecureError::Machine)
+        .map_err(|_| SecureChannelError::Machine)
 }
 
-fn write(state: &mut HandshakeState) -> Result<[u8; HANDSHAKE_LEN], SecureError> {
+fn write(state: &mut HandshakeState) -> Result<[u8; HANDSHAKE_LEN], SecureChannelError> {
     let mut message = [0; HANDSHAKE_LEN];
     match state.write_message(&[], &mut message) {
         Ok(HANDSHAKE_LEN) => Ok(message),
-        _ => Err(SecureError::Machine),
+        _ => Err(SecureChannelError::Machine),
     }
 }
 
-fn read(state: &mut HandshakeState, message: &[u8; HANDSHAKE_LEN]) -> Result<(), SecureError> {
-    state.read_message(message, &mut []).map(|_| ()).map_err(|_| SecureError::Handshake)
+fn read(state: &mut HandshakeState, message: &[u8; HANDSHAKE_LEN]) -> Result<(), SecureChannelError> {
+    state.read_message(message, &mut []).map(|_| ()).map_err(|_| SecureChannelError::Handshake)
 }
 
 #[cfg(test)]
@@ -251,7 +257,7 @@ mod tests {
     }
 
     fn channels() -> (SecureChannel, SecureChannel) {
-        let (initiator, first) = Initiator::new(b"blue", &psk(1)).unwrap();
+        let (initiator, first) = NoiseInitiator::new(b"blue", &psk(1)).unwrap();
         let (reply, responder) = respond(b"blue", &[psk(2), psk(1)], &first).unwrap();
         (initiator.finish(&reply).unwrap(), responder)
     }
@@ -264,10 +270,10 @@ mod tests {
 
     #[test]
     fn another_key_or_cluster_or_a_changed_message_is_refused() {
-        let (initiator, first) = Initiator::new(b"blue", &psk(1)).unwrap();
-        assert!(matches!(respond(b"blue", &[psk(2), psk(3)], &first), Err(SecureError::Handshake)));
-        assert!(matches!(respond(b"blue", &[], &first), Err(SecureError::Handshake)));
-        assert!(matches!(respond(b"green", &[psk(1)], &first), Err(SecureError::Handshake)));
+        let (initiator, first) = NoiseInitiator::new(b"blue", &psk(1)).unwrap();
+        assert!(matches!(respond(b"blue", &[psk(2), psk(3)], &first), Err(SecureChannelError::Handshake)));
+        assert!(matches!(respond(b"blue", &[], &first), Err(SecureChannelError::Handshake)));
+        assert!(matches!(respond(b"green", &[psk(1)], &first), Err(SecureChannelError::Handshake)));
         for position in 0..HANDSHAKE_LEN {
             let mut changed = first;
             changed[position] ^= 1;
@@ -275,30 +281,37 @@ mod tests {
         }
         let (mut reply, _) = respond(b"blue", &[psk(1)], &first).unwrap();
         reply[40] ^= 1;
-        assert!(matches!(initiator.finish(&reply), Err(SecureError::Handshake)));
+        assert!(matches!(initiator.finish(&reply), Err(SecureChannelError::Handshake)));
     }
 
     #[test]
     fn a_replayed_first_message_leads_to_other_keys() {
-        let (initiator, first) = Initiator::new(b"blue", &psk(1)).unwrap();
+        let (initiator, first) = NoiseInitiator::new(b"blue", &psk(1)).unwrap();
         let (reply, _) = respond(b"blue", &[psk(1)], &first).unwrap();
         let mut recorded = sealed(&mut initiator.finish(&reply).unwrap().sealer, b"hello");
         let (_, mut again) = respond(b"blue", &[psk(1)], &first).unwrap();
-        assert_eq!(again.opener.open(&mut recorded, &mut Vec::new()), Err(SecureError::Record));
+        assert_eq!(again.opener.open(&mut recorded, &mut Vec::new()), Err(SecureChannelError::Record));
     }
 
     #[test]
     fn repeated_reordered_and_reflected_records_are_refused() {
         let (mut a, mut b) = channels();
         let (one, two) = (sealed(&mut a.sealer, b"one"), sealed(&mut a.sealer, b"two"));
-        assert_eq!(a.opener.open(&mut one.clone(), &mut Vec::new()), Err(SecureError::Record), "reflected");
+        assert_eq!(
+            a.opener.open(&mut one.clone(), &mut Vec::new()),
+            Err(SecureChannelError::Record),
+            "reflected"
+        );
         let mut out = Vec::new();
         b.opener.open(&mut one.clone(), &mut out).unwrap();
         assert_eq!(out, b"one");
-        assert_eq!(b.opener.open(&mut one.clone(), &mut out), Err(SecureError::Record), "repeated");
+        assert_eq!(b.opener.open(&mut one.clone(), &mut out), Err(SecureChannelError::Record), "repeated");
         let (mut a, mut b) = channels();
         let _left_out = sealed(&mut a.sealer, b"one");
-        assert_eq!(b.opener.open(&mut sealed(&mut a.sealer, b"two"), &mut out), Err(SecureError::Record));
+        assert_eq!(
+            b.opener.open(&mut sealed(&mut a.sealer, b"two"), &mut out),
+            Err(SecureChannelError::Record)
+        );
         assert_ne!(two, one);
     }
 
@@ -316,14 +329,14 @@ mod tests {
         assert_eq!(out, (0..10).collect::<Vec<u8>>());
         assert_ne!(*a.sealer.0.bytes, before);
         a.sealer.0.records = u64::MAX;
-        assert_eq!(a.sealer.seal(b"x", &mut out), Err(SecureError::Exhausted));
+        assert_eq!(a.sealer.seal(b"x", &mut out), Err(SecureChannelError::Exhausted));
     }
 
     #[test]
     fn an_empty_record_is_refused() {
         let (_, mut b) = channels();
         let mut record = [&16_u16.to_le_bytes()[..], &[0; 16]].concat();
-        assert_eq!(b.opener.open(&mut record, &mut Vec::new()), Err(SecureError::Record));
+        assert_eq!(b.opener.open(&mut record, &mut Vec::new()), Err(SecureChannelError::Record));
     }
 
     #[test]
@@ -371,7 +384,7 @@ mod tests {
             let mut out = Vec::new();
             // If the length has become greater, the reader waits for bytes that do not come. Any other change is
             // noticed.
-            prop_assert!(matches!(b.opener.open(&mut record, &mut out), Err(SecureError::Record) | Ok(0)));
+            prop_assert!(matches!(b.opener.open(&mut record, &mut out), Err(SecureChannelError::Record) | Ok(0)));
             prop_assert!(out.is_empty());
         }
 

@@ -30,10 +30,10 @@ use tokio_rustls::rustls::{
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
 use super::connection::Halves;
-use super::identity::NodeIdentity;
+use super::identity::CertifiedNodeNames;
 use crate::machine::clock;
 use crate::pki::revocation::{CertificateId, RevokedCertificates};
-use crate::pki::{FileError, certificate, files, tls_cryptography};
+use crate::pki::{PkiFileError, certificate, files, tls_cryptography};
 
 /// The label of the value that both ends derive from a TLS session. It binds the proof of the cookie to the session.
 const BINDING_LABEL: &[u8] = b"EXPORTER-rumormq-link";
@@ -59,7 +59,7 @@ pub struct LinkTlsFiles {
 pub enum LinkTlsError {
     /// A file cannot be used.
     #[error(transparent)]
-    File(#[from] FileError),
+    File(#[from] PkiFileError),
     /// Certificate and key are not a pair, or the other nodes would refuse the certificate.
     #[error("nodes cannot use the certificate {} with the key {}: {reason}; give both with --cluster-tls-certificate-file and --cluster-tls-key-file", files.certificate.display(), files.key.display())]
     Unfit {
@@ -78,7 +78,7 @@ pub enum LinkTlsError {
         /// The certificate's file.
         path: PathBuf,
         /// The nodes that the certificate is for.
-        identity: NodeIdentity,
+        identity: CertifiedNodeNames,
         /// The name of this node.
         node: NodeName,
     },
@@ -95,11 +95,11 @@ pub struct LinkTls {
 }
 
 /// A stream with TLS whose peer has shown a certificate.
-pub struct Encrypted<S> {
+pub struct TlsPeerStream<S> {
     /// The stream.
     pub stream: TlsStream<S>,
     /// The nodes that the peer's certificate is for.
-    pub identity: NodeIdentity,
+    pub identity: CertifiedNodeNames,
     /// The peer's certificate, and those that lead to its authority.
     pub certificates: Box<[CertificateId]>,
     /// A value that is the same at both ends, and different in every session.
@@ -110,7 +110,7 @@ impl LinkTls {
     /// Reads the files of the node `me`, and checks that its peers will accept them.
     pub fn load(files: &LinkTlsFiles, me: &NodeName) -> Result<LinkTls, LinkTlsError> {
         let tls = LinkTls::load_unchecked(files)?;
-        let identity = NodeIdentity::of(&tls.1);
+        let identity = CertifiedNodeNames::of(&tls.1);
         if identity.names(me) {
             return Ok(tls.0);
         }
@@ -135,7 +135,7 @@ impl LinkTls {
         let clients = clients.build().map_err(|error| unfit(error.to_string()))?;
         let algorithms = provider.signature_verification_algorithms;
         let unrevoked = files.crl.is_some().then(|| clients.clone());
-        let servers = Arc::new(AnyMember { roots, algorithms, unrevoked });
+        let servers = Arc::new(AnyNameCertVerifier { roots, algorithms, unrevoked });
 
         let (own, intermediates) = chain.split_first().ok_or_else(|| unfit("there is none".to_owned()))?;
         if let Some(warning) = certificate::validity_warning(own, clock::wall()) {
@@ -176,7 +176,7 @@ impl LinkTls {
     }
 
     /// Runs the TLS handshake from either end. The peer's name is not known yet: it follows with HELLO.
-    pub async fn shake_hands<S>(&self, stream: S, dialled: bool) -> io::Result<Encrypted<S>>
+    pub async fn shake_hands<S>(&self, stream: S, dialled: bool) -> io::Result<TlsPeerStream<S>>
     where
         S: AsyncRead + AsyncWrite + Unpin,
     {
@@ -186,7 +186,7 @@ impl LinkTls {
             let stream = self.connector.connect(nobody, stream).await?;
             let session = stream.get_ref().1;
             let binding = session.export_keying_material([0; 32], BINDING_LABEL, None);
-            Encrypted::new(TlsStream::Client(stream), binding)
+            TlsPeerStream::new(TlsStream::Client(stream), binding)
         } else {
             let accepted = self.acceptor.accept(stream).into_fallible().await;
             let stream = match accepted {
@@ -198,19 +198,19 @@ impl LinkTls {
             };
             let session = stream.get_ref().1;
             let binding = session.export_keying_material([0; 32], BINDING_LABEL, None);
-            Encrypted::new(TlsStream::Server(stream), binding)
+            TlsPeerStream::new(TlsStream::Server(stream), binding)
         }
     }
 }
 
-impl<S> Encrypted<S> {
-    fn new(stream: TlsStream<S>, binding: Result<[u8; 32], TlsError>) -> io::Result<Encrypted<S>> {
+impl<S> TlsPeerStream<S> {
+    fn new(stream: TlsStream<S>, binding: Result<[u8; 32], TlsError>) -> io::Result<TlsPeerStream<S>> {
         let binding = binding.map_err(io::Error::other)?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let shown = chain.first().ok_or_else(|| io::Error::from(io::ErrorKind::InvalidData))?;
-        let identity = NodeIdentity::of(shown);
+        let identity = CertifiedNodeNames::of(shown);
         let certificates = chain.iter().filter_map(CertificateId::of).collect();
-        Ok(Encrypted { stream, identity, certificates, binding })
+        Ok(TlsPeerStream { stream, identity, certificates, binding })
     }
 }
 
@@ -229,7 +229,7 @@ async fn linger<S: AsyncRead + AsyncWrite + Unpin>(mut stream: S) {
 /// Accepts any certificate of the authorities. Nodes are dialled at addresses, before their names are known. The names
 /// in the certificate are checked after the peer's HELLO.
 #[derive(Debug)]
-struct AnyMember {
+struct AnyNameCertVerifier {
     roots: Arc<RootCertStore>,
     algorithms: WebPkiSupportedAlgorithms,
     /// Checks whether a certificate is revoked, if there are revocation lists. Nodes have certificates for both ends of
@@ -237,7 +237,7 @@ struct AnyMember {
     unrevoked: Option<Arc<dyn ClientCertVerifier>>,
 }
 
-impl AnyMember {
+impl AnyNameCertVerifier {
     fn verify(
         &self,
         certificate: &CertificateDer<'_>,
@@ -253,7 +253,7 @@ impl AnyMember {
     }
 }
 
-impl ServerCertVerifier for AnyMember {
+impl ServerCertVerifier for AnyNameCertVerifier {
     fn verify_server_cert(
         &self,
         certificate: &CertificateDer<'_>,

@@ -14,20 +14,20 @@ const HOP: u64 = 100;
 const REPAIR: Duration = Duration::from_millis(10);
 
 /// The links of one node, by the [numbers](crate::cluster::wire::origin_of) of their other ends.
-pub type LinkEntries = BTreeMap<u64, LinkEntry>;
+pub type LinkEntries = BTreeMap<u64, PublishedLinkQuality>;
 
 /// The quality of a link, as one of its ends publishes it so that all nodes can compute paths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LinkEntry {
+pub struct PublishedLinkQuality {
     /// A number that changes when the connection is replaced, which tells origins that frames may have been lost.
     pub(super) id: u32,
-    pub(super) grade: Grade,
+    pub(super) grade: LinkGrade,
     pub(super) round_trip_ms: u16,
 }
 
 /// How well a link works, the best first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Grade {
+pub enum LinkGrade {
     #[default]
     Good,
     /// The link loses 5 % of its packets or more.
@@ -44,7 +44,7 @@ pub enum Grade {
 
 /// The time that a request and its response take on a path.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Delay {
+pub struct PathDelay {
     /// The round trip if no packet is lost.
     pub round_trip: Duration,
     /// The extra time that retransmitting lost packets often takes.
@@ -55,10 +55,10 @@ pub struct Delay {
     pub is_thin: bool,
 }
 
-impl LinkEntry {
+impl PublishedLinkQuality {
     /// Decodes an element of the replicated set of links into the number of the link's other end and its entry. Returns
     /// `None` for an unknown format, such as that of a later release.
-    pub fn read(key: &[u8], value: &[u8]) -> Option<(u64, LinkEntry)> {
+    pub fn read(key: &[u8], value: &[u8]) -> Option<(u64, PublishedLinkQuality)> {
         Some((u64::from_le_bytes(key.try_into().ok()?), postcard::from_bytes(value).ok()?))
     }
 
@@ -75,40 +75,40 @@ impl LinkEntry {
 
     /// Returns whether pings on the link are answered.
     pub fn is_sound(&self) -> bool {
-        self.grade != Grade::Silent
+        self.grade != LinkGrade::Silent
     }
 
     /// Combines the entries of a link's two ends, taking the worse grade and the longer round trip.
-    pub(super) fn with(self, other: &LinkEntry) -> LinkEntry {
+    pub(super) fn with(self, other: &PublishedLinkQuality) -> PublishedLinkQuality {
         let round_trip_ms = self.round_trip_ms.max(other.round_trip_ms);
-        LinkEntry { grade: self.grade.max(other.grade), round_trip_ms, ..self }
+        PublishedLinkQuality { grade: self.grade.max(other.grade), round_trip_ms, ..self }
     }
 
     pub(super) fn cost(&self) -> u64 {
         let clean = HOP + u64::from(self.round_trip_ms);
         match self.grade {
-            Grade::Good => clean,
-            Grade::Lossy => clean * 3 / 2,
-            Grade::Poor => clean * 5 / 2,
-            Grade::Bad => clean * 9 / 2,
-            Grade::Shaky => clean + (1 << 24),
-            Grade::Silent => clean + (1 << 36),
+            LinkGrade::Good => clean,
+            LinkGrade::Lossy => clean * 3 / 2,
+            LinkGrade::Poor => clean * 5 / 2,
+            LinkGrade::Bad => clean * 9 / 2,
+            LinkGrade::Shaky => clean + (1 << 24),
+            LinkGrade::Silent => clean + (1 << 36),
         }
     }
 
-    pub(super) fn delay(&self) -> Delay {
+    pub(super) fn delay(&self) -> PathDelay {
         let round_trip = Duration::from_millis(self.round_trip_ms.into());
         let repairs = match self.grade {
-            Grade::Good | Grade::Shaky | Grade::Silent => 0,
-            Grade::Lossy => 2,
-            Grade::Poor => 3,
-            Grade::Bad => 5,
+            LinkGrade::Good | LinkGrade::Shaky | LinkGrade::Silent => 0,
+            LinkGrade::Lossy => 2,
+            LinkGrade::Poor => 3,
+            LinkGrade::Bad => 5,
         };
-        Delay { round_trip, repair: (round_trip + REPAIR) * repairs, ..Delay::default() }
+        PathDelay { round_trip, repair: (round_trip + REPAIR) * repairs, ..PathDelay::default() }
     }
 }
 
-impl Delay {
+impl PathDelay {
     /// Returns whether the path was congested lately, or has so long a round trip that its bandwidth may be low.
     pub fn may_be_thin(self) -> bool {
         self.is_thin || self.round_trip >= super::loss::FAST
@@ -120,11 +120,11 @@ impl Delay {
     }
 }
 
-impl Add for Delay {
-    type Output = Delay;
+impl Add for PathDelay {
+    type Output = PathDelay;
 
-    fn add(self, other: Delay) -> Delay {
-        Delay {
+    fn add(self, other: PathDelay) -> PathDelay {
+        PathDelay {
             round_trip: self.round_trip + other.round_trip,
             repair: self.repair + other.repair,
             queue: self.queue + other.queue,

@@ -7,11 +7,11 @@
 use std::time::{Duration, Instant};
 
 use super::LinkTransport;
-use super::entry::{Grade, LinkEntry};
-use super::loss::{CALM, LossMeter};
+use super::entry::{LinkGrade, PublishedLinkQuality};
+use super::loss::{CALM, PacketLossMeter};
 use super::round_trips::{COUNT_EVERY, RoundTripEstimator};
 use crate::backoff::Backoff;
-use rumormq_gossip::probe::Conditions;
+use rumormq_gossip::probe::NetworkConditions;
 
 /// The most extra time that a slow or lossy link gets to answer a ping, before it counts as silent.
 const SLACK_MAX: Duration = Duration::from_millis(1500);
@@ -28,7 +28,7 @@ const FORGIVEN_AFTER: Duration = Duration::from_secs(120);
 
 /// The last proof that a link works in both directions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LinkProof {
+pub struct LinkLivenessProof {
     /// When the last answer arrived: to a ping, or to the handshake.
     pub answered: Instant,
     /// When the last answered ping or handshake was sent.
@@ -36,7 +36,7 @@ pub struct LinkProof {
 }
 
 /// The current measurements of an open link, from which its quality is graded.
-pub struct LinkReading<'a> {
+pub struct LinkMeasurements<'a> {
     /// The number that tells this link from earlier links to the same node.
     pub id: u64,
     /// The hash that identifies the incarnation at the link's other end.
@@ -46,11 +46,11 @@ pub struct LinkReading<'a> {
     /// The protocol under the link.
     pub transport: LinkTransport,
     /// When the last answered ping was sent and answered.
-    pub proof: LinkProof,
+    pub proof: LinkLivenessProof,
     /// When the first unanswered ping was sent, if the link is silent.
     pub silent_since: Option<Instant>,
     /// The state of the network, as probes measure it.
-    pub network: Conditions,
+    pub network: NetworkConditions,
     /// Returns how many packets the link has sent, and how many of them were lost.
     pub packets: &'a dyn Fn() -> Option<(u64, u64)>,
     /// Whether datagrams arrive from the link's other end.
@@ -62,23 +62,23 @@ pub struct LinkReading<'a> {
 /// Grades the link to one node by loss and round trip, and keeps its history across reconnects. Call `handle_reading`
 /// regularly while the link is in use.
 #[derive(Debug, Default)]
-pub struct LinkGauge {
-    link: Option<GaugedConnection>,
+pub struct LinkQualityGauge {
+    link: Option<ConnectionMeasurements>,
     /// The incarnation at the other end of the last link.
     end: u64,
     /// When the addresses of either end last changed, as of the previous reading.
     moved: Option<Instant>,
-    loss: LossMeter,
+    loss: PacketLossMeter,
     /// The loss estimate at the last answered ping. It is restored after an outage, whose losses must not count.
-    loss_at_answer: LossMeter,
+    loss_at_answer: PacketLossMeter,
     pub round_trips: RoundTripEstimator,
-    damper: Damper,
-    network: Conditions,
+    damper: GradeFlapDamper,
+    network: NetworkConditions,
 }
 
 /// The measurements that belong to the current connection, and restart when it is replaced.
 #[derive(Debug)]
-struct GaugedConnection {
+struct ConnectionMeasurements {
     id: u64,
     answered: Instant,
     silent_since: Option<Instant>,
@@ -90,20 +90,24 @@ struct GaugedConnection {
 }
 
 #[derive(Debug, Default)]
-struct Damper {
-    grade: Grade,
+struct GradeFlapDamper {
+    grade: LinkGrade,
     better_since: Option<Instant>,
     setbacks: u32,
     last_setback: Option<Instant>,
 }
 
-impl LinkGauge {
+impl LinkQualityGauge {
     /// Handles the measurements of the link, or `None` if it is closed. Returns the entry to publish for computing
     /// paths.
-    pub fn handle_reading(&mut self, reading: Option<LinkReading<'_>>, now: Instant) -> Option<LinkEntry> {
+    pub fn handle_reading(
+        &mut self,
+        reading: Option<LinkMeasurements<'_>>,
+        now: Instant,
+    ) -> Option<PublishedLinkQuality> {
         let Some(reading) = reading else {
             if self.link.take().is_some() {
-                self.damper.review(Grade::Silent, now);
+                self.damper.review(LinkGrade::Silent, now);
             }
             return None;
         };
@@ -118,7 +122,7 @@ impl LinkGauge {
         }
         if std::mem::replace(&mut self.end, reading.end) != reading.end {
             // The peer has restarted. That is no fault of the network, so the link's earlier failures are forgotten.
-            self.damper = Damper::default();
+            self.damper = GradeFlapDamper::default();
         }
         if std::mem::replace(&mut self.moved, reading.moved) != reading.moved {
             // A change of address is no fault of the network, so the failures and losses around it are forgotten.
@@ -134,20 +138,21 @@ impl LinkGauge {
             self.count_packets(&mut link, &reading, former.is_strained() || self.network.is_strained(), now);
         }
         let measured = match self.loss.certain_share(self.network) {
-            _ if link.silent_since.is_some() => Grade::Silent,
+            _ if link.silent_since.is_some() => LinkGrade::Silent,
             // The grade stays mild on a congested network, which a detour through another node would cross twice.
-            0.05..0.45 if self.network.is_thin => Grade::Lossy,
-            0.45.. => Grade::Bad,
-            POOR_FROM.. => Grade::Poor,
-            0.05.. => Grade::Lossy,
-            _ => Grade::Good,
+            0.05..0.45 if self.network.is_thin => LinkGrade::Lossy,
+            0.45.. => LinkGrade::Bad,
+            POOR_FROM.. => LinkGrade::Poor,
+            0.05.. => LinkGrade::Lossy,
+            _ => LinkGrade::Good,
         };
         // Two nodes that have just met are busy, and their first probes look like those of a slow network.
-        let network = if now < link.began + SETTLED_AFTER { Conditions::default() } else { self.network };
+        let network =
+            if now < link.began + SETTLED_AFTER { NetworkConditions::default() } else { self.network };
         self.link = Some(link);
         let (grade, round_trip_ms) =
             (self.damper.review(measured, now), self.round_trips.published_ms(network));
-        Some(LinkEntry { id: reading.id as u32, grade, round_trip_ms })
+        Some(PublishedLinkQuality { id: reading.id as u32, grade, round_trip_ms })
     }
 
     /// Returns whether the link is open and does not answer.
@@ -179,7 +184,7 @@ impl LinkGauge {
     /// Returns whether the link needs pings even while idle. A link that paths avoid could otherwise never show that it
     /// has recovered.
     pub fn needs_samples(&self, is_avoided: bool) -> bool {
-        let is_recovering = is_avoided || self.damper.grade == Grade::Shaky;
+        let is_recovering = is_avoided || self.damper.grade == LinkGrade::Shaky;
         !self.round_trips.is_measured() && !self.network.is_thin
             || is_recovering && !self.network.is_strained()
             || self.loss.is_doubtful(self.network)
@@ -197,7 +202,7 @@ impl LinkGauge {
         self.loss_at_answer.mark_lossy(now + 4 * CALM);
     }
 
-    fn begin(&mut self, reading: &LinkReading<'_>, now: Instant) -> GaugedConnection {
+    fn begin(&mut self, reading: &LinkMeasurements<'_>, now: Instant) -> ConnectionMeasurements {
         // Adopt the transport of the new link. The peer may have chosen it for losses that this node has not seen, or
         // may have seen them end a moment earlier.
         match reading.transport {
@@ -205,7 +210,7 @@ impl LinkGauge {
             LinkTransport::Tcp => self.loss.clear_lossy_if_clean(),
         }
         self.loss_at_answer = self.loss;
-        GaugedConnection {
+        ConnectionMeasurements {
             id: reading.id,
             answered: reading.proof.answered,
             silent_since: None,
@@ -216,8 +221,13 @@ impl LinkGauge {
         }
     }
 
-    fn check_answers(&mut self, link: &mut GaugedConnection, reading: &LinkReading<'_>, now: Instant) {
-        let LinkProof { answered, asked } = reading.proof;
+    fn check_answers(
+        &mut self,
+        link: &mut ConnectionMeasurements,
+        reading: &LinkMeasurements<'_>,
+        now: Instant,
+    ) {
+        let LinkLivenessProof { answered, asked } = reading.proof;
         if std::mem::replace(&mut link.answered, answered) != answered {
             if !link.had_outage {
                 self.round_trips.handle_answer(answered.saturating_duration_since(asked), self.network, now);
@@ -235,8 +245,8 @@ impl LinkGauge {
 
     fn count_packets(
         &mut self,
-        link: &mut GaugedConnection,
-        reading: &LinkReading<'_>,
+        link: &mut ConnectionMeasurements,
+        reading: &LinkMeasurements<'_>,
         is_strained: bool,
         now: Instant,
     ) {
@@ -256,9 +266,9 @@ impl LinkGauge {
     }
 }
 
-impl Damper {
+impl GradeFlapDamper {
     /// Handles the measured grade, and returns the one to publish.
-    fn review(&mut self, measured: Grade, now: Instant) -> Grade {
+    fn review(&mut self, measured: LinkGrade, now: Instant) -> LinkGrade {
         if measured >= self.grade {
             if measured > self.grade {
                 let is_forgiven = self.last_setback.replace(now).is_none_or(|at| now >= at + FORGIVEN_AFTER);
@@ -270,7 +280,7 @@ impl Damper {
         let pause = PAUSES.pause(self.setbacks.saturating_sub(1));
         self.grade = match now >= *self.better_since.get_or_insert(now) + pause {
             true => measured,
-            false => self.grade.min(Grade::Shaky),
+            false => self.grade.min(LinkGrade::Shaky),
         };
         self.grade
     }

@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
 
-use super::entry::{Delay, Grade, LinkEntries, LinkEntry};
+use super::entry::{LinkEntries, LinkGrade, PathDelay, PublishedLinkQuality};
 
 /// The published links. Nodes are known by their [numbers](crate::cluster::wire::origin_of), so each incarnation counts
 /// as another node.
 #[derive(Debug, Default)]
-pub struct Graph(BTreeMap<u64, (NodeName, LinkEntries)>);
+pub struct LinkStateGraph(BTreeMap<u64, (NodeName, LinkEntries)>);
 
 /// The cheapest path to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,12 +23,12 @@ pub struct Path {
     /// A hash that changes when any link on the path is replaced.
     pub id: u64,
     /// The time that a request and its response take on the path.
-    pub delay: Delay,
+    pub delay: PathDelay,
     /// Whether all links of the path answer their pings.
     pub is_sound: bool,
 }
 
-impl Graph {
+impl LinkStateGraph {
     /// Replaces the links of a node.
     pub fn set(&mut self, node: u64, name: NodeName, links: LinkEntries) {
         match links.is_empty() {
@@ -41,10 +41,15 @@ impl Graph {
     /// same with this node's `published` links as with its current ones (`own`), so no update is needed.
     pub fn is_flat(&self, own: &LinkEntries, published: &LinkEntries, is_slow: bool) -> bool {
         let others = Vec::from_iter(own.keys().filter_map(|end| Some(&self.0.get(end)?.1)));
-        let costs =
-            || others.iter().chain([&own, &published]).flat_map(|links| links.values()).map(LinkEntry::cost);
+        let costs = || {
+            others
+                .iter()
+                .chain([&own, &published])
+                .flat_map(|links| links.values())
+                .map(PublishedLinkQuality::cost)
+        };
         others.iter().all(|links| links.len() == own.len())
-            && (is_slow && own.values().chain(published.values()).all(|link| link.grade <= Grade::Lossy)
+            && (is_slow && own.values().chain(published.values()).all(|link| link.grade <= LinkGrade::Lossy)
                 || costs().max() < costs().min().map(|least| 2 * least))
             && own
                 .keys()
@@ -62,8 +67,9 @@ impl Graph {
         own.iter().filter_map(move |(end, link)| {
             let link =
                 self.0.get(end).and_then(|(_, links)| links.get(&me)).map_or(*link, |back| link.with(back));
-            (link.grade <= Grade::Lossy || is_thin && matches!(link.grade, Grade::Poor | Grade::Shaky))
-                .then(|| (*end, Path::direct(*end, &link)))
+            (link.grade <= LinkGrade::Lossy
+                || is_thin && matches!(link.grade, LinkGrade::Poor | LinkGrade::Shaky))
+            .then(|| (*end, Path::direct(*end, &link)))
         })
     }
 
@@ -74,7 +80,7 @@ impl Graph {
     pub fn paths(&self, me: u64, own: &LinkEntries) -> BTreeMap<u64, Path> {
         let mut paths = BTreeMap::<u64, Path>::new();
         // For each node: the least cost so far, the previous node on that path, and the link between the two.
-        let mut best = BTreeMap::<u64, (u128, u64, LinkEntry)>::new();
+        let mut best = BTreeMap::<u64, (u128, u64, PublishedLinkQuality)>::new();
         let mut next = BinaryHeap::from([Reverse((0, me))]);
         while let Some(Reverse((cost, node))) = next.pop() {
             if let Some((least, before, link)) = best.get(&node) {
@@ -110,13 +116,13 @@ impl Graph {
 }
 
 impl Path {
-    fn direct(end: u64, link: &LinkEntry) -> Path {
-        let (id, is_sound) = (mix(end ^ u64::from(link.id)), link.grade != Grade::Silent);
+    fn direct(end: u64, link: &PublishedLinkQuality) -> Path {
+        let (id, is_sound) = (mix(end ^ u64::from(link.id)), link.grade != LinkGrade::Silent);
         Path { first: end, through: Arc::default(), id, delay: link.delay(), is_sound }
     }
 
     /// Returns this path, which ends at the node called `last`, with a further link to `end`.
-    fn extended(&self, last: &NodeName, end: u64, link: &LinkEntry) -> Path {
+    fn extended(&self, last: &NodeName, end: u64, link: &PublishedLinkQuality) -> Path {
         let further = Path::direct(end, link);
         Path {
             first: self.first,

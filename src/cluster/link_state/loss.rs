@@ -1,6 +1,6 @@
 //! Estimates the share of lost packets from the counters of a transport.
 
-use rumormq_gossip::probe::Conditions;
+use rumormq_gossip::probe::NetworkConditions;
 use std::time::{Duration, Instant};
 
 /// The most packets that the estimate rests on. More would hide the first losses of a busy link, which slow TCP down at
@@ -23,27 +23,27 @@ pub const FAST: Duration = Duration::from_millis(15);
 const NETWORK_LOSSY_FROM: f64 = 0.02;
 
 /// Returns whether a network was congested lately, or has so long a round trip that its bandwidth may be low.
-pub fn is_slow(network: Conditions) -> bool {
+pub fn is_slow(network: NetworkConditions) -> bool {
     network.is_thin || network.shortest() > FAST
 }
 
 /// A decaying estimate of the packet loss towards one node.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct LossMeter {
+pub(super) struct PacketLossMeter {
     sent: f64,
     lost: f64,
     measured: Option<Instant>,
     lossy_until: Option<Instant>,
 }
 
-impl LossMeter {
+impl PacketLossMeter {
     /// Handles the numbers of packets that were sent and lost since the last call. `is_busy` says that many messages
     /// are under way.
     pub fn handle_packets(
         &mut self,
         (sent, lost): (u64, u64),
         is_busy: bool,
-        network: Conditions,
+        network: NetworkConditions,
         now: Instant,
     ) {
         let passed =
@@ -67,14 +67,14 @@ impl LossMeter {
     }
 
     /// Returns whether a link on a fast network has had a recent loss, but needs more samples to count as lossy.
-    pub fn is_doubtful(&self, network: Conditions) -> bool {
+    pub fn is_doubtful(&self, network: NetworkConditions) -> bool {
         network.delay <= FAST && !self.is_lossy() && self.lost >= LOSSY_FROM / 3.0
     }
 
     /// Returns the share of lost packets. On a slow network, the part that chance explains is left out.
-    pub fn certain_share(&self, network: Conditions) -> f64 {
+    pub fn certain_share(&self, network: NetworkConditions) -> f64 {
         let chance = if network.shortest() <= FAST { 0.0 } else { 1.5 * self.lost.sqrt() };
-        LossMeter { lost: (self.lost - chance).max(0.0), ..*self }.share()
+        PacketLossMeter { lost: (self.lost - chance).max(0.0), ..*self }.share()
     }
 
     /// Marks the link as lossy until at least `now + CALM`.

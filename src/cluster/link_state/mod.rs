@@ -32,9 +32,9 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
-pub use entry::{Delay, LinkEntries, LinkEntry};
-pub use gauge::{LinkGauge, LinkProof, LinkReading};
-pub use graph::{Graph, Path};
+pub use entry::{LinkEntries, PathDelay, PublishedLinkQuality};
+pub use gauge::{LinkLivenessProof, LinkMeasurements, LinkQualityGauge};
+pub use graph::{LinkStateGraph, Path};
 pub use loss::{FAST, is_slow};
 pub use round_trips::{RESOLUTION, UNMEASURED};
 
@@ -120,11 +120,12 @@ impl TransportChoice {
 /// Reads lines of bytes as the entries of nodes, and checks that each path begins at a link of the first node.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let (mut graph, mut own) = (Graph::default(), LinkEntries::new());
+    let (mut graph, mut own) = (LinkStateGraph::default(), LinkEntries::new());
     let Ok(name) = NodeName::parse("n@h") else { return };
     for (number, entry) in (0..).zip(data.split(|byte| *byte == b'\n')) {
         let elements = entry.split(|byte| *byte == b',').filter_map(|it| it.split_at_checked(8));
-        let links: LinkEntries = elements.filter_map(|(key, value)| LinkEntry::read(key, value)).collect();
+        let links: LinkEntries =
+            elements.filter_map(|(key, value)| PublishedLinkQuality::read(key, value)).collect();
         if number == 0 {
             own.clone_from(&links);
         }

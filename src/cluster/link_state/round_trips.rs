@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::Conditions;
+use rumormq_gossip::probe::NetworkConditions;
 
 use super::loss::FAST;
 
@@ -36,7 +36,7 @@ pub struct RoundTripEstimator {
 }
 
 impl RoundTripEstimator {
-    pub fn handle_answer(&mut self, took: Duration, network: Conditions, now: Instant) {
+    pub fn handle_answer(&mut self, took: Duration, network: NetworkConditions, now: Instant) {
         // Answers in a burst or under congestion are not counted as samples, because all of them may have waited in a
         // queue.
         let counts = !network.is_thin && self.counted.is_none_or(|at| now >= at + COUNT_EVERY);
@@ -52,7 +52,7 @@ impl RoundTripEstimator {
     }
 
     /// Returns the round trip to publish, which changes only by large steps.
-    pub(super) fn published_ms(&mut self, network: Conditions) -> u16 {
+    pub(super) fn published_ms(&mut self, network: NetworkConditions) -> u16 {
         // The first pings wait behind the initial exchange of state, so the network's round trip caps the early
         // estimate.
         let shortest =
@@ -86,13 +86,13 @@ impl RoundTripEstimator {
 
     /// Returns the conditions on this path: those of `network`, but with the path's own round trip if that is clearly
     /// longer. `guess` stands for the round trip until the first answer.
-    pub fn conditions(&self, network: Conditions, guess: Duration) -> Conditions {
+    pub fn conditions(&self, network: NetworkConditions, guess: Duration) -> NetworkConditions {
         let own = if self.smoothed.is_zero() { guess } else { self.shortest() };
         let margin = if self.is_measured() { FAST } else { UNMEASURED };
         if own <= 2 * network.delay + margin || network.is_thin && !self.is_measured() {
             return network;
         }
-        Conditions { delay: own + network.queueing, measured: own + network.queueing, ..network }
+        NetworkConditions { delay: own + network.queueing, measured: own + network.queueing, ..network }
     }
 }
 
@@ -103,7 +103,7 @@ mod tests {
     #[test]
     fn a_path_has_its_own_delay_only_if_it_is_clearly_longer_than_the_others() {
         let (ms, began) = (Duration::from_millis, Instant::now());
-        let lan = Conditions { delay: ms(1), ..Conditions::default() };
+        let lan = NetworkConditions { delay: ms(1), ..NetworkConditions::default() };
         for (took, answers, delay) in [(1600, 0, 1600), (1600, 1, 1600), (80, 1, 1), (80, 4, 80), (5, 9, 1)] {
             let mut path = RoundTripEstimator::default();
             (0..answers).for_each(|at| path.handle_answer(ms(took), lan, began + ms(1000 * at)));

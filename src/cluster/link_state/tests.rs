@@ -4,13 +4,16 @@ use std::time::{Duration, Instant};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use rumormq_gossip::NodeName;
-use rumormq_gossip::probe::Conditions;
+use rumormq_gossip::probe::NetworkConditions;
 
-use super::entry::Grade;
-use super::{Graph, LinkEntries, LinkEntry, LinkGauge, LinkProof, LinkReading, LinkTransport, Path};
+use super::entry::LinkGrade;
+use super::{
+    LinkEntries, LinkLivenessProof, LinkMeasurements, LinkQualityGauge, LinkStateGraph, LinkTransport, Path,
+    PublishedLinkQuality,
+};
 
-fn link(grade: Grade) -> LinkEntry {
-    LinkEntry { id: 1, grade, round_trip_ms: 0 }
+fn link(grade: LinkGrade) -> PublishedLinkQuality {
+    PublishedLinkQuality { id: 1, grade, round_trip_ms: 0 }
 }
 
 /// The links of nodes 0 to 9, each of which has published its own.
@@ -18,7 +21,7 @@ fn link(grade: Grade) -> LinkEntry {
 struct Site(BTreeMap<u64, LinkEntries>);
 
 impl Site {
-    fn of(links: &[(u64, u64, Grade)]) -> Site {
+    fn of(links: &[(u64, u64, LinkGrade)]) -> Site {
         let mut site = Site::default();
         for (one, other, grade) in links.iter().filter(|(one, other, _)| one != other) {
             site.0.entry(*one).or_default().insert(*other, link(*grade));
@@ -28,7 +31,7 @@ impl Site {
     }
 
     fn paths(&self, me: u64) -> BTreeMap<u64, Path> {
-        let mut graph = Graph::default();
+        let mut graph = LinkStateGraph::default();
         for (node, links) in self.0.iter().filter(|(node, _)| **node != me) {
             graph.set(*node, NodeName::parse(&format!("{node}@h")).expect("a name"), links.clone());
         }
@@ -44,7 +47,7 @@ impl Site {
 proptest! {
     #[test]
     fn frames_from_hop_to_hop_take_the_path_of_their_origin_in_both_directions(
-        links in vec((0..10u64, 0..10u64, prop_oneof![4 => Just(Grade::Good), 1 => Just(Grade::Poor), 1 => Just(Grade::Silent)]), 0..25),
+        links in vec((0..10u64, 0..10u64, prop_oneof![4 => Just(LinkGrade::Good), 1 => Just(LinkGrade::Poor), 1 => Just(LinkGrade::Silent)]), 0..25),
     ) {
         let site = Site::of(&links);
         let mut connected = vec![0];
@@ -69,20 +72,24 @@ fn the_cost_decides_between_one_hop_and_two() {
     let through = |direct, other| {
         Site::of(&[(0, 2, direct), (0, 1, other), (1, 2, other)]).through(0, 2).expect("a path")
     };
-    assert_eq!([Grade::Good, Grade::Lossy].map(|it| through(it, Grade::Good)), ["", ""]);
+    assert_eq!([LinkGrade::Good, LinkGrade::Lossy].map(|it| through(it, LinkGrade::Good)), ["", ""]);
     assert_eq!(
-        [Grade::Poor, Grade::Bad, Grade::Shaky, Grade::Silent].map(|it| through(it, Grade::Good)),
+        [LinkGrade::Poor, LinkGrade::Bad, LinkGrade::Shaky, LinkGrade::Silent]
+            .map(|it| through(it, LinkGrade::Good)),
         ["1"; 4]
     );
-    assert_eq!([through(Grade::Poor, Grade::Poor), through(Grade::Silent, Grade::Silent)], ["", ""]);
-    assert!(!Site::of(&[(0, 1, Grade::Good), (1, 2, Grade::Silent)]).paths(0)[&2].is_sound);
+    assert_eq!(
+        [through(LinkGrade::Poor, LinkGrade::Poor), through(LinkGrade::Silent, LinkGrade::Silent)],
+        ["", ""]
+    );
+    assert!(!Site::of(&[(0, 1, LinkGrade::Good), (1, 2, LinkGrade::Silent)]).paths(0)[&2].is_sound);
 }
 
 #[test]
 fn a_link_counts_if_both_ends_publish_it() {
-    let mut site = Site::of(&[(0, 1, Grade::Good), (1, 2, Grade::Good), (2, 3, Grade::Good)]);
+    let mut site = Site::of(&[(0, 1, LinkGrade::Good), (1, 2, LinkGrade::Good), (2, 3, LinkGrade::Good)]);
     let before = site.paths(0)[&3].id;
-    site.0.get_mut(&2).expect("a node").insert(3, LinkEntry { id: 2, ..link(Grade::Good) });
+    site.0.get_mut(&2).expect("a node").insert(3, PublishedLinkQuality { id: 2, ..link(LinkGrade::Good) });
     assert_ne!(site.paths(0)[&3].id, before, "the last link was replaced");
     // Node 2 has died, and its entry is still there.
     site.0.get_mut(&1).expect("a node").remove(&2);
@@ -91,51 +98,51 @@ fn a_link_counts_if_both_ends_publish_it() {
 
 #[test]
 fn a_link_is_published_in_the_format_of_protocol_7() {
-    let (entry, value) = (link(Grade::Poor), [1, 2, 0, 0]);
+    let (entry, value) = (link(LinkGrade::Poor), [1, 2, 0, 0]);
     assert_eq!(entry.value(), value);
-    assert_eq!(LinkEntry::read(&LinkEntry::key(5), &value), Some((5, entry)));
+    assert_eq!(PublishedLinkQuality::read(&PublishedLinkQuality::key(5), &value), Some((5, entry)));
 }
 
 /// A link with a ping every 500 ms, and its gauge with a reading every 100 ms.
 struct Bench {
-    gauge: LinkGauge,
+    gauge: LinkQualityGauge,
     now: Instant,
     rounds: u64,
-    proof: LinkProof,
+    proof: LinkLivenessProof,
     round_trip: Duration,
     packets: (u64, u64),
-    network: Conditions,
+    network: NetworkConditions,
     moved: Option<Instant>,
-    published: Vec<LinkEntry>,
+    published: Vec<PublishedLinkQuality>,
 }
 
 impl Bench {
     fn new() -> Bench {
         let now = Instant::now();
-        let (proof, round_trip) = (LinkProof { answered: now, asked: now }, Duration::from_millis(1));
+        let (proof, round_trip) = (LinkLivenessProof { answered: now, asked: now }, Duration::from_millis(1));
         Bench {
-            gauge: LinkGauge::default(),
+            gauge: LinkQualityGauge::default(),
             now,
             rounds: 0,
             proof,
             round_trip,
             packets: (0, 0),
-            network: Conditions::default(),
+            network: NetworkConditions::default(),
             moved: None,
             published: Vec::new(),
         }
     }
 
     /// Lets time pass, in each round of which these packets are sent and lost. Returns the last grade.
-    fn run(&mut self, ms: u64, works: bool, (sent, lost): (u64, u64)) -> Grade {
+    fn run(&mut self, ms: u64, works: bool, (sent, lost): (u64, u64)) -> LinkGrade {
         for _ in 0..ms / 100 {
             (self.now, self.rounds) = (self.now + Duration::from_millis(100), self.rounds + 1);
             self.packets = (self.packets.0 + sent, self.packets.1 + lost);
             if works && self.rounds.is_multiple_of(5) {
-                self.proof = LinkProof { answered: self.now, asked: self.now - self.round_trip };
+                self.proof = LinkLivenessProof { answered: self.now, asked: self.now - self.round_trip };
             }
             let (proof, packets) = (self.proof, &|| Some(self.packets));
-            let reading = LinkReading {
+            let reading = LinkMeasurements {
                 id: 1,
                 end: 7,
                 moved: self.moved,
@@ -157,11 +164,14 @@ impl Bench {
 #[test]
 fn a_link_that_flaps_is_down_at_once_and_up_after_a_pause_that_grows() {
     let mut bench = Bench::new();
-    assert_eq!((bench.run(800, false, (0, 0)), bench.run(200, false, (0, 0))), (Grade::Good, Grade::Silent));
-    assert_eq!(bench.run(500, true, (0, 0)), Grade::Good, "the first failure is forgiven");
+    assert_eq!(
+        (bench.run(800, false, (0, 0)), bench.run(200, false, (0, 0))),
+        (LinkGrade::Good, LinkGrade::Silent)
+    );
+    assert_eq!(bench.run(500, true, (0, 0)), LinkGrade::Good, "the first failure is forgiven");
     let after_flaps = [0; 4].map(|_| (bench.run(1000, false, (0, 0)), bench.run(2000, true, (0, 0))).1);
-    assert_eq!(after_flaps, [Grade::Good, Grade::Shaky, Grade::Shaky, Grade::Shaky]);
-    assert_eq!(bench.run(8000, true, (0, 0)), Grade::Good);
+    assert_eq!(after_flaps, [LinkGrade::Good, LinkGrade::Shaky, LinkGrade::Shaky, LinkGrade::Shaky]);
+    assert_eq!(bench.run(8000, true, (0, 0)), LinkGrade::Good);
 }
 
 #[test]
@@ -171,7 +181,7 @@ fn a_link_that_breaks_with_each_new_address_does_not_flap() {
         bench.moved = Some(bench.now);
         assert_eq!(
             (bench.run(2000, false, (0, 0)), bench.run(1000, true, (0, 0))),
-            (Grade::Silent, Grade::Good)
+            (LinkGrade::Silent, LinkGrade::Good)
         );
     }
 }
@@ -181,14 +191,14 @@ fn the_first_losses_of_a_busy_link_count_at_once_and_those_of_an_outage_do_not()
     let mut bench = Bench::new();
     bench.run(10_000, true, (30_000, 1));
     bench.run(5_000, false, (1, 1));
-    assert_eq!(bench.run(1_000, true, (1, 0)), Grade::Good);
+    assert_eq!(bench.run(1_000, true, (1, 0)), LinkGrade::Good);
     assert_eq!(bench.gauge.best_transport(), LinkTransport::Tcp);
     bench.run(10_000, true, (30_000, 0));
     bench.run(800, true, (4, 1));
     assert_eq!(bench.gauge.best_transport(), LinkTransport::Quic);
-    assert_eq!(bench.run(20_000, true, (10, 3)), Grade::Poor);
+    assert_eq!(bench.run(20_000, true, (10, 3)), LinkGrade::Poor);
     assert!((bench.gauge.loss() - 0.3).abs() < 0.01);
-    assert_eq!(bench.run(50_000, true, (10, 0)), Grade::Good);
+    assert_eq!(bench.run(50_000, true, (10, 0)), LinkGrade::Good);
     assert_eq!(bench.gauge.best_transport(), LinkTransport::Quic);
     bench.run(30_000, true, (10, 0));
     assert_eq!(bench.gauge.best_transport(), LinkTransport::Tcp);
@@ -207,11 +217,12 @@ fn jitter_changes_nothing_that_is_published() {
 #[test]
 fn on_a_slow_network_a_few_losses_and_those_of_a_full_queue_cause_no_detour() {
     let (mut bench, delay) = (Bench::new(), Duration::from_millis(50));
-    bench.network = Conditions { delay, loss: 0.1, ..Conditions::default() };
-    assert_eq!(bench.run(500, true, (4, 1)), Grade::Lossy);
-    bench.network = Conditions { delay: 20 * delay, queueing: 19 * delay, is_thin: true, ..bench.network };
+    bench.network = NetworkConditions { delay, loss: 0.1, ..NetworkConditions::default() };
+    assert_eq!(bench.run(500, true, (4, 1)), LinkGrade::Lossy);
+    bench.network =
+        NetworkConditions { delay: 20 * delay, queueing: 19 * delay, is_thin: true, ..bench.network };
     assert_eq!(
         (bench.run(10_000, true, (10, 5)), bench.gauge.best_transport()),
-        (Grade::Good, LinkTransport::Tcp)
+        (LinkGrade::Good, LinkTransport::Tcp)
     );
 }

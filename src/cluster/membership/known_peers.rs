@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 
 use crate::cluster::sites::MEMBERS_MAX;
-use crate::store::{KnownPeer, MemberHints};
+use crate::store::{KnownPeer, MemberDiscoveryHints};
 
 /// Most members in the list, as many as a cluster may have. Beyond that, the one that was met longest ago is removed.
 const MAX_PEERS: usize = MEMBERS_MAX;
@@ -36,7 +36,7 @@ struct KnownPeerEntry {
     /// When the member was last met, by the monotonic clock. For members from before a restart, it is the start of this
     /// process, so that there is time to meet them again, or `None` if they had been missing for long by then.
     met: Option<Instant>,
-    hints: MemberHints,
+    hints: MemberDiscoveryHints,
 }
 
 impl KnownPeerEntry {
@@ -49,16 +49,16 @@ impl KnownPeers {
     /// Creates the list with the members from before a restart.
     pub fn new(
         former: Vec<KnownPeer>,
-        mut hints: BTreeMap<NodeName, MemberHints>,
+        mut hints: BTreeMap<NodeName, MemberDiscoveryHints>,
         keep_for: Duration,
         now: Instant,
     ) -> KnownPeers {
         let last_ms = former.iter().map(|peer| peer.last_seen_ms).max().unwrap_or_default();
         let known = |KnownPeer { name, address, last_seen_ms, .. }| {
             // Earlier releases have stored one address, which may be the only one that works.
-            let hints = hints.remove(&name).unwrap_or_else(|| MemberHints {
+            let hints = hints.remove(&name).unwrap_or_else(|| MemberDiscoveryHints {
                 worked: address.parse().into_iter().collect(),
-                ..MemberHints::default()
+                ..MemberDiscoveryHints::default()
             });
             let is_recent = last_seen_ms == 0 || Duration::from_millis(last_ms - last_seen_ms) < keep_for;
             (name, KnownPeerEntry { address, last_seen_ms, met: is_recent.then_some(now), hints })
@@ -105,7 +105,7 @@ impl KnownPeers {
     }
 
     /// Returns a member's further addresses, whether it was ever linked, and whether it has a data directory.
-    pub fn hints(&self, name: &NodeName) -> Option<&MemberHints> {
+    pub fn hints(&self, name: &NodeName) -> Option<&MemberDiscoveryHints> {
         self.peers.get(name).map(|known| &known.hints)
     }
 

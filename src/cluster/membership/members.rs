@@ -11,7 +11,7 @@ use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{IncarnationId, NodeName, Status};
 use tokio::sync::mpsc;
 
-use crate::cluster::link::{Addresses, LinkHello};
+use crate::cluster::link::{AdvertisedAddresses, LinkHello};
 use crate::cluster::wire::{
     AWAITED, DECLINED, DISKLESS, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
     PROTOCOL, REPLICATED, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
@@ -38,7 +38,7 @@ pub struct MemberInfo {
     /// The address for links.
     pub cluster_addr: Option<SocketAddr>,
     /// The addresses that the member announces.
-    pub addresses: Addresses,
+    pub addresses: AdvertisedAddresses,
     /// Whether it answers probes.
     pub alive: bool,
     /// Whether it is about to leave.
@@ -91,7 +91,7 @@ impl MemberInfo {
     }
 
     /// Creates a member of which only the addresses are known.
-    fn at(addresses: Addresses) -> MemberInfo {
+    fn at(addresses: AdvertisedAddresses) -> MemberInfo {
         MemberInfo { cluster_addr: addresses.cluster.parse().ok(), addresses, ..MemberInfo::default() }
     }
 }
@@ -144,7 +144,7 @@ impl MemberTable {
 
     /// Notes a member that another peer has told of. If the member is known already, it has announced its addresses
     /// itself, and these are kept. Invalid addresses are ignored.
-    pub fn note_introduction(&self, incarnation_id: IncarnationId, addresses: Addresses) {
+    pub fn note_introduction(&self, incarnation_id: IncarnationId, addresses: AdvertisedAddresses) {
         if addresses.are_valid() {
             self.known.lock().entry(incarnation_id).or_insert(MemberInfo::at(addresses));
         }
@@ -154,7 +154,7 @@ impl MemberTable {
     pub fn look_up<'a>(
         &self,
         incarnation_ids: impl Iterator<Item = &'a IncarnationId>,
-    ) -> Vec<Option<(Addresses, bool)>> {
+    ) -> Vec<Option<(AdvertisedAddresses, bool)>> {
         let known = self.known.lock();
         let look_up =
             |incarnation_id| known.get(incarnation_id).map(|member| (member.addresses.clone(), member.alive));
@@ -171,7 +171,7 @@ impl MemberTable {
         let before = known.get(&observation.replica);
         let member = MemberInfo {
             cluster_addr: Some(observation.cluster_addr),
-            addresses: Addresses {
+            addresses: AdvertisedAddresses {
                 // If the member's HELLO had a host name, that is kept instead of the address.
                 cluster: before.map_or_else(
                     || observation.cluster_addr.to_string(),
@@ -294,7 +294,7 @@ impl MemberTable {
     }
 
     /// Returns the members that are not about to leave, with their addresses.
-    pub fn staying(&self) -> Vec<(IncarnationId, Addresses)> {
+    pub fn staying(&self) -> Vec<(IncarnationId, AdvertisedAddresses)> {
         let known = self.known.lock();
         let staying = known.iter().filter(|(_, member)| !member.draining);
         staying.map(|(incarnation_id, member)| (incarnation_id.clone(), member.addresses.clone())).collect()
@@ -349,7 +349,10 @@ mod tests {
                 cluster: "c".to_owned(),
                 protocol: SUPPORTED_PROTOCOLS,
                 incarnation_id: incarnation_id.clone(),
-                addresses: Addresses { cluster: "127.0.0.1:1".to_owned(), ..Addresses::default() },
+                addresses: AdvertisedAddresses {
+                    cluster: "127.0.0.1:1".to_owned(),
+                    ..AdvertisedAddresses::default()
+                },
                 gossip: Vec::new(),
                 forwards_received: BTreeMap::new(),
                 time_ms: theirs,
@@ -364,14 +367,17 @@ mod tests {
     fn an_introduction_without_a_valid_address_is_ignored() {
         let incarnation_id =
             IncarnationId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
-        let at = |cluster: &str| Addresses { cluster: cluster.to_owned(), ..Addresses::default() };
+        let at = |cluster: &str| AdvertisedAddresses {
+            cluster: cluster.to_owned(),
+            ..AdvertisedAddresses::default()
+        };
         let members = MemberTable::default();
         for address in ["", "h", "h:x", &format!("{}:1", "h".repeat(1_000_000))] {
             members.note_introduction(incarnation_id.clone(), at(address));
         }
         members.note_introduction(
             incarnation_id.clone(),
-            Addresses { http: Some("h".repeat(300)), ..at("h:1") },
+            AdvertisedAddresses { http: Some("h".repeat(300)), ..at("h:1") },
         );
         assert_eq!(members.look_up([&incarnation_id].into_iter())[0], None);
         members.note_introduction(incarnation_id.clone(), at("127.0.0.1:1"));

@@ -14,5 +14,5 @@ mod peers;
 pub use known_peers::KnownPeers;
 pub(crate) use members::status;
 pub use members::{MemberTable, Observations};
-pub use peer::{Destinations, Link, Peer, PeerOrigin, RelayPath, RelayedPeers, Stall};
+pub use peer::{Destinations, ForwardStallReason, Link, Peer, RelayPath, RelayedPeers, SharedMessageOrigin};
 pub use peers::Peers;

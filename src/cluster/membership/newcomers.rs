@@ -17,10 +17,10 @@ use crate::topic::SubscriptionFilter;
 /// Tracks the members and groups that appeared while this node was down, so that they get the publishes since its
 /// start. It is `None` once the node has caught up. The locks of peers are taken under this one.
 #[derive(Debug)]
-pub struct Newcomers(Mutex<Option<NewcomerState>>);
+pub struct NewMembersAndGroups(Mutex<Option<NewMembersAndGroupsState>>);
 
 #[derive(Debug, Default)]
-struct NewcomerState {
+struct NewMembersAndGroupsState {
     /// This node as its own peer, whose stream keeps all publishes. Set once the node serves without a member's routes.
     own: Option<Arc<Peer>>,
     /// The members and the groups that were known at the start, or have been handled since.
@@ -32,10 +32,13 @@ struct NewcomerState {
     unserved: Vec<NodeName>,
 }
 
-impl Newcomers {
+impl NewMembersAndGroups {
     /// Creates the state of a node that starts, and knows these members.
-    pub fn new(members: impl Iterator<Item = NodeName>) -> Newcomers {
-        Newcomers(Mutex::new(Some(NewcomerState { members: members.collect(), ..NewcomerState::default() })))
+    pub fn new(members: impl Iterator<Item = NodeName>) -> NewMembersAndGroups {
+        NewMembersAndGroups(Mutex::new(Some(NewMembersAndGroupsState {
+            members: members.collect(),
+            ..NewMembersAndGroupsState::default()
+        })))
     }
 
     /// Notes groups that the node has known before its start, or that have members here.
@@ -88,7 +91,7 @@ impl Newcomers {
         self.0.lock().as_mut().and_then(|it| it.groups.insert(group.clone()).then_some(it.own.is_some()))
     }
 
-    /// Returns whether [`Newcomers::poll`] would return a member.
+    /// Returns whether [`NewMembersAndGroups::poll`] would return a member.
     pub fn has_any(&self) -> bool {
         self.0.lock().as_ref().is_some_and(|it| !it.unserved.is_empty() || !it.unrouted.is_empty())
     }

@@ -23,24 +23,28 @@ use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use rumormq_gossip::{IncarnationId, NodeName};
 use smallvec::SmallVec;
 
-use crate::backlog::{BacklogSize, LossReason, Run};
-use crate::cluster::activity::Activity;
+use crate::backlog::{BacklogSize, LossReason, MessageRun};
+use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::host::{Receipt, confirm_all};
-use crate::cluster::link_state::LinkGauge;
+use crate::cluster::link_state::LinkQualityGauge;
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::sites::WaitFor;
 use crate::cluster::stream::{
-    Forward, ForwardBudget, ForwardLimits, ForwardStream, Forwarding, OutgoingStreamFrame, Sieve,
+    Forward, ForwardBudget, ForwardLimits, ForwardStream, OutgoingForward, OutgoingStreamFrame,
+    UnroutedForwardFilter,
 };
-use crate::cluster::wakeups::{Condition, earliest, next_round, next_slow_round};
+use crate::cluster::wakeups::{AsyncCondvar, earliest, next_round, next_slow_round};
 use crate::cluster::wire::forward::{
-    self, ForwardAck, ForwardPosition, ForwardSkip, Publication, Shares, append_small,
+    self, ForwardAck, ForwardPosition, ForwardSkip, ForwardTargetGroups, PublishNumberAndStamp, append_small,
 };
-use crate::cluster::wire::{LettersIn, LettersOut, ShareReportAck, ShareReports, frame, kind};
+use crate::cluster::wire::{
+    ReliableFrameReceiver, ReliableFrameSender, SharedDeliveryReportAck, SharedDeliveryReportOutbox, frame,
+    kind,
+};
 use crate::machine::clock;
-use crate::message::{ApplicationMessage, Message, ShareOutcome, TokenOrigin};
+use crate::message::{ApplicationMessage, DeliveryTokenOrigin, Message, SharedDeliveryOutcome};
 pub use link::{Link, RelayedPeers};
-pub use progress::Stall;
+pub use progress::ForwardStallReason;
 use route::ActiveRelayPath;
 pub use route::RelayPath;
 
@@ -52,7 +56,7 @@ const BLOCKED_MAX: Duration = Duration::from_millis(100);
 const FILL_MAX: usize = 1 << 20;
 
 /// The peers that get a publish, with the shared subscriptions for which each is to choose a member.
-pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<Shares>>); 4]>;
+pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<ForwardTargetGroups>>); 4]>;
 
 /// Another node. It outlives its links and incarnations, because streams of forwards are addressed to names.
 #[derive(Debug)]
@@ -68,12 +72,12 @@ pub struct Peer {
     is_near: AtomicBool,
     /// Whether publishers wait for the peer's acknowledgement even if the peer is in another site.
     is_awaited_afar: bool,
-    activity: Arc<Activity>,
+    activity: Arc<PeriodicWorkSignal>,
     /// Notified when frames of the peer were handled, when its queue was taken, and when it comes or goes.
-    pub(in crate::cluster) progress: Condition,
+    pub(in crate::cluster) progress: AsyncCondvar,
     state: Mutex<PeerState>,
     /// Measures the quality of the links to the peer. No other lock of the cluster is taken while this is held.
-    pub(in crate::cluster) gauge: Mutex<LinkGauge>,
+    pub(in crate::cluster) gauge: Mutex<LinkQualityGauge>,
 }
 
 /// The state of a peer, behind its lock. The lock is held while frames are appended, but not while they are written.
@@ -91,9 +95,9 @@ struct PeerState {
     last_token: u64,
     stream: ForwardStream,
     /// The outcomes to report to the peer, for messages of shared subscriptions that it keeps as their origin.
-    share_reports: ShareReports,
-    letters: LettersOut,
-    letters_in: LettersIn,
+    share_reports: SharedDeliveryReportOutbox,
+    letters: ReliableFrameSender,
+    letters_in: ReliableFrameReceiver,
     /// Whether the peer counts as alive in the cluster.
     alive: bool,
     /// When something last arrived from it.
@@ -109,7 +113,7 @@ impl Peer {
         limits: ForwardLimits,
         budget: Arc<ForwardBudget>,
         wait_for: WaitFor,
-        activity: Arc<Activity>,
+        activity: Arc<PeriodicWorkSignal>,
     ) -> Peer {
         let (stream, now) = (ForwardStream::new(limits, budget), clock::now());
         let state = PeerState {
@@ -120,9 +124,9 @@ impl Peer {
             told_at: now,
             last_token: 0,
             stream,
-            share_reports: ShareReports::default(),
-            letters: LettersOut::default(),
-            letters_in: LettersIn::default(),
+            share_reports: SharedDeliveryReportOutbox::default(),
+            letters: ReliableFrameSender::default(),
+            letters_in: ReliableFrameReceiver::default(),
             alive: false,
             heard: now,
             acknowledged: now,
@@ -135,7 +139,7 @@ impl Peer {
             is_near: AtomicBool::new(false),
             is_awaited_afar: wait_for == WaitFor::Cluster,
             activity,
-            progress: Condition::default(),
+            progress: AsyncCondvar::default(),
             state: Mutex::new(state),
             gauge: Mutex::default(),
         }
@@ -192,9 +196,9 @@ impl Peer {
     /// Sends a QoS 0 message, or drops it.
     pub fn forward_at_most_once(
         &self,
-        publication: Publication,
+        publication: PublishNumberAndStamp,
         application: &ApplicationMessage<'_>,
-        shares: Option<&Shares>,
+        shares: Option<&ForwardTargetGroups>,
         now: Instant,
     ) {
         let mut state = self.state.lock();
@@ -219,9 +223,9 @@ impl Peer {
     /// unless publishers wait until the message is stored.
     pub fn forward(
         &self,
-        publication: Publication,
+        publication: PublishNumberAndStamp,
         message: Arc<Message>,
-        shares: Option<Box<Shares>>,
+        shares: Option<Box<ForwardTargetGroups>>,
         receipt: Option<Receipt>,
         now: Instant,
         done: &mut Vec<Receipt>,
@@ -415,7 +419,12 @@ impl Peer {
 
     /// Puts messages that were loaded from storage (`run`) back into the stream, and goes on sending. Returns `false`
     /// if the stream no longer needs them.
-    pub(in crate::cluster) fn handle_loaded(&self, run: &Run, forwards: Vec<Forward>, now: Instant) -> bool {
+    pub(in crate::cluster) fn handle_loaded(
+        &self,
+        run: &MessageRun,
+        forwards: Vec<Forward>,
+        now: Instant,
+    ) -> bool {
         let mut state = self.state.lock();
         let is_needed = state.stream.handle_loaded(run, forwards);
         self.fill(&mut state, now);
@@ -430,7 +439,7 @@ impl Peer {
     }
 
     /// Sets the filter that decides which messages of the stream are sent to the peer.
-    pub(in crate::cluster) fn set_sieve(&self, sieve: Sieve, now: Instant) {
+    pub(in crate::cluster) fn set_sieve(&self, sieve: UnroutedForwardFilter, now: Instant) {
         let mut state = self.state.lock();
         state.stream.sieve = sieve;
         self.fill(&mut state, now);
@@ -449,7 +458,7 @@ impl Peer {
 
     /// Queues the outcome of a shared subscription's message, which this incarnation of the peer keeps as number
     /// `copy`.
-    pub fn report(&self, incarnation_id: &IncarnationId, copy: u64, outcome: ShareOutcome) {
+    pub fn report(&self, incarnation_id: &IncarnationId, copy: u64, outcome: SharedDeliveryOutcome) {
         let mut state = self.state.lock();
         self.counters.dropped_overflow.inc_by(state.share_reports.push(incarnation_id, copy, outcome));
         self.activity.note();
@@ -457,7 +466,7 @@ impl Peer {
     }
 
     /// Handles that the peer has received reports on shared messages.
-    pub fn handle_share_report_ack(&self, ack: ShareReportAck, now: Instant) {
+    pub fn handle_share_report_ack(&self, ack: SharedDeliveryReportAck, now: Instant) {
         let mut state = self.state.lock();
         state.share_reports.handle_ack(ack);
         state.progress = now;
@@ -546,7 +555,7 @@ impl Peer {
                     append_small(queue, kind::FORWARD_SKIP, &ForwardSkip { to, after });
                 }
                 Some(OutgoingStreamFrame::Forward(forwarding)) => {
-                    let Forwarding { place, message, shares, again, late } = forwarding;
+                    let OutgoingForward { place, message, shares, again, late } = forwarding;
                     let start = queue.len();
                     // A message within the packet limit fits a frame.
                     let _ = message.with_application(|it| forward::append(queue, place, it, shares, now));
@@ -572,15 +581,15 @@ impl Peer {
 }
 
 /// An incarnation of a peer, as the origin of shared messages that members on this node get.
-pub struct PeerOrigin {
+pub struct SharedMessageOrigin {
     /// The peer.
     pub peer: Arc<Peer>,
     /// The incarnation.
     pub incarnation_id: IncarnationId,
 }
 
-impl TokenOrigin for PeerOrigin {
-    fn report(&self, copy: u64, outcome: ShareOutcome) {
+impl DeliveryTokenOrigin for SharedMessageOrigin {
+    fn report(&self, copy: u64, outcome: SharedDeliveryOutcome) {
         self.peer.report(&self.incarnation_id, copy, outcome);
     }
 

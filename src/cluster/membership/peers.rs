@@ -8,9 +8,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use parking_lot::RwLock;
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::newcomers::Newcomers;
+use super::newcomers::NewMembersAndGroups;
 use super::peer::{Destinations, Link, Peer};
-use crate::cluster::activity::Activity;
+use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::sites::{DEFAULT_SITE, SiteName, WaitFor};
 use crate::cluster::stream::{ForwardBudget, ForwardLimits};
@@ -22,28 +22,28 @@ pub struct Peers {
     limits: ForwardLimits,
     budget: Arc<ForwardBudget>,
     names: RwLock<BTreeMap<NodeName, Arc<Peer>>>,
-    indexes: RwLock<Indexes>,
+    indexes: RwLock<PeerIndexTable>,
     /// The site of each node whose site is known; `None` stands for this node's own. It is locked after `names`.
     sites: RwLock<BTreeMap<NodeName, Option<SiteName>>>,
     has_sites: AtomicBool,
     wait_for: WaitFor,
-    activity: Arc<Activity>,
+    activity: Arc<PeriodicWorkSignal>,
     /// The highest stream position of any removed peer. New streams are numbered from here on, because such a peer may
     /// return and remember its position.
     last_forward: AtomicU64,
     /// The members and groups that appeared while this node was down. It is locked after `names`.
-    pub(in crate::cluster) newcomers: Newcomers,
+    pub(in crate::cluster) newcomers: NewMembersAndGroups,
 }
 
 #[derive(Debug, Default)]
-struct Indexes {
+struct PeerIndexTable {
     peers: Vec<Option<(IncarnationId, Arc<Peer>)>>,
     by_incarnation: HashMap<IncarnationId, PeerIndex>,
 }
 
 impl Peers {
     /// Creates an empty table, which knows the sites of the members from before the start.
-    pub fn new(config: &ClusterConfig, activity: Arc<Activity>) -> Peers {
+    pub fn new(config: &ClusterConfig, activity: Arc<PeriodicWorkSignal>) -> Peers {
         let peers = Peers {
             limits: config.forward,
             activity,
@@ -54,7 +54,7 @@ impl Peers {
             has_sites: AtomicBool::new(&**config.site.name() != DEFAULT_SITE),
             wait_for: config.site.wait_for,
             last_forward: AtomicU64::new(0),
-            newcomers: Newcomers::new(
+            newcomers: NewMembersAndGroups::new(
                 config.known.iter().map(|it| &it.name).chain([&config.incarnation_id.name]).cloned(),
             ),
         };

@@ -18,10 +18,10 @@ const ANSWER_HOLDS: Duration = Duration::from_secs(60);
 
 /// The answers to a link's pings since the last one that was in time.
 #[derive(Debug, Default)]
-pub struct Congestion(Option<LateAnswers>);
+pub struct LinkCongestionDetector(Option<LatePingAnswers>);
 
 #[derive(Debug)]
-struct LateAnswers {
+struct LatePingAnswers {
     first: Instant,
     last: Instant,
     count: usize,
@@ -32,7 +32,7 @@ struct LateAnswers {
 
 /// A link that carries less than it is given.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Bottleneck {
+pub struct BottleneckLink {
     /// The time that frames spend in queues.
     pub delay: Duration,
     /// The bytes a second that this node has sent during the congestion. All links count, because they may share one
@@ -40,24 +40,24 @@ pub struct Bottleneck {
     pub rates: BytesByPurpose,
 }
 
-impl Congestion {
+impl LinkCongestionDetector {
     /// Handles the answer to a ping that has spent `delay` in queues. `sent` has the node's bytes so far.
     pub fn handle_answer(&mut self, delay: Duration, sent: BytesByPurpose, now: Instant) {
         let earlier = self.0.take().filter(|late| now < late.last + ANSWER_HOLDS);
         self.0 = (delay >= LATE).then(|| match earlier {
-            Some(late) => LateAnswers { last: now, count: late.count.saturating_add(1), delay, ..late },
-            None => LateAnswers { first: now, last: now, count: 1, delay, sent },
+            Some(late) => LatePingAnswers { last: now, count: late.count.saturating_add(1), delay, ..late },
+            None => LatePingAnswers { first: now, last: now, count: 1, delay, sent },
         });
     }
 
     /// Returns the bottleneck, if the link is one. The oldest message for the link has `waited` for this long.
-    pub fn bottleneck(&self, waited: Duration, sent: BytesByPurpose, now: Instant) -> Option<Bottleneck> {
+    pub fn bottleneck(&self, waited: Duration, sent: BytesByPurpose, now: Instant) -> Option<BottleneckLink> {
         let late = self.0.as_ref().filter(|late| now < late.last + ANSWER_HOLDS)?;
         let lasts = late.count >= ANSWERS_MIN && late.last >= late.first + LASTS_MIN;
         let seconds = now.saturating_duration_since(late.first).as_secs().max(1);
         let rates =
             BytesByPurpose(std::array::from_fn(|at| sent.0[at].saturating_sub(late.sent.0[at]) / seconds));
-        (lasts && waited >= LATE).then_some(Bottleneck { delay: late.delay, rates })
+        (lasts && waited >= LATE).then_some(BottleneckLink { delay: late.delay, rates })
     }
 }
 
@@ -69,8 +69,8 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     /// Returns the verdict at second 100, after answers at these seconds with these delays in milliseconds.
-    fn verdict(answers: impl IntoIterator<Item = (u32, u64)>, waited: Duration) -> Option<Bottleneck> {
-        let (mut congestion, start) = (Congestion::default(), clock::now());
+    fn verdict(answers: impl IntoIterator<Item = (u32, u64)>, waited: Duration) -> Option<BottleneckLink> {
+        let (mut congestion, start) = (LinkCongestionDetector::default(), clock::now());
         let sent = |second: u32| BytesByPurpose([9, 0, 0, 1000 * u64::from(second), 0]);
         for (second, delay) in answers {
             congestion.handle_answer(Duration::from_millis(delay), sent(second), start + SECOND * second);
@@ -82,7 +82,7 @@ mod tests {
     fn a_lasting_queue_is_a_bottleneck_while_messages_wait() {
         let full = || (80..100).map(|second| (second, 1000));
         let rates = BytesByPurpose([0, 0, 0, 1000, 0]);
-        assert_eq!(verdict(full(), SECOND), Some(Bottleneck { delay: SECOND, rates }));
+        assert_eq!(verdict(full(), SECOND), Some(BottleneckLink { delay: SECOND, rates }));
         assert_eq!(verdict(full(), Duration::ZERO), None);
         assert_eq!(verdict(full().chain([(100, 20)]), SECOND), None, "the queue is gone");
     }

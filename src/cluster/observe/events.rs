@@ -40,7 +40,7 @@ pub enum EventSubject {
 
 /// An event with its number and time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Occurrence {
+pub struct RecordedClusterEvent {
     /// The number of the event. Later events have higher numbers, also after a restart of the node.
     pub number: u64,
     /// The time by this node's clock, in milliseconds since 1970.
@@ -66,7 +66,7 @@ pub struct NewClusterEvent {
 
 /// The result of a session's move between this node and another one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MoveResult {
+pub enum SessionMoveResult {
     /// The session arrived at this node.
     Arrived,
     /// An older session from another node was merged into the session here.
@@ -88,7 +88,7 @@ pub enum Newest {
 
 /// The list of events.
 #[derive(Debug)]
-pub struct Events {
+pub struct ClusterEventLog {
     /// Guards the list. No other lock is taken while it is held.
     list: Mutex<EventList>,
     newest: watch::Sender<Newest>,
@@ -96,26 +96,26 @@ pub struct Events {
 
 #[derive(Debug)]
 struct EventList {
-    occurrences: VecDeque<Occurrence>,
+    occurrences: VecDeque<RecordedClusterEvent>,
     /// The number of the next event.
     next: u64,
     /// Moves that are not in the list yet: the first client, and the number of clients.
-    moves: BTreeMap<(MoveResult, NodeName), (String, u64)>,
+    moves: BTreeMap<(SessionMoveResult, NodeName), (String, u64)>,
 }
 
-impl Default for Events {
+impl Default for ClusterEventLog {
     fn default() -> Self {
-        Events::starting_at(clock::cluster_ms())
+        ClusterEventLog::starting_at(clock::cluster_ms())
     }
 }
 
-impl Events {
+impl ClusterEventLog {
     /// Creates the list of a node that starts at this time. Numbers begin with the time in milliseconds. There is less
     /// than one event in a millisecond, so that the numbers after a restart are higher.
-    fn starting_at(started_ms: u64) -> Events {
+    fn starting_at(started_ms: u64) -> ClusterEventLog {
         let (occurrences, moves) = (VecDeque::new(), BTreeMap::new());
         let newest = watch::Sender::new(Newest::Number(started_ms));
-        Events { list: Mutex::new(EventList { occurrences, next: started_ms + 1, moves }), newest }
+        ClusterEventLog { list: Mutex::new(EventList { occurrences, next: started_ms + 1, moves }), newest }
     }
 
     /// Adds an event.
@@ -142,9 +142,9 @@ impl Events {
         }
     }
 
-    /// Notes that a session has moved between this node and another one, or failed to. [`Events::sum_up`] adds it to
+    /// Notes that a session has moved between this node and another one, or failed to. [`ClusterEventLog::sum_up`] adds it to
     /// the list.
-    pub fn note_move(&self, how: MoveResult, client: &str, node: &NodeName) {
+    pub fn note_move(&self, how: SessionMoveResult, client: &str, node: &NodeName) {
         let moves = &mut self.list.lock().moves;
         let key = (how, node.clone());
         if let Some((_, count)) = moves.get_mut(&key) {
@@ -173,7 +173,7 @@ impl Events {
 
     /// Returns the events after this number, the oldest first. If the number is higher than that of the newest event,
     /// all events are returned.
-    pub fn after(&self, number: u64) -> Vec<Occurrence> {
+    pub fn after(&self, number: u64) -> Vec<RecordedClusterEvent> {
         let list = self.list.lock();
         let number = if number < list.next { number } else { 0 };
         let first = list.occurrences.partition_point(|it| it.number <= number);
@@ -198,18 +198,18 @@ impl EventList {
             self.occurrences.pop_front();
         }
         let NewClusterEvent { subject, node, text } = news;
-        self.occurrences.push_back(Occurrence { number: self.next, at_ms, subject, node, text });
+        self.occurrences.push_back(RecordedClusterEvent { number: self.next, at_ms, subject, node, text });
         self.next += 1;
     }
 }
 
-impl MoveResult {
+impl SessionMoveResult {
     fn words(self) -> &'static str {
         match self {
-            MoveResult::Arrived => "moved here from that node",
-            MoveResult::Merged => "got the rest of its state from that node",
-            MoveResult::Failed => "could not be moved here from that node",
-            MoveResult::Departed => "moved to that node",
+            SessionMoveResult::Arrived => "moved here from that node",
+            SessionMoveResult::Merged => "got the rest of its state from that node",
+            SessionMoveResult::Failed => "could not be moved here from that node",
+            SessionMoveResult::Departed => "moved to that node",
         }
     }
 }
@@ -226,13 +226,13 @@ mod tests {
         NodeName::parse(name).unwrap()
     }
 
-    fn texts(events: &Events, after: u64) -> Vec<String> {
+    fn texts(events: &ClusterEventLog, after: u64) -> Vec<String> {
         events.after(after).into_iter().map(|it| it.text).collect()
     }
 
     #[test]
     fn the_last_ones_are_kept_and_have_their_numbers() {
-        let events = Events::starting_at(1000);
+        let events = ClusterEventLog::starting_at(1000);
         for at in 0..KEPT as u64 + 10 {
             events.note(news(&at.to_string()));
         }
@@ -247,7 +247,7 @@ mod tests {
 
     #[test]
     fn watchers_see_the_newest_number_and_the_end() {
-        let events = Events::starting_at(1000);
+        let events = ClusterEventLog::starting_at(1000);
         let mut watch = events.watch();
         assert_eq!(*watch.borrow_and_update(), Newest::Number(1000));
         events.note_all([]);
@@ -262,12 +262,12 @@ mod tests {
 
     #[test]
     fn many_moves_are_one_event() {
-        let events = Events::starting_at(1000);
+        let events = ClusterEventLog::starting_at(1000);
         let (a, b) = (node("a@h"), node("b@h"));
         for client in ["c1", "c2", "c3"] {
-            events.note_move(MoveResult::Arrived, client, &a);
+            events.note_move(SessionMoveResult::Arrived, client, &a);
         }
-        events.note_move(MoveResult::Departed, "\n", &b);
+        events.note_move(SessionMoveResult::Departed, "\n", &b);
         assert_eq!(events.after(0), []);
         events.sum_up();
         assert_eq!(
@@ -280,9 +280,9 @@ mod tests {
 
     #[test]
     fn moves_between_many_nodes_are_bounded() {
-        let events = Events::starting_at(1000);
+        let events = ClusterEventLog::starting_at(1000);
         for at in 0..1000 {
-            events.note_move(MoveResult::Arrived, &"x".repeat(1000), &node(&format!("n{at:04}@h")));
+            events.note_move(SessionMoveResult::Arrived, &"x".repeat(1000), &node(&format!("n{at:04}@h")));
         }
         events.sum_up();
         let texts = texts(&events, 0);

@@ -10,8 +10,10 @@ mod events;
 mod long_work;
 mod sent_bytes;
 
-pub use congestion::{Bottleneck, Congestion};
+pub use congestion::{BottleneckLink, LinkCongestionDetector};
 pub use counters::{ClusterCounters, ForwardCounters};
-pub use events::{EventSubject, Events, MoveResult, NewClusterEvent, Newest, Occurrence};
+pub use events::{
+    ClusterEventLog, EventSubject, NewClusterEvent, Newest, RecordedClusterEvent, SessionMoveResult,
+};
 pub use long_work::{LongWork, LongWorkKind, seconds_for_rest};
 pub use sent_bytes::SentByteCounters;

@@ -39,17 +39,17 @@ const FLOOR_MAX: f64 = (4 << 20) as f64;
 const TALLY: u64 = 64 * 1200;
 
 /// Builds congestion controllers that tolerate random loss: CUBIC with an adaptive minimum window.
-pub(super) struct LossTolerantFactory;
+pub(super) struct LossTolerantCubicFactory;
 
 struct LossTolerantCubic {
     cubic: Box<dyn Controller>,
-    floor: MinimumWindow,
+    floor: MinimumCongestionWindow,
     /// Whether CUBIC is in its first slow start.
     is_starting: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct MinimumWindow {
+struct MinimumCongestionWindow {
     bytes: f64,
     least: f64,
     round: CongestionRound,
@@ -59,19 +59,19 @@ struct MinimumWindow {
     lost: u64,
     /// Whether the last measured share of lost bytes has reached [`HEAVY_LOSS`].
     is_heavy: bool,
-    jitter: Jitter,
+    jitter: RoundTripJitter,
 }
 
 /// The usual change of the round trip between two acknowledgements (RFC 3550, 6.4.1).
 #[derive(Clone, Copy, Debug, Default)]
-struct Jitter {
+struct RoundTripJitter {
     /// The round trip of the newest packet in the present acknowledgement, and in the one before.
     newest: Option<Duration>,
     former: Option<Duration>,
     mean: Duration,
 }
 
-impl Jitter {
+impl RoundTripJitter {
     fn handle_end_of_acks(&mut self) {
         let Some(newest) = self.newest.take() else { return };
         let change = self.former.replace(newest).map_or(Duration::ZERO, |former| former.abs_diff(newest));
@@ -94,20 +94,20 @@ impl CongestionRound {
     }
 }
 
-impl ControllerFactory for LossTolerantFactory {
+impl ControllerFactory for LossTolerantCubicFactory {
     fn build(self: Arc<Self>, now: Instant, mtu: u16) -> Box<dyn Controller> {
         let cubic = Arc::new(CubicConfig::default()).build(now, mtu);
         Box::new(LossTolerantCubic {
-            floor: MinimumWindow::new(cubic.initial_window(), mtu, now),
+            floor: MinimumCongestionWindow::new(cubic.initial_window(), mtu, now),
             cubic,
             is_starting: true,
         })
     }
 }
 
-impl MinimumWindow {
-    fn new(bytes: u64, mtu: u16, now: Instant) -> MinimumWindow {
-        MinimumWindow {
+impl MinimumCongestionWindow {
+    fn new(bytes: u64, mtu: u16, now: Instant) -> MinimumCongestionWindow {
+        MinimumCongestionWindow {
             bytes: bytes as f64,
             least: PACKETS_MIN * f64::from(mtu),
             round: CongestionRound::new(now),
@@ -115,7 +115,7 @@ impl MinimumWindow {
             acked: 0,
             lost: 0,
             is_heavy: false,
-            jitter: Jitter::default(),
+            jitter: RoundTripJitter::default(),
         }
     }
 
@@ -224,7 +224,7 @@ mod tests {
     /// the present one in milliseconds, and `loss` the share of lost bytes, both for the bytes in flight.
     fn floor_after(round_trip: impl Fn(f64) -> f64, loss: impl Fn(f64) -> f64) -> f64 {
         let (mut now, shortest) = (Instant::now(), Duration::from_millis(50));
-        let mut floor = MinimumWindow::new(12_000, 1200, now);
+        let mut floor = MinimumCongestionWindow::new(12_000, 1200, now);
         for _ in 0..100 {
             let (present, lost) =
                 (Duration::from_secs_f64(round_trip(floor.bytes) / 1000.0), loss(floor.bytes));
@@ -253,7 +253,7 @@ mod tests {
     #[test]
     fn a_floor_that_began_behind_a_queue_finds_the_true_round_trip() {
         let (mut now, mut shortest) = (Instant::now(), Duration::MAX);
-        let mut floor = MinimumWindow::new(3 * PIPE as u64, 1200, now);
+        let mut floor = MinimumCongestionWindow::new(3 * PIPE as u64, 1200, now);
         for _ in 0..100 {
             let (sent, took) = (now + Duration::from_micros(1), (floor.window() as f64 / PIPE).max(1.0));
             now += Duration::from_millis(50).mul_f64(took);

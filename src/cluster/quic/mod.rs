@@ -39,7 +39,7 @@ use crate::machine::socket::{DatagramSocket, PacketCount};
 use crate::machine::{clock, spawn};
 #[cfg(any(test, fuzzing))]
 pub(crate) use port::fuzz;
-use port::{QuicAddressGuard, SharedPort};
+use port::{QuicAddressPermit, QuicAndGossipSocket};
 pub use sender::QuicSender;
 
 /// The longest time for the handshake of a connection that another node opens.
@@ -53,7 +53,7 @@ pub struct QuicEndpoint {
     endpoint: Mutex<Option<Endpoint>>,
     client: ClientConfig,
     server: Option<quinn::ServerConfig>,
-    port: Arc<SharedPort>,
+    port: Arc<QuicAndGossipSocket>,
 }
 
 /// The one stream of a connection.
@@ -76,7 +76,7 @@ impl QuicEndpoint {
     /// Begins to read the socket. `accepts` says whether other nodes may connect. `dropped` counts the datagrams that
     /// belong to no connection.
     pub fn start(socket: DatagramSocket, accepts: bool, dropped: IntCounter) -> io::Result<QuicEndpoint> {
-        let port = Arc::new(SharedPort::new(socket, accepts, dropped));
+        let port = Arc::new(QuicAndGossipSocket::new(socket, accepts, dropped));
         let server = accepts.then(settings::server).transpose()?;
         let endpoint = Endpoint::new_with_abstract_socket(
             settings::endpoint(),
@@ -150,7 +150,7 @@ impl QuicStream {
     fn new(
         (write, read): (SendStream, RecvStream),
         connection: quinn::Connection,
-        expected: QuicAddressGuard,
+        expected: QuicAddressPermit,
     ) -> QuicStream {
         let ((in_use, ended), delivered, closing) = (oneshot::channel(), write.stopped(), connection.clone());
         spawn(async move {

@@ -28,7 +28,7 @@ const WAITING_MAX: (usize, usize) = (4096, 1 << 20);
 const OPENING_MIN: usize = 1200;
 
 /// The UDP socket of the cluster port. It sorts incoming datagrams into QUIC and membership gossip.
-pub(super) struct SharedPort {
+pub(super) struct QuicAndGossipSocket {
     /// `None` when the node has ended, so that the port is free at once.
     socket: RwLock<Option<DatagramSocket>>,
     address: SocketAddr,
@@ -47,7 +47,7 @@ struct GossipInbox {
 }
 
 /// Lets the datagrams of an address through to QUIC, until this is dropped.
-pub(super) struct QuicAddressGuard(Arc<SharedPort>, SocketAddr);
+pub(super) struct QuicAddressPermit(Arc<QuicAndGossipSocket>, SocketAddr);
 
 /// The protocol of a datagram, by its first bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,10 +59,10 @@ enum DatagramKind {
     Other,
 }
 
-impl SharedPort {
-    pub fn new(socket: DatagramSocket, accepts: bool, dropped: IntCounter) -> SharedPort {
+impl QuicAndGossipSocket {
+    pub fn new(socket: DatagramSocket, accepts: bool, dropped: IntCounter) -> QuicAndGossipSocket {
         let (address, socket) = (socket.address(), RwLock::new(Some(socket)));
-        SharedPort {
+        QuicAndGossipSocket {
             socket,
             address,
             accepts,
@@ -73,9 +73,9 @@ impl SharedPort {
         }
     }
 
-    pub fn expect(self: &Arc<Self>, address: SocketAddr) -> QuicAddressGuard {
+    pub fn expect(self: &Arc<Self>, address: SocketAddr) -> QuicAddressPermit {
         *self.expected.lock().entry(canonical(address)).or_default() += 1;
-        QuicAddressGuard(self.clone(), canonical(address))
+        QuicAddressPermit(self.clone(), canonical(address))
     }
 
     pub fn has_connections(&self) -> bool {
@@ -150,9 +150,9 @@ pub(super) fn canonical(address: SocketAddr) -> SocketAddr {
     SocketAddr::new(address.ip().to_canonical(), address.port())
 }
 
-impl AsyncUdpSocket for SharedPort {
+impl AsyncUdpSocket for QuicAndGossipSocket {
     fn create_io_poller(self: Arc<Self>) -> Pin<Box<dyn UdpPoller>> {
-        Box::pin(NeverFull)
+        Box::pin(AlwaysWritablePoller)
     }
 
     /// Never fails. A datagram that the system does not take at once is lost, as on any network.
@@ -202,7 +202,7 @@ impl AsyncUdpSocket for SharedPort {
 }
 
 #[async_trait::async_trait]
-impl Datagrams for SharedPort {
+impl Datagrams for QuicAndGossipSocket {
     async fn ready(&self) -> io::Result<()> {
         Ok(())
     }
@@ -225,7 +225,7 @@ impl Datagrams for SharedPort {
     }
 }
 
-impl Drop for QuicAddressGuard {
+impl Drop for QuicAddressPermit {
     fn drop(&mut self) {
         let mut expected = self.0.expected.lock();
         expected.entry(self.1).and_modify(|count| *count -= 1);
@@ -233,16 +233,16 @@ impl Drop for QuicAddressGuard {
     }
 }
 
-impl fmt::Debug for SharedPort {
+impl fmt::Debug for QuicAndGossipSocket {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.address.fmt(f)
     }
 }
 
 #[derive(Debug)]
-struct NeverFull;
+struct AlwaysWritablePoller;
 
-impl UdpPoller for NeverFull {
+impl UdpPoller for AlwaysWritablePoller {
     fn poll_writable(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
         Poll::Ready(Ok(()))
     }

@@ -17,7 +17,7 @@ use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio_rustls::rustls::version::TLS13;
 use tokio_rustls::rustls::{self, DigitallySignedStruct, SignatureScheme};
 
-use super::congestion::LossTolerantFactory;
+use super::congestion::LossTolerantCubicFactory;
 use super::port::MARK;
 use crate::cluster::link_state::FAST;
 use crate::machine::clock;
@@ -44,7 +44,10 @@ pub(super) fn endpoint() -> EndpointConfig {
     let mut config = EndpointConfig::default();
     // The shared UDP port tells QUIC from gossip by the fixed bit, the version and the prefix of connection
     // identifiers.
-    config.grease_quic_bit(false).supported_versions(vec![1]).cid_generator(|| Box::new(MarkedIds));
+    config
+        .grease_quic_bit(false)
+        .supported_versions(vec![1])
+        .cid_generator(|| Box::new(PrefixedConnectionIdGenerator));
     config
 }
 
@@ -69,7 +72,8 @@ pub(super) fn client() -> io::Result<ClientConfig> {
     let builder =
         rustls::ClientConfig::builder_with_provider(tls_cryptography()).with_protocol_versions(&[&TLS13]);
     let builder = builder.map_err(io::Error::other)?.dangerous();
-    let mut tls = builder.with_custom_certificate_verifier(Arc::new(AnyServer)).with_no_client_auth();
+    let mut tls =
+        builder.with_custom_certificate_verifier(Arc::new(AcceptAnyServerVerifier)).with_no_client_auth();
     (tls.alpn_protocols, tls.resumption) = (vec![NAME.into()], rustls::client::Resumption::disabled());
     Ok(ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).map_err(io::Error::other)?)))
 }
@@ -91,14 +95,14 @@ pub(super) fn transport(delay: Duration) -> Arc<TransportConfig> {
     config.datagram_receive_buffer_size(None);
     config.receive_window(STRANGER_WINDOW).stream_receive_window(WINDOW).send_window(WINDOW.into());
     // All datagrams have at most 1,200 bytes, which every network carries. Loss would spoil MTU discovery.
-    config.mtu_discovery_config(None).congestion_controller_factory(Arc::new(LossTolerantFactory));
+    config.mtu_discovery_config(None).congestion_controller_factory(Arc::new(LossTolerantCubicFactory));
     Arc::new(config)
 }
 
 /// Makes connection identifiers that begin with the [`MARK`].
-struct MarkedIds;
+struct PrefixedConnectionIdGenerator;
 
-impl ConnectionIdGenerator for MarkedIds {
+impl ConnectionIdGenerator for PrefixedConnectionIdGenerator {
     fn generate_cid(&mut self) -> ConnectionId {
         use std::hash::{BuildHasher, RandomState};
         ConnectionId::new(&[&MARK[..], &RandomState::new().hash_one(()).to_le_bytes()].concat())
@@ -123,9 +127,9 @@ impl TimeSource for MachineClock {
 
 /// Accepts any server, as TCP does. The handshake of the link then proves who has answered, and encrypts the frames.
 #[derive(Debug)]
-struct AnyServer;
+struct AcceptAnyServerVerifier;
 
-impl ServerCertVerifier for AnyServer {
+impl ServerCertVerifier for AcceptAnyServerVerifier {
     fn verify_server_cert(
         &self,
         _: &CertificateDer<'_>,

@@ -1,4 +1,4 @@
-//! The task that fetches missed messages for sessions. It owns one [`OriginReader`] state machine for each origin, and
+//! The task that fetches missed messages for sessions. It owns one [`MissedMessageReader`] state machine for each origin, and
 //! carries out their actions.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,18 +8,19 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 use tokio::task::coop::consume_budget;
 
-use super::Readers;
-use crate::cluster::host::StepReply;
+use super::CatchUpReaders;
+use crate::cluster::host::CatchUpReply;
 use crate::cluster::observe::LongWorkKind;
-use crate::cluster::sets::{OriginPresence, ROUTES};
+use crate::cluster::sets::{PossiblePublishOrigins, ROUTES};
 use crate::cluster::wakeups;
-use crate::cluster::wire::custody::ReadMessage;
+use crate::cluster::wire::custody::CatchUpMessage;
 use crate::custody::{
-    OriginReader, OwnStream, PendingRead, Read, ReaderAction, StreamReadReply, StreamSources,
+    CatchUpAction, CatchUpRequest, CatchUpSourceNodes, MissedMessageReader, PendingCatchUpRequest,
+    StreamReadReply, StreamToCurrentOwner,
 };
 use crate::machine::clock;
 use crate::message::Message;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The time between two checks of which nodes can supply missed messages, and of sessions that could not take a reply.
 const REVIEW_EVERY: Duration = Duration::from_millis(100);
@@ -30,7 +31,7 @@ const SWEEP: usize = 100;
 const SHOWN_MIN: usize = 1000;
 
 struct CatchUpDriver {
-    readers: Arc<Readers>,
+    readers: Arc<CatchUpReaders>,
     origins: BTreeMap<u64, OriginCatchUp>,
     /// The clients to check again at the next review, because their sessions were moving to another node at the last
     /// check.
@@ -41,7 +42,7 @@ struct CatchUpDriver {
 
 #[derive(Default)]
 struct OriginCatchUp {
-    reader: OriginReader,
+    reader: MissedMessageReader,
     incarnation_id: Option<IncarnationId>,
     round_trip: Duration,
     /// The number of the last request for this origin's messages.
@@ -51,7 +52,7 @@ struct OriginCatchUp {
 }
 
 /// Fetches the messages that this node's sessions have missed, for example during a move. Runs until the node stops.
-pub async fn keep_reading(readers: Arc<Readers>) {
+pub async fn keep_reading(readers: Arc<CatchUpReaders>) {
     let mut driver = CatchUpDriver {
         readers: readers.clone(),
         origins: BTreeMap::new(),
@@ -147,9 +148,10 @@ impl CatchUpDriver {
         };
         let Some(reply) = reply else { return reader.handle_lost(token) };
         let Some((step, is_last_source)) = reader.step(token) else { return };
-        let own = OwnStream { node: readers.context.name_of_node().as_str(), sequence: step.received };
+        let own =
+            StreamToCurrentOwner { node: readers.context.name_of_node().as_str(), sequence: step.received };
         let (taken, mut progress) =
-            (StepReply { read: &step.read, own, reply: &reply, is_last_source }, Vec::new());
+            (CatchUpReply { read: &step.read, own, reply: &reply, is_last_source }, Vec::new());
         for client in &step.clients {
             let (made, not_needed) = readers.context.host.take_reply(client, &taken);
             readers.pins.tell_not_needed(client, not_needed);
@@ -218,12 +220,12 @@ impl CatchUpDriver {
             }
             let (clients, gives_up) = match action {
                 None => return,
-                Some(ReaderAction::Probe(source, token)) => {
-                    readers.tell_reader(&source, ReadMessage::Probe(token));
+                Some(CatchUpAction::Probe(source, token)) => {
+                    readers.tell_reader(&source, CatchUpMessage::Probe(token));
                     continue;
                 }
-                Some(ReaderAction::Ask(source, bytes, clients)) => {
-                    let read = Read {
+                Some(CatchUpAction::Ask(source, bytes, clients)) => {
+                    let read = CatchUpRequest {
                         origin: number,
                         routes: readers.sets.last_change(ROUTES),
                         bytes,
@@ -236,10 +238,10 @@ impl CatchUpDriver {
                     origin.reader.handle_asked(step, now);
                     continue;
                 }
-                Some(ReaderAction::Rejoin(clients)) => (clients, false),
-                Some(ReaderAction::GiveUp(clients)) => (clients, true),
+                Some(CatchUpAction::Rejoin(clients)) => (clients, false),
+                Some(CatchUpAction::GiveUp(clients)) => (clients, true),
             };
-            let is_enough = clients.len() == ReaderAction::FINISHED_CLIENTS_MAX;
+            let is_enough = clients.len() == CatchUpAction::FINISHED_CLIENTS_MAX;
             for client in clients {
                 readers.pins.tell_not_needed(&client, readers.context.host.rejoin(&client, number, gives_up));
                 match readers.context.host.origins(&client) {
@@ -258,13 +260,13 @@ impl CatchUpDriver {
 /// Asks `source` for the missed messages of as many `clients` as fit into one request. Returns `None` if nothing was
 /// asked.
 fn ask(
-    readers: &Arc<Readers>,
+    readers: &Arc<CatchUpReaders>,
     source: &IncarnationId,
-    mut read: Read,
+    mut read: CatchUpRequest,
     received: u64,
     mut clients: Vec<Box<str>>,
-) -> Option<PendingRead> {
-    let own = OwnStream { node: readers.context.name_of_node().as_str(), sequence: received };
+) -> Option<PendingCatchUpRequest> {
+    let own = StreamToCurrentOwner { node: readers.context.name_of_node().as_str(), sequence: received };
     let (mut is_full, mut used) = (false, 0);
     clients.retain(|client| {
         let wanted = (!is_full).then(|| readers.context.host.wants(client, read.origin, own)).flatten();
@@ -279,27 +281,31 @@ fn ask(
     }
     let token = readers.context.number();
     readers.table.lock().asked.insert(token, read.origin);
-    readers.tell_reader(source, ReadMessage::Read(token, read.clone()));
-    Some(PendingRead { token, read, received, clients })
+    readers.tell_reader(source, CatchUpMessage::Read(token, read.clone()));
+    Some(PendingCatchUpRequest { token, read, received, clients })
 }
 
 /// Returns the nodes that can supply an origin's messages: the origin itself, or else those that have inherited its
 /// streams.
 fn sources(
-    readers: &Readers,
-    presence: &OriginPresence,
+    readers: &CatchUpReaders,
+    presence: &PossiblePublishOrigins,
     origin: u64,
     incarnation_id: Option<&IncarnationId>,
-) -> StreamSources {
+) -> CatchUpSourceNodes {
     let me = readers.context.me();
     let is_there = |node: &IncarnationId| {
         *node == me || readers.context.has_way_to(node) && readers.context.is_understood(node)
     };
     let Some(incarnation_id) = incarnation_id else {
-        return if presence.is_gone(origin) { StreamSources::Gone } else { StreamSources::Unreachable };
+        return if presence.is_gone(origin) {
+            CatchUpSourceNodes::Gone
+        } else {
+            CatchUpSourceNodes::Unreachable
+        };
     };
     if is_there(incarnation_id) {
-        return StreamSources::Origin(incarnation_id.clone());
+        return CatchUpSourceNodes::Origin(incarnation_id.clone());
     }
     let announced = presence.heirs.get(&origin).map_or(&[][..], Vec::as_slice);
     // The origin's next incarnation is asked even before it announces that it has inherited the streams, because its
@@ -311,8 +317,8 @@ fn sources(
     };
     let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect_set();
     match heirs.is_empty() {
-        true => StreamSources::Unreachable,
-        false => StreamSources::Heirs(
+        true => CatchUpSourceNodes::Unreachable,
+        false => CatchUpSourceNodes::Heirs(
             heirs.into_iter().collect(),
             presence.ended.contains(&origin) && announced.iter().all(is_there),
         ),

@@ -1,4 +1,4 @@
-//! Fetches missed messages for the sessions of this node that are [behind](crate::custody::SessionPositions), and answers such
+//! Fetches missed messages for the sessions of this node that are [behind](crate::custody::SessionCatchUpPositions), and answers such
 //! requests (*reads*) of other nodes. The asked node, the *source*, is the origin or an heir that has its streams.
 //!
 //! For example, client `car-7` moves from node A to node B while node C is unreachable. C keeps a publish on
@@ -11,7 +11,7 @@
 //! | `Probe` | owner, source | no reply has come for a while |
 //! | `Lost` | source, owner | the source does not work on that read. Its reply, if any, came before |
 //!
-//! [`Reader`](crate::custody::OriginReader) decides, `driver` carries that out, and `source` answers.
+//! [`Reader`](crate::custody::MissedMessageReader) decides, `driver` carries that out, and `source` answers.
 
 mod driver;
 mod source;
@@ -26,9 +26,9 @@ use tokio::sync::Notify;
 use tokio::task::coop::consume_budget;
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::forward::Streams;
-use crate::cluster::pins::Pins;
-use crate::cluster::sets::Sets;
+use crate::cluster::forward::ForwardStreams;
+use crate::cluster::pins::MovedSessionPins;
+use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::wire::origin_of;
 use crate::custody::StreamReadReply;
 use crate::message::{Message, PortableMessage, PublishId};
@@ -38,11 +38,11 @@ pub use driver::keep_reading;
 const KNOWN_MAX: usize = 10_000;
 
 /// Tracks the sessions here that have to fetch missed messages from other nodes. No other lock is taken under its own.
-pub struct Readers {
+pub struct CatchUpReaders {
     context: Arc<ClusterContext>,
-    streams: Arc<Streams>,
-    sets: Arc<Sets>,
-    pins: Arc<Pins>,
+    streams: Arc<ForwardStreams>,
+    sets: Arc<ReplicatedSets>,
+    pins: Arc<MovedSessionPins>,
     table: Mutex<CatchUpTable>,
     wake: Notify,
 }
@@ -66,14 +66,14 @@ struct CatchUpTable {
     answers: Vec<ReadAnswer>,
 }
 
-impl Readers {
+impl CatchUpReaders {
     pub(super) fn new(
         context: Arc<ClusterContext>,
-        streams: Arc<Streams>,
-        sets: Arc<Sets>,
-        pins: Arc<Pins>,
-    ) -> Readers {
-        Readers { context, streams, sets, pins, table: Mutex::default(), wake: Notify::new() }
+        streams: Arc<ForwardStreams>,
+        sets: Arc<ReplicatedSets>,
+        pins: Arc<MovedSessionPins>,
+    ) -> CatchUpReaders {
+        CatchUpReaders { context, streams, sets, pins, table: Mutex::default(), wake: Notify::new() }
     }
 
     /// Makes the driver check whether a client's session has to fetch missed messages.
@@ -153,7 +153,7 @@ impl Readers {
         self.context.activity.note();
     }
 
-    /// Calls [`Readers::meet_origins`] for all incarnations that are currently known. Called periodically.
+    /// Calls [`CatchUpReaders::meet_origins`] for all incarnations that are currently known. Called periodically.
     pub(super) fn meet_present_origins(&self) {
         let present = self.sets.possible_origins();
         let mut table = self.table.lock();

@@ -4,46 +4,46 @@ use std::sync::Arc;
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::Readers;
+use super::CatchUpReaders;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::stream::{StreamScan, grace_period};
-use crate::cluster::wire::custody::{CustodyMessage, ReadMessage};
+use crate::cluster::stream::{MissedPublishScan, grace_period};
+use crate::cluster::wire::custody::{CatchUpMessage, CustodyMessage};
 use crate::cluster::wire::origin_of;
-use crate::custody::{Read, ReadStream, StreamReadReply};
+use crate::custody::{CatchUpRequest, CatchUpStreamSelection, StreamReadReply};
 use crate::machine::{clock, spawn};
 use crate::message::PortableMessage;
 
 /// A reply gets no further message once it has this many bytes, whatever the request allows. So it fits into a frame.
 const REPLY_MAX: usize = 4 << 20;
 
-impl Readers {
+impl CatchUpReaders {
     /// Handles a message of the protocol that fetches missed messages. The sender may be this node.
     pub(in crate::cluster) fn handle_read_message(
         self: &Arc<Self>,
         from: &IncarnationId,
-        message: ReadMessage,
+        message: CatchUpMessage,
     ) {
         match message {
-            ReadMessage::Read(token, read) => {
+            CatchUpMessage::Read(token, read) => {
                 let (readers, asker) = (self.clone(), from.clone());
                 self.work_on(from, token, async move {
                     if let Some(reply) = answer(&readers, &asker, read).await {
                         let origins = if reply.is_end { near_origins(&readers.context) } else { Vec::new() };
-                        readers.tell_reader(&asker, ReadMessage::Reply(token, reply, origins));
+                        readers.tell_reader(&asker, CatchUpMessage::Reply(token, reply, origins));
                     }
                 });
             }
-            ReadMessage::Probe(token) if self.table.lock().working.contains(&(from.clone(), token)) => {}
-            ReadMessage::Probe(token) => self.tell_reader(from, ReadMessage::Lost(token)),
+            CatchUpMessage::Probe(token) if self.table.lock().working.contains(&(from.clone(), token)) => {}
+            CatchUpMessage::Probe(token) => self.tell_reader(from, CatchUpMessage::Lost(token)),
             // A reply that names an origin unknown here is ignored, and requested again. Otherwise a session could
             // finish catching up without that origin's messages.
-            ReadMessage::Reply(token, reply, origins) => {
+            CatchUpMessage::Reply(token, reply, origins) => {
                 let present = self.sets.possible_origins();
                 if origins.iter().all(|it| present.contains_key(it) || self.knows(*it)) {
                     self.handle_answer(token, Some(reply));
                 }
             }
-            ReadMessage::Lost(token) => self.handle_answer(token, None),
+            CatchUpMessage::Lost(token) => self.handle_answer(token, None),
         }
     }
 
@@ -66,7 +66,7 @@ impl Readers {
     }
 
     /// Sends a message of the protocol that fetches missed messages. The receiver may be this node.
-    pub(super) fn tell_reader(self: &Arc<Self>, to: &IncarnationId, message: ReadMessage) {
+    pub(super) fn tell_reader(self: &Arc<Self>, to: &IncarnationId, message: CatchUpMessage) {
         match to.name == *self.context.name_of_node() {
             true => self.handle_read_message(to, message),
             false => self.context.tell(to, &CustodyMessage::Reading(message)),
@@ -80,9 +80,9 @@ fn near_origins(context: &ClusterContext) -> Vec<u64> {
 
 /// Collects the missed messages that `read` asks for. Returns `None` if the routes of the asking node do not arrive.
 async fn answer(
-    readers: &Readers,
+    readers: &CatchUpReaders,
     asker: &IncarnationId,
-    read: Read,
+    read: CatchUpRequest,
 ) -> Option<StreamReadReply<PortableMessage>> {
     let is_origin = read.origin == readers.streams.number();
     if is_origin && !knows_routes_of(readers, asker, read.routes).await {
@@ -115,17 +115,22 @@ async fn answer(
 }
 
 /// Waits until this node knows the routes of another one up to this change. Returns `false` if they do not arrive soon.
-async fn knows_routes_of(readers: &Readers, node: &IncarnationId, routes: u64) -> bool {
+async fn knows_routes_of(readers: &CatchUpReaders, node: &IncarnationId, routes: u64) -> bool {
     node.name == *readers.context.name_of_node()
         || readers.sets.wait_for_routes_of(node, routes).await && readers.sets.is_member(node)
 }
 
 /// Begins to search an origin's streams for the messages that `asker` has missed. The origin is this node, or one whose
 /// streams this node has inherited.
-fn scan(readers: &Readers, asker: &IncarnationId, origin: u64, streams: &[ReadStream]) -> StreamScan {
+fn scan(
+    readers: &CatchUpReaders,
+    asker: &IncarnationId,
+    origin: u64,
+    streams: &[CatchUpStreamSelection],
+) -> MissedPublishScan {
     let stays_here =
         if readers.context.is_far(&asker.name) { &readers.context.site().local_topics[..] } else { &[] };
-    let mut scan = StreamScan::new(asker.name.clone(), stays_here);
+    let mut scan = MissedPublishScan::new(asker.name.clone(), stays_here);
     for stream in streams {
         let forwards = NodeName::parse(&stream.to)
             .map(|to| readers.streams.forwards_after(origin, &to, stream.position.sequence));

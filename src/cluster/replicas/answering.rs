@@ -9,20 +9,21 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Observation, Status};
 
 use super::Replicas;
-use crate::backlog::UnseenLosses;
+use crate::backlog::UnclearedLosses;
 use crate::cluster::sets::SESSIONS;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::cluster::wire::held::{CustodyAnswer, WireAnswer};
+use crate::cluster::wire::held::{CustodyAnswer, WireCustodyAnswer};
 use crate::cluster::wire::origin_of;
 use crate::custody::{
-    ClaimsAnswer, Forgotten, HeirsAnswer, LossesAnswer, NeededBlocks, NeedsAnswer, RecoveryAnswer,
-    RecoveryStage, ReplicaSummary, RoundPace, StateOnDisk, StopAnswer, TakeoverAnswer,
+    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, LossCountHandoverAnswer, MessagesNeededAnswer,
+    NeededBlocks, QuestionRoundPauseRange, RecoveryAnswer, RecoveryStage, ReplicaSummary, SafeToStopAnswer,
+    StateOnDisk, TakeoverAnswer,
 };
 use crate::machine::{clock, spawn};
 
 /// The questions of other nodes that are being answered.
 #[derive(Default)]
-pub(super) struct OpenAnswers(Mutex<BTreeSet<(IncarnationId, u64)>>);
+pub(super) struct AnswersInProgress(Mutex<BTreeSet<(IncarnationId, u64)>>);
 
 impl Replicas {
     /// Answers a peer's question. An answer that needs a search through the sessions runs in its own task, so that the
@@ -48,7 +49,11 @@ impl Replicas {
         }
     }
 
-    pub(super) async fn answer(&self, asker: &IncarnationId, question: &CustodyQuestion) -> WireAnswer {
+    pub(super) async fn answer(
+        &self,
+        asker: &IncarnationId,
+        question: &CustodyQuestion,
+    ) -> WireCustodyAnswer {
         if !self.is_whole() {
             self.context.host.want_batch();
         }
@@ -115,20 +120,21 @@ impl Replicas {
         }
     }
 
-    fn answer_stop(&self, asker: &IncarnationId) -> StopAnswer {
+    fn answer_stop(&self, asker: &IncarnationId) -> SafeToStopAnswer {
         // Without another reachable member, this node cannot finish the recovery after its restart. Then it makes the
         // asker wait only for sessions that are catching up or moving.
         let may_need =
             || !self.context.reachable().is_empty() || !self.readers.is_empty() || self.handovers.has_moves();
         let is_returning =
             self.settlement() == RecoveryStage::Asking && *asker != self.context.me() && may_need();
-        StopAnswer { is_returning, is_whole: self.is_whole() }
+        SafeToStopAnswer { is_returning, is_whole: self.is_whole() }
     }
 
     async fn answer_takeover(&self, asker: &IncarnationId, name: &NodeName) -> TakeoverAnswer {
         let (now, period) = (
             clock::now(),
-            RoundPace::PROMPT.period(self.context.round_trip()) + self.context.congestion_pause(),
+            QuestionRoundPauseRange::PROMPT.period(self.context.round_trip())
+                + self.context.congestion_pause(),
         );
         self.given_up.lock().insert(name.clone(), (), now + 2 * period, now);
         let (mut is_busy, passes_on) = (false, self.passes_on());
@@ -139,7 +145,7 @@ impl Replicas {
         self.holdings(name, is_busy).await
     }
 
-    fn answer_forget(&self, name: &NodeName) -> Forgotten {
+    fn answer_forget(&self, name: &NodeName) -> ForgetMemberAnswer {
         if self.sets.member_answers(name) == Some(false) {
             // After this node has restarted, a replica may name a later incarnation than the replicated sets do. If no
             // incarnation is known, a placeholder marks the name as left.
@@ -158,31 +164,31 @@ impl Replicas {
             self.sets.with_replication(now, |it| it.node.handle_observation(left, now));
             self.transport.forget_member(name);
         }
-        Forgotten
+        ForgetMemberAnswer
     }
 
     fn answer_blocks(&self, asker: &IncarnationId, names: &[u64]) -> NeededBlocks {
         NeededBlocks(if *asker == self.context.me() { BTreeSet::new() } else { self.needed_blocks(names) })
     }
 
-    async fn answer_needs(&self, asker: &IncarnationId, former: &NodeName) -> NeedsAnswer {
+    async fn answer_needs(&self, asker: &IncarnationId, former: &NodeName) -> MessagesNeededAnswer {
         self.readers.meet_origins([origin_of(asker)]);
         // The answer is not final while a node is unreachable or starting: one of its sessions may exist only in its
         // replica.
         let is_busy = !self.context.reaches_all()
             || self.sets.has_returning()
             || self.replicas_of(former).iter().any(ReplicaSummary::is_untaken) && !self.passes_on();
-        NeedsAnswer {
+        MessagesNeededAnswer {
             reaches: self.context.reachable().len(),
             holdings: self.holdings(former, is_busy).await,
         }
     }
 
-    fn answer_heirs(&self) -> HeirsAnswer {
+    fn answer_heirs(&self) -> HeirSearchAnswer {
         let is_of_ended = |replica: &ReplicaSummary| {
             replica.is_untaken() && !self.sets.is_member(&replica.head.of) && self.answers_for(replica)
         };
-        HeirsAnswer {
+        HeirSearchAnswer {
             may_inherit: !self.transport.is_ready()
                 || self.sets.has_returning()
                 || self.context.host.replicas().iter().any(is_of_ended),
@@ -190,13 +196,13 @@ impl Replicas {
         }
     }
 
-    fn answer_losses(&self, unseen: UnseenLosses) -> LossesAnswer {
+    fn answer_losses(&self, unseen: UnclearedLosses) -> LossCountHandoverAnswer {
         let has_taken = !self.is_stopping();
         if has_taken {
             self.context.blocks().losses.inherit(unseen);
             self.context.host.want_batch();
         }
-        LossesAnswer { has_taken }
+        LossCountHandoverAnswer { has_taken }
     }
 
     fn answer_claims(&self, asker: &IncarnationId) -> ClaimsAnswer {

@@ -21,14 +21,14 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::Replicas;
-use super::questions::Asker;
+use super::questions::PeerQuestionRounds;
 use crate::backlog::UnusedBlock;
 use crate::cluster::wakeups;
 use crate::cluster::wire::DECLINED;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::custody::{NeededBlocks, QUIET_ROUNDS, ReplicaSummary, RoundPace};
+use crate::custody::{NeededBlocks, QUIET_ROUNDS, QuestionRoundPauseRange, ReplicaSummary};
 use crate::machine::{clock, spawn, spawn_in};
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time between two checks whether the asked node still answers.
 const CHECK_EVERY: Duration = Duration::from_millis(200);
@@ -167,7 +167,7 @@ pub(in crate::cluster) async fn collect_blocks(replicas: Arc<Replicas>) {
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect_set();
-            let mut asker = Asker::new(&replicas, RoundPace::PROMPT);
+            let mut asker = PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::PROMPT);
             for _ in 0..QUIET_ROUNDS {
                 asker.next_round().await;
                 let answers = asker
@@ -278,8 +278,10 @@ impl Replicas {
     pub async fn await_fetches(&self, deadline: Option<Instant>) {
         let began = clock::now();
         for part in self.context.blocks().names().chunks(QUESTION_MAX) {
-            let (mut asker, question) =
-                (Asker::new(self, RoundPace::PROMPT), CustodyQuestion::Blocks(part.to_vec()));
+            let (mut asker, question) = (
+                PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT),
+                CustodyQuestion::Blocks(part.to_vec()),
+            );
             loop {
                 asker.next_round().await;
                 let is_needed =

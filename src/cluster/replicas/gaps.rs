@@ -11,7 +11,8 @@ use super::Replicas;
 use crate::cluster::link::QUIET_PROTOCOL;
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
-    DiskEnd, IncarnationEnd, IncarnationEvidence, ReplicaEnd, ReplicaEvidence, StateOnDisk,
+    DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicaEvidence, ReplicationEndReason,
+    StateOnDisk,
 };
 use crate::machine::{self, clock};
 
@@ -20,7 +21,7 @@ const STARTS_MAX: usize = 4096;
 
 /// This node's knowledge of members' incarnations whose last state may be lost.
 #[derive(Default)]
-pub(super) struct Gaps {
+pub(super) struct IncarnationLossEvidence {
     /// For each incarnation of the members that this node has asked about: how it has ended, and how current its
     /// replica was.
     evidence: Mutex<BTreeMap<IncarnationId, IncarnationEvidence>>,
@@ -31,7 +32,7 @@ pub(super) struct Gaps {
     lost: Mutex<BTreeMap<NodeName, Incarnation>>,
 }
 
-impl Gaps {
+impl IncarnationLossEvidence {
     /// Records the newest of a member's lost incarnations, which `lost` lists oldest first. Returns whether it differs
     /// from the one recorded before.
     pub fn is_news(&self, lost: &[IncarnationId]) -> bool {
@@ -112,7 +113,7 @@ impl Replicas {
 
     /// Reports a possible loss for each incarnation of a forgotten member that has ended without a current replica.
     pub(super) fn report_forgotten_starts(&self, name: &NodeName) {
-        self.report_starts(name, |_| DiskEnd::Missing);
+        self.report_starts(name, |_| DiskStateCompleteness::Missing);
     }
 
     /// Reports a possible loss for each earlier incarnation of this node that neither the disk nor a current replica
@@ -121,11 +122,11 @@ impl Replicas {
         let (config, disk, me) = (&self.context.config, self.disk_state(), self.context.me());
         let last = &config.last_run;
         let last_end = match &last.unsynced_on {
-            _ if !last.is_running => DiskEnd::Whole,
+            _ if !last.is_running => DiskStateCompleteness::Whole,
             Some(boot) if machine::boot_id().is_some_and(|it| it != *boot) => {
-                DiskEnd::PowerCut(last.has_replica)
+                DiskStateCompleteness::PowerCut(last.has_replica)
             }
-            _ => DiskEnd::Running,
+            _ => DiskStateCompleteness::Running,
         };
         // The identity file names the last incarnation, but that counts only if its state was restored from the disk,
         // too.
@@ -137,15 +138,15 @@ impl Replicas {
         self.report_starts(&me.name, |start| match () {
             () if Some(start) == last_start.as_ref() => last_end,
             () if disk.batch_of(start).is_some() || [&config.incarnation_id, &me].contains(&start) => {
-                DiskEnd::Whole
+                DiskStateCompleteness::Whole
             }
-            () => DiskEnd::Missing,
+            () => DiskStateCompleteness::Missing,
         });
     }
 
     /// Reports the possible losses of a node's incarnations, and drops the evidence about them. An incarnation that is
     /// neither the last one nor in the replicated sets is skipped, because a later one has accounted for it.
-    fn report_starts(&self, name: &NodeName, on_disk: impl Fn(&IncarnationId) -> DiskEnd) {
+    fn report_starts(&self, name: &NodeName, on_disk: impl Fn(&IncarnationId) -> DiskStateCompleteness) {
         let all = Vec::from_iter(self.gaps.evidence.lock().extract_if(.., |start, _| start.name == *name));
         for (_, (start, evidence)) in
             all.iter().rev().enumerate().filter(|(at, (_, it))| *at == 0 || it.is_unsettled)
@@ -168,9 +169,9 @@ impl Replicas {
             // node has stopped cleanly.
             let is_awaited = !self.context.is_far(name) || known.end >= IncarnationEnd::Stopped;
             let end = if replica.has_followed && is_complete && is_awaited {
-                ReplicaEnd::NodeSilent
+                ReplicationEndReason::NodeSilent
             } else {
-                ReplicaEnd::KeeperEnded
+                ReplicationEndReason::KeeperEnded
             };
             known.replica = known.replica.max(Some((head.series, end)));
         }

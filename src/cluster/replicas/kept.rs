@@ -11,8 +11,8 @@ use crate::cluster::observe::LongWorkKind;
 use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
-    KeeperDuty, KeeperObservation, KeeperStep, NodePhase, Outdated, ReplicaId, ReplicaStage, ReplicaSummary,
-    StateOnDisk,
+    KeeperDuty, KeeperObservation, KeeperStep, NodePhase, ReplicaId, ReplicaSummary, ReplicaTakeoverStage,
+    StateOnDisk, SupersededDiskData,
 };
 use crate::machine::clock;
 
@@ -93,7 +93,7 @@ impl Replicas {
         replicas.retain(|replica| {
             !context.answers(&replica.head.of)
                 || replica.has_news()
-                || replica.head.stage > ReplicaStage::Intact
+                || replica.head.stage > ReplicaTakeoverStage::Intact
         });
         let stands_in = replicas.iter().any(|replica| replica.is_untaken() || replica.has_wills);
         let is_single = self.single_at.lock().is_some();
@@ -191,7 +191,7 @@ impl Replicas {
             KeeperStep::AskDisk(start) => context.tell(&start, &CustodyMessage::AskReturned),
             KeeperStep::SkipUnchanged(batch) => host.skip_unchanged(id, batch),
             KeeperStep::Compare(with) => {
-                let outdates = host.outdates(id, with.last.as_ref()).unwrap_or(Outdated::Nothing);
+                let outdates = host.outdates(id, with.last.as_ref()).unwrap_or(SupersededDiskData::Nothing);
                 tracing::debug!(of = %replica.head.of, copy = ?replica.batch, ?with, "the node that a replica belongs to is back");
                 self.keeper.lock().handle_compared(id, &with, outdates);
             }

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 
-use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::context::ClusterContext;
-use crate::cluster::forward::Streams;
-use crate::cluster::sets::Sets;
+use crate::cluster::forward::ForwardStreams;
+use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{RecoveredIncarnations, StateOnDisk};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The most claims in one message.
 const CLAIMS_MAX: usize = 100;
@@ -19,7 +19,7 @@ const CLAIMS_MAX: usize = 100;
 /// Reports as lost the sessions of a node's incarnations before `start` that no disk or replica in `found` covers.
 pub(super) fn report_lost_before(
     context: &ClusterContext,
-    sets: &Sets,
+    sets: &ReplicatedSets,
     start: &IncarnationId,
     found: &RecoveredIncarnations,
 ) {
@@ -34,7 +34,7 @@ pub(super) fn report_lost_before(
 /// The peer cannot do that itself, because a node keeps no claims of its own earlier incarnations.
 pub(super) fn report_skipped(
     context: &ClusterContext,
-    sets: &Sets,
+    sets: &ReplicatedSets,
     peer: &IncarnationId,
     found: &RecoveredIncarnations,
     disk: &StateOnDisk,
@@ -53,7 +53,7 @@ pub(super) fn report_skipped(
 /// Reports as lost the persistent sessions of `starts`, incarnations of one node that no disk or replica covers.
 /// Sessions that another node has claimed since are skipped. Each session counts as one message, because no node knows
 /// how many it had. Returns whether any was reported.
-pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[IncarnationId]) -> bool {
+pub(super) fn announce(context: &ClusterContext, sets: &ReplicatedSets, starts: &[IncarnationId]) -> bool {
     let mut lost = claims_of(sets, starts);
     lost.retain(|client, _| sets.session_node(client).is_some_and(|owner| owner == starts[0].name));
     lost.keys().for_each(|client| report_lost_session(context, client));
@@ -62,7 +62,12 @@ pub(super) fn announce(context: &ClusterContext, sets: &Sets, starts: &[Incarnat
 
 /// Tells all reachable nodes, and this one, to report as lost the messages that they keep for `of`, whose sessions are
 /// lost.
-pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Streams, of: &NodeName) {
+pub(super) fn tell_origins(
+    context: &ClusterContext,
+    sets: &ReplicatedSets,
+    streams: &ForwardStreams,
+    of: &NodeName,
+) {
     for origin in &context.reachable() {
         context.tell(origin, &CustodyMessage::SessionsLost(of.clone()));
     }
@@ -71,7 +76,12 @@ pub(super) fn tell_origins(context: &ClusterContext, sets: &Sets, streams: &Stre
 
 /// Reports as lost the messages kept here for the node `of`, whose sessions are lost. Does so only if no incarnation of
 /// `of` is known, or one other than `teller` has had a persistent session.
-pub(super) fn report_kept_messages(sets: &Sets, streams: &Streams, of: &NodeName, teller: &IncarnationId) {
+pub(super) fn report_kept_messages(
+    sets: &ReplicatedSets,
+    streams: &ForwardStreams,
+    of: &NodeName,
+    teller: &IncarnationId,
+) {
     let had_session =
         |start: &IncarnationId| start != teller && !sets.persistent_sessions_of(start).is_empty();
     if sets.unheard_members().contains(of) || sets.starts_of(of).iter().any(had_session) {
@@ -81,7 +91,7 @@ pub(super) fn report_kept_messages(sets: &Sets, streams: &Streams, of: &NodeName
 
 /// Tells the nodes that have since claimed sessions of the lost incarnations `starts`. Only those owners know whether
 /// they have received the old sessions. Returns whether this node, as such an owner, has reported a loss.
-pub(super) fn tell_owners(context: &ClusterContext, sets: &Sets, starts: &[IncarnationId]) -> bool {
+pub(super) fn tell_owners(context: &ClusterContext, sets: &ReplicatedSets, starts: &[IncarnationId]) -> bool {
     let mut by_owner = BTreeMap::<IncarnationId, Vec<_>>::new();
     for (client, lost) in claims_of(sets, starts) {
         if let Some(claim) = sets.session_owner(&client)
@@ -109,11 +119,11 @@ pub(super) fn report_replaced(context: &ClusterContext, claims: &[(String, Stamp
     !replaced.is_empty()
 }
 
-fn claims_of(sets: &Sets, starts: &[IncarnationId]) -> BTreeMap<String, Stamp> {
+fn claims_of(sets: &ReplicatedSets, starts: &[IncarnationId]) -> BTreeMap<String, Stamp> {
     starts.iter().flat_map(|start| sets.persistent_sessions_of(start)).collect_map()
 }
 
 fn report_lost_session(context: &ClusterContext, client: &str) {
-    let exit = Exit::PossibleLoss(LossReason::Session);
-    context.blocks().note_exit(exit, BacklogReceiver::Client(client), || Publishes::unnamed(1));
+    let exit = BacklogRemovalReason::PossibleLoss(LossReason::Session);
+    context.blocks().note_exit(exit, BacklogReceiver::Client(client), || CountedPublishIds::unnamed(1));
 }

@@ -48,13 +48,13 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::{Notify, watch};
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::forward::Streams;
+use crate::cluster::forward::ForwardStreams;
 use crate::cluster::founding::ClusterAge;
 use crate::cluster::handover::Handovers;
-use crate::cluster::heirs::Heirs;
-use crate::cluster::readers::Readers;
-use crate::cluster::sets::{ROUTES, Sets};
-use crate::cluster::shared::SharedCopies;
+use crate::cluster::heirs::EndedOriginForwarder;
+use crate::cluster::readers::CatchUpReaders;
+use crate::cluster::sets::{ROUTES, ReplicatedSets};
+use crate::cluster::shared::SharedMessageStore;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
 use crate::cluster::wire::{PROCESS, RETURNING};
@@ -63,7 +63,7 @@ use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 pub(super) use blocks::{collect_blocks, fetch_blocks};
 use own::OwnReplica;
-pub use own::{KeeperChoice, ReplicaAnswer, ReplicaScope, ReplicaTarget};
+pub use own::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use questions::OpenQuestions;
 use receiving::IncomingReplicas;
 use separation::PartitionTimes;
@@ -78,11 +78,11 @@ pub struct Replicas {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
     age: Arc<ClusterAge>,
-    streams: Arc<Streams>,
-    sets: Arc<Sets>,
-    shared: Arc<SharedCopies>,
-    readers: Arc<Readers>,
-    heirs: Arc<Heirs>,
+    streams: Arc<ForwardStreams>,
+    sets: Arc<ReplicatedSets>,
+    shared: Arc<SharedMessageStore>,
+    readers: Arc<CatchUpReaders>,
+    heirs: Arc<EndedOriginForwarder>,
     handovers: Arc<Handovers>,
     own: Mutex<OwnReplica>,
     /// The keeper's last acknowledgement: the number of this node's replica, and how many pieces of it the keeper has.
@@ -102,8 +102,8 @@ pub struct Replicas {
     /// When to resume a takeover that was paused to let other tasks run.
     resumes_at: Mutex<Option<Instant>>,
     questions: OpenQuestions,
-    answers: answering::OpenAnswers,
-    gaps: gaps::Gaps,
+    answers: answering::AnswersInProgress,
+    gaps: gaps::IncarnationLossEvidence,
     blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
@@ -122,11 +122,11 @@ impl Replicas {
         context: Arc<ClusterContext>,
         transport: Arc<ClusterTransport>,
         age: Arc<ClusterAge>,
-        streams: Arc<Streams>,
-        sets: Arc<Sets>,
-        shared: Arc<SharedCopies>,
-        readers: Arc<Readers>,
-        heirs: Arc<Heirs>,
+        streams: Arc<ForwardStreams>,
+        sets: Arc<ReplicatedSets>,
+        shared: Arc<SharedMessageStore>,
+        readers: Arc<CatchUpReaders>,
+        heirs: Arc<EndedOriginForwarder>,
         handovers: Arc<Handovers>,
     ) -> Replicas {
         let (config, forget_after) = (&context.config, context.config.gossip.forget_after);

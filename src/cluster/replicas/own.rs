@@ -8,10 +8,10 @@ use tokio::sync::watch;
 use super::Replicas;
 use crate::cluster::handover::{DrainTarget, preferred_node};
 use crate::cluster::link::QUIET_PROTOCOL;
-use crate::cluster::link_state::Delay;
-use crate::cluster::wire::custody::{CustodyMessage, Piece, ReplicaMessage};
+use crate::cluster::link_state::PathDelay;
+use crate::cluster::wire::custody::{CustodyMessage, ReplicaBatchPiece, ReplicaMessage};
 use crate::cluster::wire::{FORMER_KEEPER, KEEPER, REPLICATED, WILLS_KEEPER};
-use crate::custody::saver::{KeeperWay, ReplicaPiece};
+use crate::custody::saver::{KeeperPathState, ReplicaPiece};
 use crate::machine::clock;
 
 /// How long a silent keeper is not chosen again.
@@ -67,7 +67,7 @@ impl ReplicaScope {
 
 /// The state of the node that keeps the replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum KeeperChoice {
+pub enum OwnKeeperState {
     /// The keeper is newly chosen and has nothing yet.
     New,
     /// The keeper is receiving this node's changes.
@@ -127,8 +127,8 @@ impl Replicas {
     }
 
     /// Returns the state of the link or path to a replica's keeper.
-    pub fn way_to(&self, ReplicaTarget { keeper, .. }: &ReplicaTarget) -> KeeperWay {
-        KeeperWay {
+    pub fn way_to(&self, ReplicaTarget { keeper, .. }: &ReplicaTarget) -> KeeperPathState {
+        KeeperPathState {
             is_reachable: self.context.is_reachable(keeper),
             answers: self.context.answers(keeper),
             has_room: self.context.has_room(keeper),
@@ -143,7 +143,7 @@ impl Replicas {
     }
 
     /// Returns the network delay to a replica's keeper, if the keeper is in this site.
-    pub fn delay_to(&self, to: &ReplicaTarget) -> Option<Delay> {
+    pub fn delay_to(&self, to: &ReplicaTarget) -> Option<PathDelay> {
         self.context.peer(&to.keeper.name).filter(|peer| !peer.is_far()).map(|peer| peer.delay())
     }
 
@@ -155,7 +155,7 @@ impl Replicas {
     ) -> bool {
         self.context.send_once(
             &to.keeper,
-            &ReplicaMessage::Piece(Piece { series: to.series, number, bytes, is_last }),
+            &ReplicaMessage::Piece(ReplicaBatchPiece { series: to.series, number, bytes, is_last }),
         );
         self.context.has_room(&to.keeper)
     }
@@ -245,7 +245,7 @@ impl Replicas {
 
     /// Returns the state of this node's keeper. Chooses a new keeper if the current one is gone or silent, or another
     /// node is better suited. Returns `None` if no node can be the keeper.
-    pub fn keeper(&self, scope: ReplicaScope) -> Option<KeeperChoice> {
+    pub fn keeper(&self, scope: ReplicaScope) -> Option<OwnKeeperState> {
         let now = clock::now();
         let (present, silent, may_resume) = {
             let mut own = self.own.lock();
@@ -259,7 +259,7 @@ impl Replicas {
         if working.is_some() {
             let mut own = self.own.lock();
             if own.reviewed_at.is_some_and(|reviewed_at| now < reviewed_at + REVIEW_EVERY) {
-                return Some(KeeperChoice::Working);
+                return Some(OwnKeeperState::Working);
             }
             own.reviewed_at = Some(now);
         }
@@ -283,7 +283,7 @@ impl Replicas {
         }
         if working.is_some_and(|keeper| able.is_empty() || able.iter().any(|it| it.incarnation_id == *keeper))
         {
-            return Some(KeeperChoice::Working);
+            return Some(OwnKeeperState::Working);
         }
         // Prefers the keepers with the fewest hops, because replication is steady traffic that would burden the relays.
         let hops_to = |target: &DrainTarget| {
@@ -301,7 +301,7 @@ impl Replicas {
         };
         if chosen.is_none() && may_resume && present.as_ref().is_some_and(may_return) {
             self.withdraw_keeper();
-            return Some(KeeperChoice::Silent);
+            return Some(OwnKeeperState::Silent);
         }
         self.begin_replica(scope, chosen, present.is_some())
     }
@@ -319,7 +319,7 @@ impl Replicas {
         scope: ReplicaScope,
         keeper: Option<IncarnationId>,
         had_keeper: bool,
-    ) -> Option<KeeperChoice> {
+    ) -> Option<OwnKeeperState> {
         self.begin_replica_anew();
         self.withdraw_keeper();
         if had_keeper || keeper.is_some() {
@@ -334,7 +334,7 @@ impl Replicas {
         if !own.incarnations.contains(&me) {
             own.incarnations.push(me);
         }
-        Some(KeeperChoice::New)
+        Some(OwnKeeperState::New)
     }
 
     /// Returns whether the site has other members.

@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
 
-use super::questions::Asker;
+use super::questions::PeerQuestionRounds;
 use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{Forgotten, NeededBlocks, RoundPace, Stopping, Takeover};
+use crate::custody::{
+    DepartedNodeTakeover, ForgetMemberAnswer, NeededBlocks, QuestionRoundPauseRange, ReplicationWaitOnStop,
+};
 use crate::machine::clock;
 
 impl Replicas {
@@ -16,7 +18,8 @@ impl Replicas {
     /// goes on without this keeper, because the question follows the announcement of the stop. A node that does not had
     /// failed unnoticed before, so its replica is not outdated.
     pub(super) async fn probe_replicated_nodes(self: Arc<Self>) {
-        let (context, mut asker) = (&self.context, Asker::new(&self, RoundPace::PROMPT));
+        let (context, mut asker) =
+            (&self.context, PeerQuestionRounds::new(&self, QuestionRoundPauseRange::PROMPT));
         let mut replicas = context.host.replicas();
         replicas.retain(|replica| replica.head.parent.is_none() && context.is_reachable(&replica.head.of));
         while !replicas.is_empty() {
@@ -35,7 +38,10 @@ impl Replicas {
 
     /// Waits until the other nodes of the site have complete replicas without this node, which is stopping.
     pub async fn await_whole(&self) {
-        let (mut asker, mut stopping) = (Asker::new(self, RoundPace::PROMPT), Stopping::new(clock::now()));
+        let (mut asker, mut stopping) = (
+            PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT),
+            ReplicationWaitOnStop::new(clock::now()),
+        );
         loop {
             asker.next_round().await;
             let mut mates = self.context.reachable();
@@ -53,7 +59,8 @@ impl Replicas {
     /// last batch.
     pub async fn hand_over(&self) {
         let question = CustodyQuestion::TakeOver(self.context.name_of_node().clone());
-        let (mut asker, mut takeover) = (Asker::new(self, RoundPace::PROMPT), Takeover::default());
+        let (mut asker, mut takeover) =
+            (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), DepartedNodeTakeover::default());
         while !takeover.is_over() {
             asker.next_round().await;
             let answers = asker.ask_all(&question).await;
@@ -67,7 +74,8 @@ impl Replicas {
         if self.possible_keepers(name).iter().any(|it| self.sets.member_answers(it) == Some(false)) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and run `rumormq forget` again if this node restarts first");
         }
-        let (mut asker, mut takeover) = (Asker::new(self, RoundPace::PROMPT), Takeover::default());
+        let (mut asker, mut takeover) =
+            (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), DepartedNodeTakeover::default());
         loop {
             asker.next_round().await;
             if self.sets.member_answers(name) != Some(false) {
@@ -80,7 +88,7 @@ impl Replicas {
             takeover.handle_round(&answers, &self.origins_in(&answers), &self.possible_keepers(name));
         }
         self.report_forgotten(name, takeover.had_replica() && self.have_sessions());
-        asker.ask_all::<Forgotten>(&CustodyQuestion::Forget(name.clone())).await;
+        asker.ask_all::<ForgetMemberAnswer>(&CustodyQuestion::Forget(name.clone())).await;
         while self.sets.node().withdraws(name) {
             asker.next_round().await;
         }

@@ -11,11 +11,11 @@ use tokio::time::{sleep_until, timeout_at};
 use super::Replicas;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::cluster::wire::held::{CustodyAnswer, WireAnswer};
+use crate::cluster::wire::held::{CustodyAnswer, WireCustodyAnswer};
 use crate::cluster::wire::origin_of;
-use crate::custody::{QuestionPath, RoundAnswers, RoundPace, RoundStep, Rounds};
+use crate::custody::{QuestionPath, QuestionRoundPauseRange, QuestionRoundStep, RoundAnswers, Rounds};
 use crate::machine::clock;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The time between two checks whether a change should end the pause between rounds of questions early.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
@@ -24,24 +24,24 @@ const REPEATS_MAX: usize = 8;
 
 /// The askers that wait for answers, by the numbers of their questions.
 #[derive(Default)]
-pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, mpsc::Sender<(IncarnationId, WireAnswer)>>>);
+pub(super) struct OpenQuestions(Mutex<BTreeMap<u64, mpsc::Sender<(IncarnationId, WireCustodyAnswer)>>>);
 
 /// Sends questions to other nodes in paced rounds, and collects their answers.
-pub(super) struct Asker<'a> {
+pub(super) struct PeerQuestionRounds<'a> {
     replicas: &'a Replicas,
-    rounds: Rounds<WireAnswer>,
+    rounds: Rounds<WireCustodyAnswer>,
 }
 
 impl OpenQuestions {
-    pub fn handle_answer(&self, number: u64, from: &IncarnationId, answer: WireAnswer) {
+    pub fn handle_answer(&self, number: u64, from: &IncarnationId, answer: WireCustodyAnswer) {
         // An answer that finds no asker or no room counts as silence.
         self.0.lock().get(&number).map(|asker| asker.try_send((from.clone(), answer)).is_ok());
     }
 }
 
-impl<'a> Asker<'a> {
-    pub fn new(replicas: &'a Replicas, pace: RoundPace) -> Asker<'a> {
-        Asker { replicas, rounds: Rounds::new(pace, clock::now()) }
+impl<'a> PeerQuestionRounds<'a> {
+    pub fn new(replicas: &'a Replicas, pace: QuestionRoundPauseRange) -> PeerQuestionRounds<'a> {
+        PeerQuestionRounds { replicas, rounds: Rounds::new(pace, clock::now()) }
     }
 
     fn poll_pause(&mut self) -> Option<std::time::Instant> {
@@ -57,7 +57,7 @@ impl<'a> Asker<'a> {
         }
     }
 
-    /// Like [`Asker::next_round`], for long pauses. They end when `has_news` returns `true`.
+    /// Like [`PeerQuestionRounds::next_round`], for long pauses. They end when `has_news` returns `true`.
     pub async fn next_round_or_news(&mut self, mut has_news: impl FnMut() -> bool) {
         loop {
             wakeups::sleep(CHECK_EVERY).await;
@@ -109,15 +109,15 @@ impl<'a> Asker<'a> {
         nodes.iter().for_each(send);
         let answers = loop {
             match self.rounds.poll_question(way_to, clock::now()) {
-                RoundStep::Repeat(nodes) => nodes.iter().for_each(send),
-                RoundStep::Wait(until) => {
+                QuestionRoundStep::Repeat(nodes) => nodes.iter().for_each(send),
+                QuestionRoundStep::Wait(until) => {
                     let mut arrived = Vec::new();
                     timeout_at(until.into(), arrivals.recv_many(&mut arrived, usize::MAX))
                         .await
                         .unwrap_or_default();
                     arrived.into_iter().for_each(|(from, answer)| self.rounds.handle_answer(from, answer));
                 }
-                RoundStep::Done(answers) => break answers,
+                QuestionRoundStep::Done(answers) => break answers,
             }
         };
         questions.0.lock().remove(&number);

@@ -7,7 +7,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::Replicas;
 use crate::cluster::context::SESSION_MAX;
-use crate::cluster::wire::custody::{CustodyMessage, Piece, ReplicaMessage};
+use crate::cluster::wire::custody::{CustodyMessage, ReplicaBatchPiece, ReplicaMessage};
 
 /// The progress of the replicas that nodes send here.
 #[derive(Default)]
@@ -36,7 +36,7 @@ impl Replicas {
     pub(super) fn handle_piece(
         &self,
         from: &IncarnationId,
-        Piece { series, number, bytes, is_last }: Piece<'_>,
+        ReplicaBatchPiece { series, number, bytes, is_last }: ReplicaBatchPiece<'_>,
     ) {
         let mut replicas = self.incoming.0.lock();
         let replica = replicas.entry(from.clone()).or_default();

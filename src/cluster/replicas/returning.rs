@@ -7,14 +7,14 @@ use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
-use super::questions::Asker;
+use super::questions::PeerQuestionRounds;
 use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{AWAITED, LAST_FOUND, RESUMED, RETURNING, origin_of};
-use crate::custody::DiskEnd;
+use crate::custody::DiskStateCompleteness;
 use crate::custody::{
-    LifecycleStep, NodeLifecycle, NodePhase, RecoveredIncarnations, RecoveryAnswer, RecoveryStage,
-    RecoveryView, RoundAnswers, RoundPace, StateOnDisk,
+    LifecycleStep, NodeLifecycle, NodePhase, QuestionRoundPauseRange, RecoveredIncarnations, RecoveryAnswer,
+    RecoveryStage, RecoveryView, RoundAnswers, StateOnDisk,
 };
 use crate::machine::clock;
 use crate::topic::TopicFilter;
@@ -141,8 +141,8 @@ impl Replicas {
         let (evidence, mut is_any_lost) = (self.evidence_about(&settled.name), found.0 == 0);
         // If `found` is 0, the member has reported its lost incarnations itself.
         for (start, evidence) in evidence.iter().filter(|(start, _)| found.0 > 0 && lost.contains(start)) {
-            self.context.report_end(start, evidence, DiskEnd::Missing);
-            is_any_lost |= evidence.possible_loss(DiskEnd::Missing).is_some();
+            self.context.report_end(start, evidence, DiskStateCompleteness::Missing);
+            is_any_lost |= evidence.possible_loss(DiskStateCompleteness::Missing).is_some();
         }
         if is_any_lost && lost.iter().any(|it| !self.sets.persistent_sessions_of(it).is_empty()) {
             self.streams.report_kept_as_lost(&settled.name);
@@ -284,12 +284,12 @@ impl Replicas {
 /// Asks the other nodes in rounds what they have or need of this node's earlier incarnations. Runs until the node
 /// stops.
 async fn run(replicas: Arc<Replicas>) {
-    let mut asker = Asker::new(&replicas, RoundPace::PROMPT);
+    let mut asker = PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::PROMPT);
     loop {
         asker.next_round().await;
         if !replicas.life.lock().poll_round() {
             replicas.has_rounds.notified().await;
-            asker = Asker::new(&replicas, RoundPace::PROMPT);
+            asker = PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::PROMPT);
             continue;
         }
         let joins_late = replicas.age.has_to_ask();

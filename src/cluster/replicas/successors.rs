@@ -1,5 +1,5 @@
 //! Asks all members whether their sessions still need forwarded messages whose original destination has ended. An
-//! *heir* is a node that delivers the messages of an ended origin. See [`Successors`].
+//! *heir* is a node that delivers the messages of an ended origin. See [`UnneededRoundsByOrigin`].
 //!
 //! | stream | is kept by | while |
 //! |---|---|---|
@@ -15,19 +15,22 @@ use std::sync::Arc;
 use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::Replicas;
-use super::questions::Asker;
+use super::questions::PeerQuestionRounds;
 use crate::cluster::sets::UnresolvedOrigins;
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{HeirsAnswer, NeedsAnswer, RecoveryAnswer, RoundPace, Successors};
+use crate::custody::{
+    HeirSearchAnswer, MessagesNeededAnswer, QuestionRoundPauseRange, RecoveryAnswer, UnneededRoundsByOrigin,
+};
 use crate::machine::clock;
 
 /// Releases the messages kept for departed nodes and earlier incarnations, once no session on any member needs them.
 /// Runs until the node stops.
 pub async fn await_successors(replicas: Arc<Replicas>) {
     let Replicas { context, sets, streams, .. } = &*replicas;
-    let (asker, me) = (&mut Asker::new(&replicas, RoundPace::SLOW), context.name_of_node());
-    let mut rounds: BTreeMap<NodeName, Successors> = BTreeMap::new();
-    let mut of_heirs = (0, Successors::default());
+    let (asker, me) =
+        (&mut PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::SLOW), context.name_of_node());
+    let mut rounds: BTreeMap<NodeName, UnneededRoundsByOrigin> = BTreeMap::new();
+    let mut of_heirs = (0, UnneededRoundsByOrigin::default());
     let read = || {
         (
             streams.leftovers(|to| sets.has_left(to)),
@@ -42,14 +45,14 @@ pub async fn await_successors(replicas: Arc<Replicas>) {
         asker.next_round_or_news(|| std::mem::replace(&mut kept, read()) != kept).await;
         let (left, new, reaches_all, doubts) = kept.clone();
         if of_heirs.0 != doubts.epoch {
-            of_heirs = (doubts.epoch, Successors::default());
+            of_heirs = (doubts.epoch, UnneededRoundsByOrigin::default());
         }
         ask_for_heirs(&replicas, asker, doubts, &mut of_heirs.1).await;
         rounds.retain(|name, _| left.contains_key(name) || name == me && !new.is_empty());
         for (name, origins) in left.iter().filter(|(name, _)| *name != me) {
             let question = CustodyQuestion::Needs(name.clone());
             let needed = if reaches_all {
-                asker.ask_all::<NeedsAnswer>(&question).await.confirmed_needs()
+                asker.ask_all::<MessagesNeededAnswer>(&question).await.confirmed_needs()
             } else {
                 None
             };
@@ -76,9 +79,9 @@ pub async fn await_successors(replicas: Arc<Replicas>) {
 /// possible heir that cannot be asked are left out of this round.
 async fn ask_for_heirs(
     replicas: &Replicas,
-    asker: &mut Asker<'_>,
+    asker: &mut PeerQuestionRounds<'_>,
     doubts: UnresolvedOrigins,
-    rounds: &mut Successors,
+    rounds: &mut UnneededRoundsByOrigin,
 ) {
     let (mut origins, mut members) = (BTreeSet::new(), BTreeSet::new());
     for (origin, node) in &doubts.origins {
@@ -88,10 +91,11 @@ async fn ask_for_heirs(
         }
     }
     if origins.is_empty() {
-        *rounds = Successors::default();
+        *rounds = UnneededRoundsByOrigin::default();
         return;
     }
-    let answers = asker.ask_with_own::<HeirsAnswer>(&Vec::from_iter(members), &CustodyQuestion::Heirs).await;
+    let answers =
+        asker.ask_with_own::<HeirSearchAnswer>(&Vec::from_iter(members), &CustodyQuestion::Heirs).await;
     let (known, me) = (replicas.sets.presence(clock::now()).heirs, replicas.context.me());
     let heirs = answers.others.iter().chain(answers.own.iter().map(|own| (&me, own)));
     let named = heirs.flat_map(|(heir, answer)| answer.origins.iter().map(move |origin| (*origin, heir)));
@@ -103,7 +107,7 @@ async fn ask_for_heirs(
 
 fn handle_round(
     machine: &str,
-    successors: &mut Successors,
+    successors: &mut UnneededRoundsByOrigin,
     kept: &BTreeSet<u64>,
     needed: Option<BTreeSet<u64>>,
 ) -> BTreeSet<u64> {

@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use super::Replicas;
-use crate::cluster::wire::custody::{CustodyMessage, TakenNotice};
-use crate::custody::{Outdated, ReplicaId, ReplicaSummary};
+use crate::cluster::wire::custody::{CustodyMessage, ReplicaTakeoverNotice};
+use crate::custody::{ReplicaId, ReplicaSummary, SupersededDiskData};
 use crate::machine::clock;
-use crate::rules::SinkKeys;
+use crate::rules::SinkBacklogKeys;
 
 /// The maximum number of sessions that are taken in one round.
 const TAKE_MAX: usize = 2000;
@@ -81,8 +81,13 @@ impl Replicas {
     }
 
     /// Tells the present incarnation of a replica's node what was taken from the replica.
-    pub(super) fn tell_taken(&self, to: &IncarnationId, replica: &ReplicaSummary, outdates: Outdated) {
-        let notice = TakenNotice {
+    pub(super) fn tell_taken(
+        &self,
+        to: &IncarnationId,
+        replica: &ReplicaSummary,
+        outdates: SupersededDiskData,
+    ) {
+        let notice = ReplicaTakeoverNotice {
             replica: replica.id,
             of: replica.head.of.clone(),
             wills: self.context.host.published_wills(replica.id, WILLS_MAX),
@@ -123,14 +128,15 @@ impl Replicas {
     /// Drops what a keeper has taken from its replica of this node. Returns the answer.
     pub(super) fn handle_taken(
         &self,
-        TakenNotice { replica, of, wills, whole, positions, shares }: TakenNotice,
+        ReplicaTakeoverNotice { replica, of, wills, whole, positions, shares }: ReplicaTakeoverNotice,
     ) -> CustodyMessage {
         let host = &self.context.host;
         wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
         let is_own = self.own.lock().incarnations.contains(&of);
         // If the replica was of this running process, rows for sinks are kept. Their publishers are still here, and
         // their next rows must not overtake those that the keeper has.
-        self.shared.with_backlogs(|it| it.remove_places(&shares, |key| is_own && SinkKeys::is_of_rows(key)));
+        self.shared
+            .with_backlogs(|it| it.remove_places(&shares, |key| is_own && SinkBacklogKeys::is_of_rows(key)));
         // Skips the forwards that the replica's sessions have already received. An old disk may still have those of an
         // ended origin, and they must not be delivered twice.
         for (origin, position) in positions.iter().filter(|(origin, _)| !self.context.is_reachable(origin)) {
@@ -138,9 +144,9 @@ impl Replicas {
         }
         match whole {
             Some((through, _)) if is_own => host.drop_delayed(through, false),
-            Some((_, outdated)) if outdated > Outdated::Nothing => {
+            Some((_, outdated)) if outdated > SupersededDiskData::Nothing => {
                 host.drop_restored_wills();
-                if outdated >= Outdated::Delayed {
+                if outdated >= SupersededDiskData::Delayed {
                     host.drop_delayed(u64::MAX, true);
                 }
             }
@@ -150,7 +156,7 @@ impl Replicas {
             _ => {}
         }
         if let Some((_, outdated)) = whole {
-            self.life.lock().handle_taken(of, if is_own { Outdated::Nothing } else { outdated });
+            self.life.lock().handle_taken(of, if is_own { SupersededDiskData::Nothing } else { outdated });
         }
         CustodyMessage::TakenAck(replica, wills.iter().map(|(number, ..)| *number).collect(), whole.is_some())
     }

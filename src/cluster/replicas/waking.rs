@@ -6,11 +6,11 @@ use std::sync::Arc;
 use rumormq_gossip::IncarnationId;
 
 use super::Replicas;
-use super::questions::Asker;
+use super::questions::PeerQuestionRounds;
 use crate::cluster::sets::SESSIONS;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{RoundPace, SuspensionDetector, WaitAfterSuspension};
+use crate::custody::{QuestionRoundPauseRange, SuspensionDetector, WaitAfterSuspension};
 use crate::machine::clock;
 
 /// Watches for suspensions of this process, until the node stops. This is a separate task, because the periodic work
@@ -37,7 +37,8 @@ impl Replicas {
     /// Waits, after a suspension, until this node has its peers' latest session claims. Returns whether they have come
     /// in time.
     async fn wake(&self, mut waking: WaitAfterSuspension) -> bool {
-        let (mut asker, began) = (Asker::new(self, RoundPace::PROMPT), clock::now());
+        let (mut asker, began) =
+            (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), clock::now());
         let has_claims = |peer: &IncarnationId, last| {
             self.sets.node().applied(SESSIONS, peer).map_or(0, |head| head.seq) >= last
         };

@@ -18,9 +18,9 @@ type BlockingHandler = Arc<dyn Fn(&[u8]) -> Option<Vec<u8>> + Send + Sync>;
 /// The handlers for other nodes' requests, each with the byte prefix and the class of its requests. It holds only weak
 /// references to the objects that answer.
 #[derive(Default)]
-pub struct Dispatcher(RwLock<Vec<(Vec<u8>, RequestClass, Handler)>>);
+pub struct PeerRequestDispatcher(RwLock<Vec<(Vec<u8>, RequestClass, Handler)>>);
 
-impl Dispatcher {
+impl PeerRequestDispatcher {
     /// Registers `answer` as the handler for requests of type `R`. It runs on a thread where it may block.
     pub fn serve<R: InterNodeRequest, S: ?Sized + Send + Sync + 'static>(
         &self,
@@ -40,7 +40,7 @@ impl Dispatcher {
         self.insert(R::FORMAT.prefix(), R::CLASS, on_own_thread(Arc::new(handler)));
     }
 
-    /// Like [`Dispatcher::serve`], for an asynchronous handler, which must not block.
+    /// Like [`PeerRequestDispatcher::serve`], for an asynchronous handler, which must not block.
     pub fn serve_async<R: InterNodeRequest, S: Send + Sync + 'static>(
         &self,
         server: &Arc<S>,

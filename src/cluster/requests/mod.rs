@@ -1,7 +1,7 @@
 //! Requests between nodes, and their responses.
 //!
 //! For example, `rumormq clients` on node `a` asks the members `b` and `c` for a page of their clients. A [`InterNodeRequest`]
-//! names the type of its response, and each node has one [`Dispatcher`] with the handlers. A request travels over a
+//! names the type of its response, and each node has one [`PeerRequestDispatcher`] with the handlers. A request travels over a
 //! link or through other nodes, and is repeated if that path changes. This folder does not know what the requests are
 //! about.
 
@@ -23,15 +23,15 @@ use tokio::time::{sleep_until, timeout_at};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::link::QUIET_PROTOCOL;
 use crate::cluster::membership::Peer;
-use crate::cluster::sets::Sets;
+use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::forward::append_skippable;
 use crate::cluster::wire::kind;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::{clock, spawn};
-pub use dispatcher::{Dispatcher, RESPONSE_MAX};
+pub use dispatcher::{PeerRequestDispatcher, RESPONSE_MAX};
 pub use request::{
-    InterNodeRequest, RequestClass, RequestFormat, Unanswered, decode_response, encode_request,
+    InterNodeRequest, NoResponseReason, RequestClass, RequestFormat, decode_response, encode_request,
 };
 
 /// A request fails when its destination has been unreachable for this long.
@@ -46,30 +46,30 @@ const REMEMBERED: (usize, Duration) = (1024, Duration::from_secs(600));
 const REMEMBERED_LEN_MAX: usize = 1024;
 
 /// The response of each node, or the reason why there is none.
-pub type Responses<T> = Vec<(NodeName, Result<T, Unanswered>)>;
+pub type Responses<T> = Vec<(NodeName, Result<T, NoResponseReason>)>;
 
 /// The body of a frame with a request or a response. A response is `None` if the node cannot answer now.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Numbered<T> {
+pub(crate) struct WithRequestId<T> {
     id: u64,
     body: T,
 }
 
 /// Sends this node's requests to other nodes, and answers theirs.
-pub struct Requests {
+pub struct InterNodeRequests {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
-    sets: Arc<Sets>,
+    sets: Arc<ReplicatedSets>,
     /// The handlers. Add them before the cluster starts.
-    pub dispatcher: Dispatcher,
-    classes: [ClassState; 4],
+    pub dispatcher: PeerRequestDispatcher,
+    classes: [RequestClassState; 4],
     /// The requests that wait for their response, by node and number. No other lock is taken while this is held.
     pending: Mutex<BTreeMap<RequestKey, oneshot::Sender<Option<ByteBuf>>>>,
 }
 
 type RequestKey = (IncarnationId, u64);
 
-struct ClassState {
+struct RequestClassState {
     /// The permits for this node's requests. Further ones wait.
     asking: Semaphore,
     /// The permits for other nodes' requests. Further ones are refused.
@@ -113,22 +113,22 @@ impl EncodedRequest {
     }
 }
 
-impl Requests {
+impl InterNodeRequests {
     pub(super) fn new(
         context: Arc<ClusterContext>,
         transport: Arc<ClusterTransport>,
-        sets: Arc<Sets>,
-    ) -> Requests {
-        let classes = RequestClass::PERMITS.map(|(asking, answering)| ClassState {
+        sets: Arc<ReplicatedSets>,
+    ) -> InterNodeRequests {
+        let classes = RequestClass::PERMITS.map(|(asking, answering)| RequestClassState {
             asking: Semaphore::new(asking),
             answering: Arc::new(Semaphore::new(answering)),
             recent: Mutex::new(ExpiringMap::new(REMEMBERED.0, WhenFull::ReplaceEarliest)),
         });
-        Requests {
+        InterNodeRequests {
             context,
             transport,
             sets,
-            dispatcher: Dispatcher::default(),
+            dispatcher: PeerRequestDispatcher::default(),
             classes,
             pending: Mutex::default(),
         }
@@ -149,11 +149,11 @@ impl Requests {
         &self,
         request: &R,
         member: &str,
-    ) -> Option<Result<R::Response, Unanswered>> {
+    ) -> Option<Result<R::Response, NoResponseReason>> {
         Some(self.ask(request, &|name| name.as_str() == member).await.pop()?.1)
     }
 
-    /// Like [`Requests::ask`], but takes an encoded request and returns the responses as bytes.
+    /// Like [`InterNodeRequests::ask`], but takes an encoded request and returns the responses as bytes.
     pub async fn ask_encoded(
         &self,
         request: EncodedRequest,
@@ -169,7 +169,7 @@ impl Requests {
         join_all(members.into_iter().map(|(name, start)| async move {
             match start {
                 Ok(start) if has_permit => (name, self.exchange(start, request, deadline).await),
-                unasked => (name, unasked.and(Err(Unanswered::Late))),
+                unasked => (name, unasked.and(Err(NoResponseReason::Late))),
             }
         }))
         .await
@@ -181,12 +181,15 @@ impl Requests {
     }
 
     /// Returns the live incarnation of each other member, or the reason why it has none.
-    fn members(&self) -> BTreeMap<NodeName, Result<IncarnationId, Unanswered>> {
+    fn members(&self) -> BTreeMap<NodeName, Result<IncarnationId, NoResponseReason>> {
         let mut members = BTreeMap::new();
-        members.extend(self.sets.missing_members().into_iter().map(|name| (name, Err(Unanswered::Dead))));
-        members.extend(self.sets.stopped_members().into_iter().map(|name| (name, Err(Unanswered::Stopped))));
+        members
+            .extend(self.sets.missing_members().into_iter().map(|name| (name, Err(NoResponseReason::Dead))));
+        members.extend(
+            self.sets.stopped_members().into_iter().map(|name| (name, Err(NoResponseReason::Stopped))),
+        );
         let expected = self.sets.askable(self.transport.recent_members(clock::now()));
-        members.extend(expected.into_iter().map(|(name, start)| (name, start.ok_or(Unanswered::Dead))));
+        members.extend(expected.into_iter().map(|(name, start)| (name, start.ok_or(NoResponseReason::Dead))));
         members
     }
 
@@ -195,10 +198,14 @@ impl Requests {
         to: IncarnationId,
         request: &EncodedRequest,
         deadline: Instant,
-    ) -> Result<Vec<u8>, Unanswered> {
-        let peer =
-            self.context.peers.find(&to.name).filter(|it| it.has_way_to(&to)).ok_or(Unanswered::NoWay)?;
-        let frame = Numbered { id: self.context.number(), body: Bytes::new(&request.body) };
+    ) -> Result<Vec<u8>, NoResponseReason> {
+        let peer = self
+            .context
+            .peers
+            .find(&to.name)
+            .filter(|it| it.has_way_to(&to))
+            .ok_or(NoResponseReason::NoWay)?;
+        let frame = WithRequestId { id: self.context.number(), body: Bytes::new(&request.body) };
         let (sender, mut response) = oneshot::channel();
         let pending = PendingRequestGuard { requests: self, key: (to.clone(), frame.id) };
         self.pending.lock().insert(pending.key.clone(), sender);
@@ -213,13 +220,13 @@ impl Requests {
             let (now, way) = (clock::now(), peer.way());
             give_up_at = (!peer.is_reachable_as(&to)).then(|| give_up_at.unwrap_or(now + UNREACHABLE_MAX));
             if give_up_at.is_some_and(|at| at <= now) {
-                return Err(Unanswered::NoWay);
+                return Err(NoResponseReason::NoWay);
             }
             // An operator's request to an unreachable node of this site gets no extra time for a slow network.
             let is_gone = give_up_at.is_some() && request.class == RequestClass::Operator && !peer.is_far();
             let deadline = if is_gone { without_network } else { deadline };
             if deadline <= now {
-                return Err(Unanswered::Late);
+                return Err(NoResponseReason::Late);
             }
             if sent_on.is_none_or(|sent_on| may_repeat && sent_on != way)
                 || repeat_at.is_some_and(|at| at <= now)
@@ -229,7 +236,7 @@ impl Requests {
             }
             tokio::select! {
                 biased;
-                body = &mut response => return body.ok().flatten().map(ByteBuf::into_vec).ok_or(Unanswered::Busy),
+                body = &mut response => return body.ok().flatten().map(ByteBuf::into_vec).ok_or(NoResponseReason::Busy),
                 Ok(()) = changes.changed() => {}
                 () = sleep_until([repeat_at, give_up_at].into_iter().flatten().fold(deadline, Ord::min).into()) => {}
             }
@@ -242,7 +249,7 @@ impl Requests {
         peer: &Arc<Peer>,
         from: &IncarnationId,
         frame: u8,
-        request: Numbered<ByteBuf>,
+        request: WithRequestId<ByteBuf>,
     ) {
         let key = (from.clone(), request.id);
         let Some((class, handler)) = self.dispatcher.find(frame, &request.body) else {
@@ -276,7 +283,7 @@ impl Requests {
     }
 
     /// Handles a response. Unexpected and repeated ones are ignored.
-    pub(crate) fn handle_response(&self, from: &IncarnationId, response: Numbered<Option<ByteBuf>>) {
+    pub(crate) fn handle_response(&self, from: &IncarnationId, response: WithRequestId<Option<ByteBuf>>) {
         if let Some(asker) = self.pending.lock().remove(&(from.clone(), response.id)) {
             // The task that has asked may have ended.
             let _ = asker.send(response.body.filter(|body| body.len() <= RESPONSE_MAX));
@@ -286,7 +293,7 @@ impl Requests {
 
 /// A guard that removes a request from the table of pending requests when its task stops waiting.
 struct PendingRequestGuard<'a> {
-    requests: &'a Requests,
+    requests: &'a InterNodeRequests,
     key: RequestKey,
 }
 
@@ -298,5 +305,5 @@ impl Drop for PendingRequestGuard<'_> {
 
 fn respond(peer: &Peer, (to, id): &RequestKey, body: Option<&[u8]>) {
     let body = body.filter(|body| body.len() <= RESPONSE_MAX).map(Bytes::new);
-    peer.send(to, |out| append_skippable(out, kind::ANSWER, &Numbered { id: *id, body }));
+    peer.send(to, |out| append_skippable(out, kind::ANSWER, &WithRequestId { id: *id, body }));
 }

@@ -122,7 +122,7 @@ pub(super) const UNKNOWN: &[u8] = b"\"unknown\"";
 
 /// The reason why there is no response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unanswered {
+pub enum NoResponseReason {
     /// The node is not alive, as far as this node knows.
     #[error("it is dead, or cannot be heard from here")]
     Dead,
@@ -160,10 +160,10 @@ pub(super) fn encode_response<R: InterNodeRequest>(response: &R::Response) -> Ve
 }
 
 /// Reads the response to a request.
-pub fn decode_response<R: InterNodeRequest>(bytes: &[u8]) -> Result<R::Response, Unanswered> {
+pub fn decode_response<R: InterNodeRequest>(bytes: &[u8]) -> Result<R::Response, NoResponseReason> {
     match bytes {
-        UNKNOWN => Err(Unanswered::Unknown),
-        _ => decode!(R::RESPONSE_FORMAT, bytes).ok_or(Unanswered::Malformed),
+        UNKNOWN => Err(NoResponseReason::Unknown),
+        _ => decode!(R::RESPONSE_FORMAT, bytes).ok_or(NoResponseReason::Malformed),
     }
 }
 
@@ -193,9 +193,9 @@ mod tests {
 
     #[test]
     fn only_a_node_that_says_so_is_taken_for_another_release() {
-        assert_eq!(decode_response::<Samples>(UNKNOWN), Err(Unanswered::Unknown));
+        assert_eq!(decode_response::<Samples>(UNKNOWN), Err(NoResponseReason::Unknown));
         for response in ["", r#"{"history":"#, r#"{"history":3}"#, r#"{"count":[1]}"#] {
-            assert_eq!(decode_response::<Samples>(response.as_bytes()), Err(Unanswered::Malformed));
+            assert_eq!(decode_response::<Samples>(response.as_bytes()), Err(NoResponseReason::Malformed));
         }
     }
 }

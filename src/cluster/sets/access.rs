@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, Stamp};
 use serde::{Deserialize, Serialize};
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::ACCESS;
 use crate::machine::clock;
 
@@ -23,7 +23,7 @@ pub struct AccessWatermark {
     sequence: u64,
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Waits until every reachable live node has this node's changes to users, bans and the like, or the time is over.
     /// Returns the position of the last change.
     pub async fn spread_access(&self) -> AccessWatermark {
@@ -88,7 +88,7 @@ impl Sets {
         Some((latest.entry.value()?.to_vec(), latest.entry.stamp()))
     }
 
-    /// Like [`Sets::write_access`], with the lowest stamp that replaces the known value. Any write with a real time
+    /// Like [`ReplicatedSets::write_access`], with the lowest stamp that replaces the known value. Any write with a real time
     /// beats it.
     pub fn write_access_weakly(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {

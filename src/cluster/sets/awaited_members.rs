@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::claims::Claim;
 use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of, is_transient};
-use super::replication::Replication;
-use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes};
+use super::replication::SetReplication;
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Peer;
 use crate::topic::TopicFilter;
@@ -24,7 +24,7 @@ const CAUGHT_UP_WITHIN: Duration = Duration::from_secs(600);
 
 /// The members that have been unreachable for `forget_after`, but are kept because they may own persistent sessions.
 #[derive(Debug, Default)]
-pub(super) struct AwaitedMembers {
+pub(super) struct LongUnreachableMembers {
     /// The long unreachable incarnations that are kept, each with the time of the next check for persistent sessions.
     /// Their routes for other sessions are out of the trie, unless their whole site is unreachable.
     incarnation_ids: BTreeMap<IncarnationId, Instant>,
@@ -39,7 +39,7 @@ pub(super) struct AwaitedMembers {
     has_had_overdue: bool,
 }
 
-impl Replication {
+impl SetReplication {
     /// Names the members of the sites that cannot be reached.
     pub fn set_silent(&mut self, silent: BTreeSet<IncarnationId>) {
         self.awaited.silent = silent;
@@ -120,9 +120,11 @@ impl Replication {
         tracing::info!(node = %self.node.me(), "other nodes have forgotten this node, so it begins a new incarnation");
         if self.routes_of(self.node.me()).next().is_some() {
             let receiver = BacklogReceiver::Node(self.node.me().name.as_str());
-            context
-                .blocks()
-                .note_exit(Exit::PossibleLoss(LossReason::Abandoned), receiver, || Publishes::unnamed(1));
+            context.blocks().note_exit(
+                BacklogRemovalReason::PossibleLoss(LossReason::Abandoned),
+                receiver,
+                || CountedPublishIds::unnamed(1),
+            );
         }
     }
 
@@ -137,7 +139,7 @@ impl Replication {
     }
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Returns when this node has started.
     pub(in crate::cluster) fn started(&self) -> Instant {
         self.started
@@ -219,7 +221,11 @@ impl Sets {
         let dropped = self.streams.abandon_buffer(&self.context.me(), peer, (has_left, !is_lost), now);
         if is_lost {
             let receiver = BacklogReceiver::Node(peer.name().as_str());
-            self.context.blocks().note_exit(Exit::PossibleLoss(LossReason::Abandoned), receiver, || dropped);
+            self.context.blocks().note_exit(
+                BacklogRemovalReason::PossibleLoss(LossReason::Abandoned),
+                receiver,
+                || dropped,
+            );
         }
     }
 }

@@ -6,10 +6,10 @@ use std::time::Instant;
 use rumormq_gossip::{Entry, IncarnationId, NodeName, Stamp, Winner, Written};
 use serde::{Deserialize, Serialize};
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::SESSIONS;
 use crate::machine::clock;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The content of a claim beside its stamp. The tombstone of a claim that was taken back has it, too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,7 +32,7 @@ pub struct ClaimValue {
 
 /// The kind of session for which a client connects.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct WantedSession {
+pub struct RequestedSessionKind {
     /// Whether the client's earlier sessions end.
     pub discard: bool,
     /// Whether the session ends with its connection.
@@ -76,7 +76,7 @@ impl ClaimValue {
 
 /// The result of a claim of this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Claimed {
+pub struct OwnClaimResult {
     /// The timestamp of the new claim.
     pub stamp: Stamp,
     /// Whether another node had the session and has not handed it over.
@@ -117,7 +117,7 @@ impl Claim {
     }
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Ends the session that was claimed with `claim`. Stale sessions on other nodes end, too, unless they have the
     /// claim `spares` or a later one. Nothing happens if the session belongs to another claim by now.
     pub fn retire_session(&self, id: &str, claim: Stamp, spares: Option<Stamp>, now: Instant) {
@@ -150,7 +150,7 @@ impl Sets {
     pub(crate) fn write_claim(
         &self,
         id: &str,
-        WantedSession { discard, is_transient }: WantedSession,
+        RequestedSessionKind { discard, is_transient }: RequestedSessionKind,
         waits: bool,
         own: Stamp,
         now: Instant,

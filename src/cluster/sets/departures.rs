@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
-use super::Sets;
+use super::ReplicatedSets;
 use crate::cluster::sites::MEMBERS_MAX;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The last incarnation of each member that this process has not seen alive, or no longer waits for. The second table
 /// has the entries that were removed from the first.
@@ -55,7 +55,7 @@ impl UnseenIncarnations {
     }
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Returns whether the node with this name has left for good, and has not been started again.
     pub(crate) fn has_left(&self, name: &NodeName) -> bool {
         let replication = self.replication.lock();

@@ -8,10 +8,10 @@ use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName};
 
-use super::replication::Replication;
-use super::{ACCESS, Sets};
+use super::replication::SetReplication;
+use super::{ACCESS, ReplicatedSets};
 use crate::cluster::context::ClusterContext;
-use crate::custody::{DiskEnd, IncarnationEnd, IncarnationEvidence, ReplicaEnd};
+use crate::custody::{DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicationEndReason};
 
 /// The prefix of the key under which keepers record that they have taken over a node's replicas. The node's name
 /// follows.
@@ -20,9 +20,9 @@ pub const TAKEN: &str = "taken/";
 const RECEIPTS_MAX: usize = 3;
 
 /// For each incarnation that a keeper has taken over: the number and the fate of its last replica, and how it ended.
-type Receipts = BTreeMap<Incarnation, (Option<(u64, ReplicaEnd)>, IncarnationEnd)>;
+type Receipts = BTreeMap<Incarnation, (Option<(u64, ReplicationEndReason)>, IncarnationEnd)>;
 
-impl Replication {
+impl SetReplication {
     fn receipts(&self, of: &NodeName) -> Receipts {
         let stored = self.node.winner(ACCESS, format!("{TAKEN}{of}").as_bytes());
         stored.and_then(|it| postcard::from_bytes(it.entry.value()?).ok()).unwrap_or_default()
@@ -32,7 +32,14 @@ impl Replication {
         let (member, state) = (context.members.published_by(start), self.node.member_state(start));
         let has_gone_on = member.keepers.present.is_none() && member.keepers.former.is_some();
         let replica = member.replicated.map(|series| {
-            (series, if has_gone_on { ReplicaEnd::NodeWentOn } else { ReplicaEnd::KeeperEnded })
+            (
+                series,
+                if has_gone_on {
+                    ReplicationEndReason::NodeWentOn
+                } else {
+                    ReplicationEndReason::KeeperEnded
+                },
+            )
         });
         let (taken, end) = self.receipts(&start.name).remove(&start.incarnation).unwrap_or_default();
         IncarnationEvidence {
@@ -55,12 +62,12 @@ impl Replication {
             && self.node.replicas().chain([me]).all(|it| it.name != start.name || it <= start)
             && self.node.members_in(MemberState::is_live).all(|it| me <= it)
         {
-            context.report_end(start, &self.evidence(start, context, now), DiskEnd::Missing);
+            context.report_end(start, &self.evidence(start, context, now), DiskStateCompleteness::Missing);
         }
     }
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Returns, for each incarnation of a node, how it ended and which replica it had. Covers the known incarnations
     /// and `further`, except those that have left the cluster.
     pub(in crate::cluster) fn evidence_about(

@@ -5,12 +5,12 @@ use std::time::Instant;
 
 use rumormq_gossip::Stamp;
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::EXCLUSIVE;
 use crate::machine::clock;
 use crate::topic::TopicFilter;
 
-impl Sets {
+impl ReplicatedSets {
     /// Claims the filter for a client of this node. Returns `false` and changes nothing if another client of a live
     /// node has it.
     pub fn claim_exclusive(&self, filter: &TopicFilter, client_id: &str, now: Instant) -> bool {

@@ -13,14 +13,14 @@ const LAG_REPORTED_AFTER: Duration = Duration::from_secs(1);
 
 /// Remembers the cluster's last status, to report changes of paths, repairs and convergence as events.
 #[derive(Debug, Default)]
-pub struct HealthWatch {
+pub struct ClusterStatusWatcher {
     ways: BTreeMap<NodeName, LinkState>,
     counters: Counters,
     /// Since when the node lacks writes that it knows of, and whether that was reported.
     lag: Option<(Instant, bool)>,
 }
 
-impl HealthWatch {
+impl ClusterStatusWatcher {
     /// Returns whether the node lacked changes of other nodes at the last call.
     pub fn is_behind(&self) -> bool {
         self.lag.is_some()
@@ -152,7 +152,7 @@ mod tests {
 
     #[test]
     fn a_changed_way_is_reported_once() {
-        let mut health_watch = HealthWatch::default();
+        let mut health_watch = ClusterStatusWatcher::default();
         let now = Instant::now();
         let mut poll_news =
             |links: &[(&str, LinkState)]| texts(health_watch.poll_news(&snapshot(links), now));
@@ -174,7 +174,7 @@ mod tests {
 
     #[test]
     fn lasting_lag_is_reported() {
-        let mut health_watch = HealthWatch::default();
+        let mut health_watch = ClusterStatusWatcher::default();
         let begin = Instant::now();
         let mut poll_news = |converged, at: u64| {
             let snapshot = ClusterStatus { converged, ..snapshot(&[]) };
@@ -192,7 +192,7 @@ mod tests {
 
     #[test]
     fn repairs_are_counted() {
-        let mut health_watch = HealthWatch::default();
+        let mut health_watch = ClusterStatusWatcher::default();
         let counters = Counters { repair_range_peer: 3, repair_snapshot_origin: 1, ..Counters::default() };
         let snapshot = ClusterStatus { counters, ..snapshot(&[]) };
         let expected =

@@ -10,11 +10,11 @@ use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
 use rumormq_gossip::{Element, Node, Orphans, SetId, SetSpec};
 
-use crate::router::MemberCount;
+use crate::router::GroupMemberCount;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The replicated set of routes. Its keys are filters as text, with the prefix `$share/NAME/` for shared subscriptions.
-/// Their values are [`MemberCount`]. Those of other routes say whether a session behind them outlives its connection.
+/// Their values are [`GroupMemberCount`]. Those of other routes say whether a session behind them outlives its connection.
 pub const ROUTES: SetId = SetId(0);
 
 /// The owners of sessions. Keys are client identifiers, and the claim with the highest stamp wins. If a node is gone,
@@ -76,27 +76,27 @@ const TRANSIENT: &[u8] = &[1, 0];
 /// Counts the local subscribers of each filter. It is under the same lock as the replicated sets, so that subscribers
 /// can come and go in any order.
 #[derive(Debug, Default)]
-pub struct Interest {
-    subscribers: HashTable<Subscribers>,
+pub struct LocalSubscriberCounts {
+    subscribers: HashTable<FilterSubscriberCount>,
     hasher: RandomState,
     /// The published members of each shared subscription.
-    groups: HashMap<SubscriptionFilter, MemberCount>,
+    groups: HashMap<SubscriptionFilter, GroupMemberCount>,
     local_topics: Vec<TopicFilter>,
 }
 
 /// The number of local subscribers of a filter. The hash is kept so that growing the table touches no filter.
 #[derive(Debug)]
-struct Subscribers {
+struct FilterSubscriberCount {
     hash: u64,
     filter: TopicFilter,
     count: u32,
     is_persistent: bool,
 }
 
-impl Interest {
+impl LocalSubscriberCounts {
     /// Creates the table of a node on which these filters stay within the site.
-    pub fn new(local_topics: Vec<TopicFilter>) -> Interest {
-        Interest { local_topics, ..Interest::default() }
+    pub fn new(local_topics: Vec<TopicFilter>) -> LocalSubscriberCounts {
+        LocalSubscriberCounts { local_topics, ..LocalSubscriberCounts::default() }
     }
 
     fn set_of(&self, filter: &TopicFilter) -> SetId {
@@ -113,7 +113,12 @@ impl Interest {
                     is_persistent && !std::mem::replace(&mut entry.get_mut().is_persistent, true)
                 }
                 Entry::Vacant(entry) => {
-                    entry.insert(Subscribers { hash, filter: filter.clone(), count: 1, is_persistent });
+                    entry.insert(FilterSubscriberCount {
+                        hash,
+                        filter: filter.clone(),
+                        count: 1,
+                        is_persistent,
+                    });
                     true
                 }
             };
@@ -148,7 +153,7 @@ impl Interest {
         &mut self,
         node: &mut Node,
         share: &SubscriptionFilter,
-        members: MemberCount,
+        members: GroupMemberCount,
         now: Instant,
     ) {
         let key = share.to_string();
@@ -192,16 +197,16 @@ pub fn member_count(key: &str, value: &[u8]) -> Option<u32> {
 }
 
 /// Returns the members in a route for a shared subscription. An invalid value from a peer counts as no members.
-pub fn members_of(value: &[u8]) -> MemberCount {
-    let Ok((members, rest)) = postcard::take_from_bytes::<MemberCount>(value) else {
-        return MemberCount::default();
+pub fn members_of(value: &[u8]) -> GroupMemberCount {
+    let Ok((members, rest)) = postcard::take_from_bytes::<GroupMemberCount>(value) else {
+        return GroupMemberCount::default();
     };
-    MemberCount { restricted: postcard::from_bytes(rest).unwrap_or_default(), ..members }
+    GroupMemberCount { restricted: postcard::from_bytes(rest).unwrap_or_default(), ..members }
 }
 
 /// Encodes the members of a shared subscription. The number of restricted members follows the fields that earlier
 /// versions read, and only if there are any.
-fn value_of(members: MemberCount) -> Vec<u8> {
+fn value_of(members: GroupMemberCount) -> Vec<u8> {
     // Writing to memory does not fail.
     let value = postcard::to_stdvec(&members).unwrap_or_default();
     match members.restricted {
@@ -216,13 +221,13 @@ mod tests {
 
     #[test]
     fn earlier_versions_understand_what_is_said_of_members() {
-        let members = MemberCount { connected: 300, offline: 2, since_ms: 1 << 40, restricted: (0, 0) };
-        let restricted = MemberCount { restricted: (299, 1), ..members };
+        let members = GroupMemberCount { connected: 300, offline: 2, since_ms: 1 << 40, restricted: (0, 0) };
+        let restricted = GroupMemberCount { restricted: (299, 1), ..members };
         assert_eq!(value_of(members), postcard::to_stdvec(&members).expect("bytes"), "as ever");
         for told in [members, restricted] {
             let value = value_of(told);
             assert_eq!(members_of(&value), told);
-            assert_eq!(postcard::from_bytes::<MemberCount>(&value).expect("members"), members);
+            assert_eq!(postcard::from_bytes::<GroupMemberCount>(&value).expect("members"), members);
         }
     }
 }

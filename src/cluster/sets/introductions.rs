@@ -9,9 +9,9 @@ use std::time::Instant;
 use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
-use super::Sets;
+use super::ReplicatedSets;
 use crate::backoff::Backoff;
-use crate::cluster::link::Addresses;
+use crate::cluster::link::AdvertisedAddresses;
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::wire::forward::append_skippable;
 use crate::cluster::wire::kind;
@@ -24,16 +24,16 @@ const RESTS: Backoff = Backoff::from_millis(500, 30_000);
 
 /// A member to which the sender has a link.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Introduction {
+pub struct MemberIntroduction {
     /// The member.
     pub incarnation_id: IncarnationId,
     /// Its addresses.
-    pub addresses: Addresses,
+    pub addresses: AdvertisedAddresses,
 }
 
 /// The introductions that were sent on each link, and when to repeat them. Limited by the number of links and members.
 #[derive(Debug, Default)]
-pub struct Introduced {
+pub struct SentMemberIntroductions {
     /// By link, then by the number that stands for the member.
     links: HashMap<u64, HashMap<u64, IntroductionTimer>>,
 }
@@ -44,7 +44,7 @@ struct IntroductionTimer {
     count: u32,
 }
 
-impl Introduced {
+impl SentMemberIntroductions {
     /// Returns whether it is time to introduce a member to the peer on this link. If so, the next time is set.
     fn take_turn(&mut self, link: u64, member: u64, now: Instant) -> bool {
         let first = || IntroductionTimer { next: now, count: 0 };
@@ -63,10 +63,10 @@ impl Introduced {
     }
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Introduces linked members whose heartbeats do not arrive here to all other linked members, and the other way
     /// round. Pairs that report a link between them are left out.
-    pub(crate) fn introduce(&self, introduced: &mut Introduced, now: Instant) {
+    pub(crate) fn introduce(&self, introduced: &mut SentMemberIntroductions, now: Instant) {
         let links = self.context.peers.all().into_iter().filter_map(|peer| Some((peer.link()?, peer)));
         let linked: Vec<(Arc<Link>, Arc<Peer>)> = links.collect();
         introduced.retain(|id| linked.iter().any(|(link, _)| link.id == id));
@@ -89,11 +89,14 @@ impl Sets {
                 !graph.is_reported(&link.incarnation_id, &linked[*place].0.incarnation_id, now)
             });
             drop(node);
-            let introductions: Vec<Introduction> = due
+            let introductions: Vec<MemberIntroduction> = due
                 .into_iter()
                 .filter_map(|place| {
                     let (addresses, _) = known[place].clone()?;
-                    Some(Introduction { incarnation_id: linked[place].0.incarnation_id.clone(), addresses })
+                    Some(MemberIntroduction {
+                        incarnation_id: linked[place].0.incarnation_id.clone(),
+                        addresses,
+                    })
                 })
                 .collect();
             if !introductions.is_empty() {
@@ -106,7 +109,7 @@ impl Sets {
 
     /// Handles introductions of members to which a peer has links. Only members that the replicated sets have admitted
     /// get an address, so that a peer cannot invent members.
-    pub(crate) fn handle_introductions(&self, introductions: Vec<Introduction>) {
+    pub(crate) fn handle_introductions(&self, introductions: Vec<MemberIntroduction>) {
         let node = self.node();
         for introduction in introductions.into_iter().take(INTRODUCED_MAX) {
             if node.is_member(&introduction.incarnation_id) {
@@ -122,7 +125,7 @@ mod tests {
 
     #[test]
     fn an_unchanged_introduction_is_sent_less_and_less_often() {
-        let (mut introduced, start) = (Introduced::default(), Instant::now());
+        let (mut introduced, start) = (SentMemberIntroductions::default(), Instant::now());
         let mut said = Vec::new();
         for half_secs in 0..300 {
             if introduced.take_turn(1, 7, start + RESTS.first * half_secs) {

@@ -8,14 +8,14 @@ use std::time::Instant;
 
 use rumormq_gossip::{MemberState, Node};
 
-use super::{ACCESS, Sets};
+use super::{ACCESS, ReplicatedSets};
 use crate::backlog::LossReport;
 use crate::machine::clock;
 
 /// The most loss reports of one node, which has one for each incarnation. Further incarnations add to the last report.
 const REPORTS_MAX: usize = 16;
 
-impl Sets {
+impl ReplicatedSets {
     /// Adds this node's new message losses to its report in the replicated set, so that all nodes have them.
     pub fn share_losses(&self, now: Instant) {
         let (losses, me) = (&self.context.blocks().losses, self.context.me());

@@ -39,44 +39,44 @@ use rumormq_gossip::{IncarnationId, Node, SetId, Winner};
 use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::forward::Streams;
+use crate::cluster::forward::ForwardStreams;
 use crate::cluster::transport::ClusterTransport;
-use crate::cluster::wakeups::Condition;
+use crate::cluster::wakeups::AsyncCondvar;
 use crate::cluster::wan_link::WanLink;
 use crate::machine::clock;
 pub use access::AccessWatermark;
-pub use claims::{Claim, ClaimValue, Claimed, WantedSession};
+pub use claims::{Claim, ClaimValue, OwnClaimResult, RequestedSessionKind};
 pub use ended_starts::TAKEN;
-pub use health_watch::HealthWatch;
+pub use health_watch::ClusterStatusWatcher;
 use interest::LOCAL;
 pub use interest::{
     ACCESS, LINKS, LOCAL_RETAINED, RETAINED, ROUTES, SESSIONS, SETS, SITES, crosses_wan_links, is_shown,
 };
-pub use introductions::{Introduced, Introduction};
+pub use introductions::{MemberIntroduction, SentMemberIntroductions};
 use presence::EndedOrigins;
-pub(crate) use presence::{OriginPresence, UnresolvedOrigins};
-pub use replication::{Replication, state_label};
-pub use retained::{RetainAt, SILENT};
+pub(crate) use presence::{PossiblePublishOrigins, UnresolvedOrigins};
+pub use replication::{SetReplication, state_label};
+pub use retained::{RetainedWriteOrder, SILENT};
 pub use status::ClusterStatus;
-use unknown_members::UnknownRoutes;
+use unknown_members::NodesWithUnknownRoutes;
 
 /// How long a node waits for the routes of a session's new owner. After that, it leaves the request that needs them
 /// unanswered.
 const ROUTES_PATIENCE: Duration = Duration::from_secs(2);
 
 /// The replicated sets.
-pub struct Sets {
+pub struct ReplicatedSets {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
-    streams: Arc<Streams>,
+    streams: Arc<ForwardStreams>,
     watcher: Weak<dyn SetWatcher>,
     /// The replicated sets, and everything that must change together with them. While this is locked, a peer's lock or
     /// a shard of the router may be taken, but never a client's lock.
-    replication: Mutex<Replication>,
+    replication: Mutex<SetReplication>,
     /// Wakes the task for periodic work when work is due earlier than planned.
     due_earlier: Notify,
     /// Notified when the sets may have changed.
-    changed: Condition,
+    changed: AsyncCondvar,
     /// Whether routes are known to be missing.
     lacks_routes: AtomicBool,
     /// Notified when this node has begun a new incarnation, so that the membership protocol restarts with it.
@@ -85,21 +85,21 @@ pub struct Sets {
     ended: Mutex<EndedOrigins>,
     /// The nodes whose routes are not known. Only the locks of the peers and of the broker's routes are taken under
     /// this one.
-    unknown: Mutex<UnknownRoutes>,
+    unknown: Mutex<NodesWithUnknownRoutes>,
     started: Instant,
 }
 
-impl Sets {
+impl ReplicatedSets {
     pub(super) fn new(
         context: Arc<ClusterContext>,
         transport: Arc<ClusterTransport>,
-        streams: Arc<Streams>,
+        streams: Arc<ForwardStreams>,
         watcher: Weak<dyn SetWatcher>,
-    ) -> Sets {
-        Sets {
-            replication: Mutex::new(Replication::new(&context.config, clock::now())),
+    ) -> ReplicatedSets {
+        ReplicatedSets {
+            replication: Mutex::new(SetReplication::new(&context.config, clock::now())),
             due_earlier: Notify::new(),
-            changed: Condition::default(),
+            changed: AsyncCondvar::default(),
             lacks_routes: AtomicBool::new(false),
             restarted: Notify::new(),
             ended: Mutex::new(EndedOrigins::new(clock::now())),
@@ -128,7 +128,7 @@ impl Sets {
     }
 
     /// Locks the sets, the membership and the link graph for reading. Changes go through
-    /// [`Sets::with_replication`](super::Cluster::with_replication). Do not call this while a client is locked.
+    /// [`ReplicatedSets::with_replication`](super::Cluster::with_replication). Do not call this while a client is locked.
     pub(super) fn node(&self) -> impl Deref<Target = Node> + '_ {
         MutexGuard::map(self.replication.lock(), |replication| &mut replication.node)
     }

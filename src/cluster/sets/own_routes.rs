@@ -2,14 +2,14 @@
 
 use std::time::Instant;
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::{LOCAL, ROUTES};
 use super::replication::WhenSettled;
 use crate::topic::SubscriptionFilter;
 
-impl Sets {
+impl ReplicatedSets {
     /// Adds a local subscriber to the routes of the filters in `new`. `is_persistent` says whether its session is persistent.
-    /// Returns the sequence number with which [`Sets::when_routed`] waits for the routes of all filters in `granted`.
+    /// Returns the sequence number with which [`ReplicatedSets::when_routed`] waits for the routes of all filters in `granted`.
     pub fn add_interest(
         &self,
         new: &[SubscriptionFilter],

@@ -6,18 +6,18 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
-use super::Sets;
+use super::ReplicatedSets;
 use crate::cluster::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::wire::origin_of;
 use crate::custody::SessionStreamPosition;
 use crate::machine::clock;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The time in which gossip brings the changes of a member that this node has just met.
 const CHANGES_WITHIN: Duration = Duration::from_secs(5);
 
 /// The other origins of which publishes may still come.
-pub(crate) struct OriginPresence {
+pub(crate) struct PossiblePublishOrigins {
     /// The origins, by the number that identifies each in its publishes.
     pub incarnation_ids: HashMap<u64, IncarnationId>,
     /// For each origin, the nodes that send its undelivered messages in its place. This node may be among them.
@@ -82,7 +82,7 @@ impl EndedOrigins {
     }
 }
 
-impl OriginPresence {
+impl PossiblePublishOrigins {
     /// Returns whether no more publishes can come from this origin: its node has restarted, has left or was forgotten,
     /// and no other node holds its undelivered messages.
     pub fn is_gone(&self, origin: u64) -> bool {
@@ -90,7 +90,7 @@ impl OriginPresence {
     }
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Returns the other origins from which publishes may still come, by the number that identifies each in its
     /// publishes.
     pub(crate) fn possible_origins(&self) -> HashMap<u64, IncarnationId> {
@@ -120,7 +120,7 @@ impl Sets {
 
     /// Notes origins whose messages a moved session waits for. For those that are no members, this node will ask who
     /// holds their undelivered messages.
-    pub(crate) fn want_heirs(&self, presence: &OriginPresence, origins: impl Iterator<Item = u64>) {
+    pub(crate) fn want_heirs(&self, presence: &PossiblePublishOrigins, origins: impl Iterator<Item = u64>) {
         let doubted = origins.filter(|it| !presence.members.contains(it) && !presence.ended.contains(it));
         self.ended.lock().named.extend(doubted);
     }
@@ -157,7 +157,7 @@ impl Sets {
     }
 
     /// Returns whether this node has everything that nodes which may return have written to the replicated sets.
-    pub(crate) fn is_current(&self, presence: &OriginPresence) -> bool {
+    pub(crate) fn is_current(&self, presence: &PossiblePublishOrigins) -> bool {
         let node = self.node();
         let is_live = |incarnation_id| node.member_state(incarnation_id).is_some_and(MemberState::is_live);
         presence.is_complete && node.converged() && node.replicas().all(is_live)
@@ -272,7 +272,7 @@ impl Sets {
     }
 
     /// Returns the origins from which publishes may still come, and the nodes that deliver in place of ended ones.
-    pub(crate) fn presence(&self, now: Instant) -> OriginPresence {
+    pub(crate) fn presence(&self, now: Instant) -> PossiblePublishOrigins {
         let incarnation_ids = self.possible_origins();
         let members: HashSet<IncarnationId> = self.node().replicas().cloned().collect();
         let names: HashSet<&NodeName> = members.iter().map(|incarnation_id| &incarnation_id.name).collect();
@@ -287,7 +287,7 @@ impl Sets {
             .for_each(|(origin, heir)| heirs.entry(origin_of(origin)).or_default().push(heir.clone()));
         let members: HashSet<u64> = members.iter().map(origin_of).chain([self.streams.number()]).collect();
         let ended = origins.certain.difference(&members).copied().filter(|_| knows_all).collect();
-        OriginPresence { incarnation_ids, heirs, ended, members, is_complete }
+        PossiblePublishOrigins { incarnation_ids, heirs, ended, members, is_complete }
     }
 
     /// Returns whether the gossip of a newly met member is still missing. That member may hold undelivered messages of

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, Stamp};
 
-use super::{SESSIONS, Sets};
+use super::{ReplicatedSets, SESSIONS};
 use crate::machine::clock;
 
-impl Sets {
+impl ReplicatedSets {
     /// Records for all nodes that a keeper has published the wills of the node `of` that have no persistent session.
     /// This covers connections with claims up to `claim`, and will delays up to `delay`.
     pub fn note_wills_published(&self, of: &IncarnationId, claim: Stamp, delay: Duration, now: Instant) {

@@ -12,15 +12,15 @@ use rumormq_gossip::{
 };
 use tokio::sync::watch;
 
-use super::awaited_members::AwaitedMembers;
+use super::awaited_members::LongUnreachableMembers;
 use super::departures::UnseenIncarnations;
 use super::interest::{
-    ACCESS, EXCLUSIVE, Interest, LINKS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, RETAINED, ROUTES, SESSIONS,
-    SETS, SITES,
+    ACCESS, EXCLUSIVE, LINKS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, LocalSubscriberCounts, RETAINED, ROUTES,
+    SESSIONS, SETS, SITES,
 };
-use super::retained_waiters::RetainedWaiters;
+use super::retained_waiters::RetainedPublishWaiters;
 use super::route_changes::apply_to_routes;
-use super::{SetWatcher, Sets};
+use super::{ReplicatedSets, SetWatcher};
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
@@ -38,15 +38,15 @@ use crate::topic::{SubscriptionFilter, TopicFilter};
 pub type WhenSettled = Box<dyn FnOnce(usize) + Send>;
 
 /// The replicated sets, and the data that changes together with them.
-pub struct Replication {
+pub struct SetReplication {
     /// The sets, the membership and the link graph.
     pub node: Node,
-    pub(super) interest: Interest,
-    pub(super) awaited: AwaitedMembers,
+    pub(super) interest: LocalSubscriberCounts,
+    pub(super) awaited: LongUnreachableMembers,
     pub(super) unseen: UnseenIncarnations,
     pub(super) user_connections: super::user_connections::UserConnections,
     /// Publishers that wait until other nodes have their retained messages: all nodes, and those of this site.
-    pub(super) retained_waiters: [RetainedWaiters; 2],
+    pub(super) retained_waiters: [RetainedPublishWaiters; 2],
     /// Whether the set of retained messages that stay within the site has ever been used.
     pub(super) has_local_retained: bool,
     /// The incarnations whose entries in the set of sites have changed since the last review of the sites.
@@ -83,7 +83,7 @@ const HOLD_MAX: Duration = Duration::from_secs(120);
 
 /// Work to do after the lock is released.
 #[derive(Default)]
-struct Effects {
+struct EffectsAfterUnlock {
     routed: Vec<(WhenSettled, usize)>,
     confirmed: Vec<Receipt>,
     gone: Vec<IncarnationId>,
@@ -99,9 +99,9 @@ struct Effects {
     news: Vec<NewClusterEvent>,
 }
 
-impl Replication {
+impl SetReplication {
     /// Creates empty sets.
-    pub fn new(config: &ClusterConfig, now: Instant) -> Replication {
+    pub fn new(config: &ClusterConfig, now: Instant) -> SetReplication {
         let mut node = Node::new(config.gossip.clone(), config.incarnation_id.clone(), &SETS, now);
         node.restore_left(&config.departed);
         node.limit_lead(crate::cluster::time::LEAD_MAX);
@@ -119,11 +119,11 @@ impl Replication {
         if config.site.wait_for == WaitFor::Cluster {
             node.wait_for_far_members();
         }
-        Replication {
+        SetReplication {
             node,
-            awaited: AwaitedMembers::default(),
+            awaited: LongUnreachableMembers::default(),
             unseen: UnseenIncarnations::new(&config.last_starts),
-            interest: Interest::new(config.site.local_topics.clone()),
+            interest: LocalSubscriberCounts::new(config.site.local_topics.clone()),
             user_connections: Default::default(),
             retained_waiters: Default::default(),
             has_local_retained: !config.site.local_topics.is_empty(),
@@ -253,9 +253,14 @@ impl Replication {
     }
 
     /// Sends pending messages of the sets, and turns their events into routes and effects.
-    fn drain(&mut self, context: &ClusterContext, watcher: &Weak<dyn SetWatcher>, now: Instant) -> Effects {
+    fn drain(
+        &mut self,
+        context: &ClusterContext,
+        watcher: &Weak<dyn SetWatcher>,
+        now: Instant,
+    ) -> EffectsAfterUnlock {
         let ClusterContext { peers, counters, .. } = context;
-        let mut effects = Effects::default();
+        let mut effects = EffectsAfterUnlock::default();
         let mut encoder = GossipEncoder::default();
         loop {
             // A peer is told that this node has its routes only after they are in the trie.
@@ -301,7 +306,7 @@ impl Replication {
         event: Event,
         context: &ClusterContext,
         watcher: &Weak<dyn SetWatcher>,
-        effects: &mut Effects,
+        effects: &mut EffectsAfterUnlock,
         now: Instant,
     ) {
         let (peers, host, counters) = (&context.peers, &*context.host, &context.counters);
@@ -466,8 +471,8 @@ impl Replication {
     }
 }
 
-impl Sets {
-    /// Like [`Sets::when_routed`], for a change of any set. The returned channel is closed when the wait is over.
+impl ReplicatedSets {
+    /// Like [`ReplicatedSets::when_routed`], for a change of any set. The returned channel is closed when the wait is over.
     pub(crate) fn settled(&self, set: SetId, sequence: u64, now: Instant) -> watch::Receiver<()> {
         let (waiting, settled) = watch::channel(());
         let then = Box::new(move |_| drop(waiting));
@@ -476,7 +481,11 @@ impl Sets {
     }
 
     /// Changes the replicated sets. Then sends their messages, and handles the effects of the change.
-    pub(crate) fn with_replication<R>(&self, now: Instant, change: impl FnOnce(&mut Replication) -> R) -> R {
+    pub(crate) fn with_replication<R>(
+        &self,
+        now: Instant,
+        change: impl FnOnce(&mut SetReplication) -> R,
+    ) -> R {
         let mut replication = self.replication.lock();
         let result = change(&mut replication);
         let effects = replication.drain(&self.context, &self.watcher, now);
@@ -507,9 +516,9 @@ impl Sets {
     }
 }
 
-impl Effects {
+impl EffectsAfterUnlock {
     /// Does the work. No lock of the cluster is held.
-    pub fn run(self, sets: &Sets, now: Instant) {
+    pub fn run(self, sets: &ReplicatedSets, now: Instant) {
         if !self.news.is_empty() {
             sets.context.events.note_all(self.news);
         }
@@ -549,7 +558,7 @@ impl Effects {
     }
 }
 
-impl Replication {
+impl SetReplication {
     /// Handles an incarnation that will not come back, and releases its trie index. If no other incarnation of its node
     /// is known, the peer is removed and returned. The caller must drop the peer's buffer while it holds no lock.
     fn handle_gone(

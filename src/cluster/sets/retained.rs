@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Entry, SetId, Stamp, Winner};
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::{LOCAL, LOCAL_RETAINED, RETAINED};
-use super::replication::Replication;
-use crate::cluster::host::{Host, HybridTime, Receipt, Retained, RetainedSource, confirm_all};
+use super::replication::SetReplication;
+use crate::cluster::host::{Host, HybridTime, Receipt, RetainedSource, RetainedWrite, confirm_all};
 use crate::machine::clock;
 
 /// Marks the tombstone of a retained message that was removed without telling subscribers.
@@ -19,7 +19,7 @@ pub const SILENT: &[u8] = b"s";
 
 /// How a new retained message is ordered against other writes to its topic. The latest write wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RetainAt {
+pub enum RetainedWriteOrder {
     /// The message gets the current time, and replaces all earlier ones.
     Now,
     /// The message comes just after both the last known one and this stamp. So it loses against a message that an
@@ -31,7 +31,7 @@ pub enum RetainAt {
     Silently,
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Returns the set for a topic's retained message, and the bit to add to its sequence numbers: `LOCAL` or 0.
     fn retained_set(&self, topic: &[u8]) -> (SetId, u64) {
         let site = self.context.site();
@@ -50,7 +50,7 @@ impl Sets {
         remark: &[u8],
         seen: Stamp,
         now: Instant,
-    ) -> Retained {
+    ) -> RetainedWrite {
         self.with_replication(now, |replication| {
             let (node, key, at) = (&mut replication.node, topic.as_bytes(), Stamp::at(clock::cluster_time()));
             node.absorb(seen);
@@ -62,28 +62,28 @@ impl Sets {
             };
             // Pass the broker the set's own entry, so that both share the message's bytes.
             replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
-            Retained { sequence: written.seq | mark, stamp: written.stamp }
+            RetainedWrite { sequence: written.seq | mark, stamp: written.stamp }
         })
     }
 
-    /// Like [`Sets::retain`], but `at` chooses the message's stamp. Returns `None` if a later message is known.
+    /// Like [`ReplicatedSets::retain`], but `at` chooses the message's stamp. Returns `None` if a later message is known.
     pub fn retain_at(
         &self,
         topic: &str,
         value: Option<&[u8]>,
         seen: Stamp,
-        at: RetainAt,
+        at: RetainedWriteOrder,
         now: Instant,
-    ) -> Option<Retained> {
+    ) -> Option<RetainedWrite> {
         let key = topic.as_bytes();
         let stamp = match at {
-            RetainAt::Now => return Some(self.retain(topic, value, &[], seen, now)),
-            RetainAt::Silently => return Some(self.retain(topic, value, SILENT, seen, now)),
-            RetainAt::Next(at_least) => {
+            RetainedWriteOrder::Now => return Some(self.retain(topic, value, &[], seen, now)),
+            RetainedWriteOrder::Silently => return Some(self.retain(topic, value, SILENT, seen, now)),
+            RetainedWriteOrder::Next(at_least) => {
                 let latest = self.replication.lock().latest_retained(key).map(|latest| latest.entry.stamp());
                 Stamp(latest.unwrap_or_default().max(seen).max(at_least).0.saturating_add(1))
             }
-            RetainAt::Before(stamp) => {
+            RetainedWriteOrder::Before(stamp) => {
                 Some(Stamp(stamp.0.saturating_sub(1))).filter(|stamp| *stamp > seen)?
             }
         };
@@ -91,7 +91,7 @@ impl Sets {
             let (set, mark) = self.retained_set(key);
             let sequence = replication.node.restore(set, key, value, stamp, now)? | mark;
             replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
-            Some(Retained { sequence, stamp })
+            Some(RetainedWrite { sequence, stamp })
         })
     }
 
@@ -112,7 +112,7 @@ impl Sets {
     }
 
     /// Confirms `receipt` when every live node that can be reached has the message, or after `puback_timeout`.
-    pub fn when_retained(&self, retained: Retained, receipt: Receipt, now: Instant) {
+    pub fn when_retained(&self, retained: RetainedWrite, receipt: Receipt, now: Instant) {
         self.with_replication(now, |replication| {
             let (is_local, sequence) =
                 (usize::from(retained.sequence & LOCAL != 0), retained.sequence & !LOCAL);
@@ -151,7 +151,7 @@ impl Sets {
         self.retained_or_cleared(topic.as_bytes()).filter(|latest| latest.entry.value().is_some())
     }
 
-    /// Like [`Sets::retained`], but it also returns a tombstone.
+    /// Like [`ReplicatedSets::retained`], but it also returns a tombstone.
     pub fn retained_or_cleared(&self, topic: &[u8]) -> Option<Winner> {
         self.replication.lock().latest_retained(topic)
     }
@@ -192,7 +192,7 @@ impl Sets {
     }
 }
 
-impl Replication {
+impl SetReplication {
     pub(super) fn hybrid_time(&self, now: Instant) -> HybridTime {
         let wall_ms = clock::cluster_ms();
         HybridTime { now, stamp_ms: wall_ms + self.node.stamps_ahead_ms(wall_ms) }

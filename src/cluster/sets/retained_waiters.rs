@@ -7,11 +7,11 @@ use crate::cluster::host::Receipt;
 
 /// The waiting publishers, by the message's sequence number in the set of retained messages.
 #[derive(Debug, Default)]
-pub struct RetainedWaiters {
+pub struct RetainedPublishWaiters {
     waiting: BTreeMap<u64, (Instant, Receipt)>,
 }
 
-impl RetainedWaiters {
+impl RetainedPublishWaiters {
     /// Adds a publisher that waits for the message with this number.
     pub fn wait(&mut self, sequence: u64, receipt: Receipt, now: Instant) {
         self.waiting.insert(sequence, (now, receipt));

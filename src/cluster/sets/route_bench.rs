@@ -2,11 +2,11 @@
 
 use rumormq_gossip::{Config, Incarnation, IncarnationId, Node, NodeName};
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::{ROUTES, SETS};
 use crate::machine::clock;
 
-impl Sets {
+impl ReplicatedSets {
     /// Adds a peer with this name and merges its routes. No messages are sent to it.
     pub fn merge_peer(&self, name: &str, routes: impl Iterator<Item = String>) {
         let now = clock::now();

@@ -7,7 +7,7 @@ use rumormq_gossip::{Change, IncarnationId};
 use super::interest::{filter_of, members_of};
 use crate::cluster::host::Host;
 use crate::cluster::wire::identity_of;
-use crate::router::{PeerIndex, PeerMembers};
+use crate::router::{PeerGroupMembers, PeerIndex};
 
 /// Most routes that are added together. The router is faster with many, and these take about 1 MiB meanwhile.
 const ROUTES_AT_ONCE: usize = 16_384;
@@ -33,7 +33,7 @@ pub(super) fn apply_to_routes(
                 plain.push(filter.filter);
             } else {
                 let members = members_of(element.value());
-                host.set_peer_members(&filter, PeerMembers { peer, identity, members });
+                host.set_peer_members(&filter, PeerGroupMembers { peer, identity, members });
             }
         }
         host.insert_routes(&plain, peer);

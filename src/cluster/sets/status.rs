@@ -8,11 +8,11 @@ use rumormq_gossip::{
     Counters, Head, IncarnationId, LinkState, MemberState, MemberStatus, NodeName, SetHash, SetId,
 };
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::{LOCAL_ROUTES, ROUTES, member_count};
 use crate::machine::clock;
 use crate::router::PeerIndex;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// The cluster as this node sees it at one moment.
 #[derive(Clone, Debug)]
@@ -55,7 +55,7 @@ impl ClusterStatus {
     }
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Returns the state of the cluster.
     pub fn status(&self, now: Instant) -> ClusterStatus {
         let mut replication = self.replication.lock();

@@ -7,14 +7,14 @@ use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName, SetId};
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of};
 use crate::cluster::wakeups::{earliest, next_round, next_slow_round};
 use crate::cluster::wire::{KNOWS_ALL, identity_of};
 use crate::machine::clock;
-use crate::router::{MemberCount, PeerIndex, PeerMembers};
+use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 use crate::store::KnownPeer;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The most shared subscriptions whose messages wait for unknown members.
@@ -22,20 +22,20 @@ const GROUPS_MAX: usize = 10_000;
 
 /// The nodes whose routes are not known.
 #[derive(Default)]
-pub(super) struct UnknownRoutes {
+pub(super) struct NodesWithUnknownRoutes {
     /// The nodes, each with the integer that stands for it in the trie.
     nodes: BTreeMap<NodeName, PeerIndex>,
     /// The shared subscriptions that had members on other nodes before this node's start.
     groups: BTreeSet<SubscriptionFilter>,
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Returns whether this node has the routes of any incarnation of the named node.
     pub(in crate::cluster) fn knows_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         self.starts_with_routes(name, now).next().is_some()
     }
 
-    /// Like [`Sets::knows_routes_of`], but only an incarnation that has restored its sessions counts. Until then, the
+    /// Like [`ReplicatedSets::knows_routes_of`], but only an incarnation that has restored its sessions counts. Until then, the
     /// sessions may be only in a replica, without routes.
     fn knows_all_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         self.starts_with_routes(name, now).any(|start| {
@@ -101,7 +101,7 @@ impl Sets {
         routes.filter(|it| it.key().starts_with(b"$share/")).filter_map(|it| filter_of(it.key())).collect()
     }
 
-    /// Like [`Sets::note_former_groups`], for the groups that this node has stored.
+    /// Like [`ReplicatedSets::note_former_groups`], for the groups that this node has stored.
     pub fn restore_groups(&self, groups: &BTreeSet<SubscriptionFilter>) {
         self.context.peers.newcomers.note_groups(groups);
         self.note_former_groups(groups.iter().cloned());
@@ -110,7 +110,7 @@ impl Sets {
     /// Notes that these groups had members on other nodes. Nodes whose routes are not known count as having an offline
     /// member in each, so that the groups' messages wait for them.
     pub fn note_former_groups(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
-        let UnknownRoutes { nodes, groups: known } = &mut *self.unknown.lock();
+        let NodesWithUnknownRoutes { nodes, groups: known } = &mut *self.unknown.lock();
         for group in groups {
             if known.len() < GROUPS_MAX && known.insert(group.clone()) {
                 nodes.iter().for_each(|(name, index)| self.add_member(&group, name, *index));
@@ -119,16 +119,17 @@ impl Sets {
     }
 
     fn add_member(&self, group: &SubscriptionFilter, name: &NodeName, peer: PeerIndex) {
-        let members = MemberCount { offline: 1, ..MemberCount::default() };
-        self.context
-            .host
-            .set_peer_members(group, PeerMembers { peer, identity: identity_of(name.as_str()), members });
+        let members = GroupMemberCount { offline: 1, ..GroupMemberCount::default() };
+        self.context.host.set_peer_members(
+            group,
+            PeerGroupMembers { peer, identity: identity_of(name.as_str()), members },
+        );
     }
 
     /// Gives a node a route for all topics, and an offline member in each group from before this node's start. Returns
     /// whether the route was added.
     fn route_all_to(&self, name: &NodeName) -> bool {
-        let UnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
+        let NodesWithUnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
         let index =
             (!nodes.contains_key(name)).then(|| self.context.peers.index_of(&stand_in(name))).flatten();
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(index) else { return false };
@@ -140,7 +141,7 @@ impl Sets {
     /// Removes the route for all topics and the group members that `route_all_to` gave a node. Returns whether it had
     /// them.
     fn unroute_all_to(&self, name: &NodeName) -> bool {
-        let UnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
+        let NodesWithUnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(nodes.remove(name)) else { return false };
         self.context.host.remove_route(&all, index);
         groups.iter().for_each(|group| self.context.host.remove_peer_members(group, index));

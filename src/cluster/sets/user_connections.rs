@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
 
-use super::Sets;
+use super::ReplicatedSets;
 use super::interest::EXCLUSIVE;
 use crate::machine::clock;
 
@@ -30,7 +30,7 @@ impl UserConnections {
     }
 }
 
-impl Sets {
+impl ReplicatedSets {
     /// Returns whether a user has fewer than `limit` connections on live nodes, without that of the client `id`.
     pub fn has_room_for_connection(&self, user: &str, id: &str, limit: u32) -> bool {
         let (replication, limit) = (self.replication.lock(), limit as usize);

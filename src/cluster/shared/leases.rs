@@ -3,21 +3,21 @@
 
 use rumormq_gossip::IncarnationId;
 
-use super::SharedCopies;
+use super::SharedMessageStore;
 use crate::cluster::wire::forward::append_small;
-use crate::cluster::wire::{MemberLoad, Rebalance, kind};
-use crate::message::{LeaseId, ShareOutcome};
-use crate::router::PeerMembers;
+use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage, kind};
+use crate::message::{JobLeaseId, SharedDeliveryOutcome};
+use crate::router::PeerGroupMembers;
 use crate::topic::SubscriptionFilter;
 
-impl SharedCopies {
+impl SharedMessageStore {
     /// Passes those outcomes to the broker that concern queue jobs sent to workers. Other outcomes are ignored.
     pub(super) fn report_leases(
         &self,
         from: &IncarnationId,
-        outcomes: impl IntoIterator<Item = (u64, ShareOutcome)>,
+        outcomes: impl IntoIterator<Item = (u64, SharedDeliveryOutcome)>,
     ) {
-        let of_lease = |(copy, outcome)| Some((LeaseId::of_copy(copy)?, outcome));
+        let of_lease = |(copy, outcome)| Some((JobLeaseId::of_copy(copy)?, outcome));
         let reports: Vec<_> = outcomes.into_iter().filter_map(of_lease).collect();
         if !reports.is_empty() {
             self.context.host.handle_lease_reports(from, reports);
@@ -29,14 +29,17 @@ impl SharedCopies {
     pub(super) fn report_lost_leases(&self) {
         let lost: Vec<u64> =
             self.context.peers.all().iter().flat_map(|it| it.stream().take_lost_leases()).collect();
-        self.report_leases(&self.context.me(), lost.into_iter().map(|copy| (copy, ShareOutcome::Returned)));
+        self.report_leases(
+            &self.context.me(),
+            lost.into_iter().map(|copy| (copy, SharedDeliveryOutcome::Returned)),
+        );
     }
 
     /// Removes the queue jobs with these leases from the stream to `node`. `leases` must be sorted.
-    pub fn revoke_leases(&self, node: &IncarnationId, leases: &[LeaseId]) {
+    pub fn revoke_leases(&self, node: &IncarnationId, leases: &[JobLeaseId]) {
         if let Some(peer) = self.context.peers.find(&node.name) {
             peer.stream()
-                .revoke(|copy| LeaseId::of_copy(copy).is_some_and(|it| leases.binary_search(&it).is_ok()));
+                .revoke(|copy| JobLeaseId::of_copy(copy).is_some_and(|it| leases.binary_search(&it).is_ok()));
         }
     }
 
@@ -47,20 +50,25 @@ impl SharedCopies {
 
     /// Tells the other nodes with connected members of a group that its messages wait here. Other sites are told only
     /// if the members here are stalled.
-    pub fn ask_for_members(&self, share: &SubscriptionFilter, peers: &[PeerMembers], load: MemberLoad) {
+    pub fn ask_for_members(
+        &self,
+        share: &SubscriptionFilter,
+        peers: &[PeerGroupMembers],
+        load: GroupMemberLoad,
+    ) {
         let with_members = peers.iter().filter(|it| it.members.connected > 0);
         for (node, peer) in with_members.filter_map(|it| self.context.reached(it.peer)) {
-            if load == MemberLoad::Stalled || !self.context.has_sites() || peer.is_near() {
+            if load == GroupMemberLoad::Stalled || !self.context.has_sites() || peer.is_near() {
                 self.tell_load(&node, share, load);
             }
         }
     }
 
     /// Tells a node the load of the members that a group has on this one.
-    pub fn tell_load(&self, to: &IncarnationId, share: &SubscriptionFilter, members: MemberLoad) {
+    pub fn tell_load(&self, to: &IncarnationId, share: &SubscriptionFilter, members: GroupMemberLoad) {
         if let Some(peer) = self.context.peers.find(&to.name) {
             peer.send(to, |out| {
-                append_small(out, kind::REBALANCE, &Rebalance { share: share.clone(), members })
+                append_small(out, kind::REBALANCE, &GroupRebalanceMessage { share: share.clone(), members })
             });
         }
     }

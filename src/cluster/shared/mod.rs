@@ -14,5 +14,7 @@ mod shares;
 mod tests;
 mod unacknowledged_shares;
 
-pub use named_backlogs::{AppendedJob, BacklogChange, BacklogKey, NamedBacklogs, StoredGroup, StoredPage};
-pub use shares::{KeptShare, SharedCopies};
+pub use named_backlogs::{
+    AppendedJob, BacklogChange, BacklogKey, NamedBacklogs, StoredGroupBacklog, StoredHistoryPage,
+};
+pub use shares::{SharedMessageKeepResult, SharedMessageStore};

@@ -11,20 +11,23 @@ use rumormq_gossip::IncarnationId;
 use tokio::sync::Notify;
 
 use super::named_backlogs::{AppendedJob, NamedBacklogs};
-use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
-use crate::backlog::{BacklogReceiver, Exit, LossReason, Publishes, UNLIMITED};
+use super::unacknowledged_shares::{GroupLoad, UnackedSharedMessages};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, UNLIMITED};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::SharedMessage;
-use crate::cluster::membership::PeerOrigin;
-use crate::cluster::sets::Sets;
-use crate::cluster::wire::{ShareReport, origin_of};
-use crate::message::{DeliveryToken, LeaseId, Message, PortableToken, PublishId, ShareOutcome, TokenOrigin};
+use crate::cluster::membership::SharedMessageOrigin;
+use crate::cluster::sets::ReplicatedSets;
+use crate::cluster::wire::{SharedDeliveryReport, origin_of};
+use crate::message::{
+    DeliveryToken, DeliveryTokenOrigin, JobLeaseId, Message, PortableDeliveryToken, PublishId,
+    SharedDeliveryOutcome,
+};
 use crate::topic::SubscriptionFilter;
 
 /// Copies of messages that members of shared subscriptions have on other nodes, and messages that wait for a member.
-pub struct SharedCopies {
+pub struct SharedMessageStore {
     pub(super) context: Arc<ClusterContext>,
-    sets: Arc<Sets>,
+    sets: Arc<ReplicatedSets>,
     /// Only the locks of blocks and of the store's changes are taken while this is held.
     table: Mutex<SharedMessageTable>,
     /// The bytes of the copies of unacknowledged messages. Like `waiting`, it mirrors the table, so that a publish
@@ -36,15 +39,15 @@ pub struct SharedCopies {
 }
 
 struct SharedMessageTable {
-    held: UnacknowledgedShares,
+    held: UnackedSharedMessages,
     waiting: NamedBacklogs,
     /// The groups with a backlog whose members may have room now.
     due: BTreeSet<Arc<SubscriptionFilter>>,
 }
 
-/// The result of [`SharedCopies::keep`].
+/// The result of [`SharedMessageStore::keep`].
 #[derive(Clone, Copy, Debug, Default)]
-pub struct KeptShare {
+pub struct SharedMessageKeepResult {
     /// The number of the copy, or 0 for a message that waits.
     pub copy: u64,
     /// How many older messages were dropped because there was no room.
@@ -57,22 +60,29 @@ pub struct KeptShare {
     pub name: Option<PublishId>,
 }
 
-impl SharedCopies {
-    pub(crate) fn new(context: Arc<ClusterContext>, sets: Arc<Sets>) -> SharedCopies {
+impl SharedMessageStore {
+    pub(crate) fn new(context: Arc<ClusterContext>, sets: Arc<ReplicatedSets>) -> SharedMessageStore {
         let waiting =
             NamedBacklogs::new(context.blocks().clone(), context.config.incarnation_id.incarnation.0);
         let table = Mutex::new(SharedMessageTable {
-            held: UnacknowledgedShares::default(),
+            held: UnackedSharedMessages::default(),
             waiting,
             due: BTreeSet::new(),
         });
-        SharedCopies { context, sets, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }
+        SharedMessageStore {
+            context,
+            sets,
+            table,
+            held_bytes: 0.into(),
+            waiting: 0.into(),
+            wake: Notify::new(),
+        }
     }
 
     /// Keeps a copy of a message that `holder` gets for one of its members, or adds it to its group's backlog.
-    pub fn keep(&self, mut kept: SharedMessage, holder: Option<&IncarnationId>) -> KeptShare {
+    pub fn keep(&self, mut kept: SharedMessage, holder: Option<&IncarnationId>) -> SharedMessageKeepResult {
         self.change(|SharedMessageTable { held, waiting, .. }| {
-            let mut result = KeptShare::default();
+            let mut result = SharedMessageKeepResult::default();
             waiting.place(&mut kept);
             result.name = kept.name(self.context.identity);
             result.is_first = waiting.backlog(&kept.share).is_none();
@@ -102,7 +112,7 @@ impl SharedCopies {
     }
 
     /// Drops the oldest messages beyond the operator's limit, and returns their number.
-    fn keep_limit(&self, held: &mut UnacknowledgedShares, waiting: &mut NamedBacklogs) -> u64 {
+    fn keep_limit(&self, held: &mut UnackedSharedMessages, waiting: &mut NamedBacklogs) -> u64 {
         let mut dropped = 0;
         while self.is_limited() && held.bytes() + waiting.bytes() > self.context.config.max_shared_bytes {
             if held.drop_oldest() {
@@ -195,15 +205,20 @@ impl SharedCopies {
     }
 
     /// Handles a report of another node on the messages that it got for its members.
-    pub(crate) fn handle_share_report(&self, from: &IncarnationId, report: &ShareReport, now: Instant) {
+    pub(crate) fn handle_share_report(
+        &self,
+        from: &IncarnationId,
+        report: &SharedDeliveryReport,
+        now: Instant,
+    ) {
         self.report_leases(from, report.outcomes.iter().copied());
         let mut returned = Vec::new();
         self.change(|table| {
             for &(copy, outcome) in
-                report.outcomes.iter().filter(|(copy, _)| LeaseId::of_copy(*copy).is_none())
+                report.outcomes.iter().filter(|(copy, _)| JobLeaseId::of_copy(*copy).is_none())
             {
                 let Some(mut kept) = table.held.handle_report(from, copy, outcome) else { continue };
-                if outcome != ShareOutcome::Returned {
+                if outcome != SharedDeliveryOutcome::Returned {
                     table.note_room(&kept.share);
                     continue;
                 }
@@ -228,9 +243,14 @@ impl SharedCopies {
         let was_due = !table.due.is_empty();
         let result = change(&mut table);
         for (share, name) in table.held.take_lost() {
-            let exit =
-                Exit::PossibleLoss(if self.is_limited() { LossReason::Limit } else { LossReason::Budget });
-            self.context.blocks().note_exit(exit, BacklogReceiver::Group(&share), || Publishes::one(name));
+            let exit = BacklogRemovalReason::PossibleLoss(if self.is_limited() {
+                LossReason::Limit
+            } else {
+                LossReason::Budget
+            });
+            self.context
+                .blocks()
+                .note_exit(exit, BacklogReceiver::Group(&share), || CountedPublishIds::one(name));
         }
         self.held_bytes.store(table.held.bytes(), Ordering::Relaxed);
         let count = table.waiting.count();
@@ -252,22 +272,22 @@ impl SharedMessageTable {
     }
 }
 
-impl SharedCopies {
+impl SharedMessageStore {
     /// Accepts the token that tracks a shared subscription's message, which has moved here with its session. The
     /// message's origin is told that this node has it now.
-    pub fn accept_token(&self, portable: PortableToken) -> DeliveryToken {
+    pub fn accept_token(&self, portable: PortableDeliveryToken) -> DeliveryToken {
         let share = Arc::new(portable.share);
         let Some((incarnation_id, copy)) = portable.copy else { return DeliveryToken::local(share) };
         if incarnation_id == self.context.me() {
             // The message came from this node, and the session that has arrived contains it. No copy is needed.
             self.change(|table| table.held.take(copy));
-            self.report_leases(&incarnation_id, [(copy, ShareOutcome::Consumed)]);
+            self.report_leases(&incarnation_id, [(copy, SharedDeliveryOutcome::Consumed)]);
             return DeliveryToken::local(share);
         }
         match self.context.peers.find(&incarnation_id.name) {
             Some(peer) => {
-                let origin = PeerOrigin { peer, incarnation_id };
-                origin.report(copy, ShareOutcome::Moved);
+                let origin = SharedMessageOrigin { peer, incarnation_id };
+                origin.report(copy, SharedDeliveryOutcome::Moved);
                 DeliveryToken::of_copy(share, Arc::new(origin), copy)
             }
             None => DeliveryToken::local(share),

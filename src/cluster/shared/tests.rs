@@ -3,11 +3,11 @@ use std::sync::Arc;
 
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
-use super::unacknowledged_shares::{GroupLoad, UnacknowledgedShares};
-use crate::backlog::{BacklogBudget, BacklogEntry, Blocks, Run};
-use crate::cluster::host::{GroupEntry, SharedMessage};
-use crate::machine::clock::Clocks;
-use crate::message::{Message, ShareOutcome};
+use super::unacknowledged_shares::{GroupLoad, UnackedSharedMessages};
+use crate::backlog::{BacklogBudget, BacklogEntry, BlockStore, MessageRun};
+use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
+use crate::machine::clock::InstantWallConverter;
+use crate::message::{Message, SharedDeliveryOutcome};
 use crate::topic::{SubscriptionFilter, Topic};
 
 use super::*;
@@ -25,7 +25,7 @@ fn kept(number: u32) -> SharedMessage {
     SharedMessage::new(Arc::new(Message::new(topic, payload)), share(), number.into())
 }
 
-fn number(entry: &GroupEntry) -> u32 {
+fn number(entry: &GroupBacklogEntry) -> u32 {
     let number = u32::from_be_bytes(entry.message.payload()[..].try_into().expect("a number"));
     assert_eq!(entry.key, u64::from(number));
     number
@@ -33,16 +33,16 @@ fn number(entry: &GroupEntry) -> u32 {
 
 #[test]
 fn a_copy_is_kept_until_its_holder_reports_on_it() {
-    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnacknowledgedShares::default());
+    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnackedSharedMessages::default());
     let copies = [1, 2, 3, 4].map(|number| held.keep(kept(number), &a));
-    assert!(held.handle_report(&a, copies[0], ShareOutcome::Consumed).is_some());
-    assert!(held.handle_report(&b, copies[1], ShareOutcome::Returned).is_none(), "not its to say");
+    assert!(held.handle_report(&a, copies[0], SharedDeliveryOutcome::Consumed).is_some());
+    assert!(held.handle_report(&b, copies[1], SharedDeliveryOutcome::Returned).is_none(), "not its to say");
     assert_eq!(
-        held.handle_report(&a, copies[1], ShareOutcome::Returned).map(|it| number(&it.entry)),
+        held.handle_report(&a, copies[1], SharedDeliveryOutcome::Returned).map(|it| number(&it.entry)),
         Some(2)
     );
-    assert!(held.handle_report(&a, copies[1], ShareOutcome::Returned).is_none(), "once");
-    assert!(held.handle_report(&b, copies[2], ShareOutcome::Moved).is_none());
+    assert!(held.handle_report(&a, copies[1], SharedDeliveryOutcome::Returned).is_none(), "once");
+    assert!(held.handle_report(&b, copies[2], SharedDeliveryOutcome::Moved).is_none());
     let one = GroupLoad { messages: 1, bytes: kept(1).entry.size() };
     assert_eq!(held.loads(&share()).collect::<Vec<_>>(), [(&a, one), (&b, one)]);
     assert_eq!(held.take_held(&a).values().map(|it| number(&it.entry)).collect::<Vec<_>>(), [4]);
@@ -52,7 +52,7 @@ fn a_copy_is_kept_until_its_holder_reports_on_it() {
 
 #[test]
 fn the_oldest_copies_are_dropped_and_never_the_newest() {
-    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnacknowledgedShares::default());
+    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnackedSharedMessages::default());
     let copies = [held.keep(kept(1), &b), held.keep(kept(2), &a), held.keep(kept(3), &b)];
     assert!(held.drop_oldest() && held.take(copies[0]).is_none());
     assert!(held.drop_oldest() && !held.drop_oldest());
@@ -61,13 +61,13 @@ fn the_oldest_copies_are_dropped_and_never_the_newest() {
 
 #[test]
 fn a_message_without_a_copy_is_lost_unless_a_member_acknowledges_it() {
-    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnacknowledgedShares::default());
+    let (a, b, mut held) = (incarnation_id("a@h"), incarnation_id("b@h"), UnackedSharedMessages::default());
     let copies = [1, 2, 3, 4, 5].map(|number| held.keep(kept(number), &a));
     while held.drop_oldest() {}
     for (holder, copy, outcome, lost) in [
-        (&a, copies[0], ShareOutcome::Consumed, 0),
-        (&a, copies[1], ShareOutcome::Returned, 1),
-        (&b, copies[2], ShareOutcome::Moved, 0),
+        (&a, copies[0], SharedDeliveryOutcome::Consumed, 0),
+        (&a, copies[1], SharedDeliveryOutcome::Returned, 1),
+        (&b, copies[2], SharedDeliveryOutcome::Moved, 0),
     ] {
         assert!(held.handle_report(holder, copy, outcome).is_none());
         assert_eq!(held.take_lost().len(), lost);
@@ -78,15 +78,15 @@ fn a_message_without_a_copy_is_lost_unless_a_member_acknowledges_it() {
 
 /// Backlogs with short runs, and their disk.
 struct Stored {
-    blocks: Arc<Blocks>,
+    blocks: Arc<BlockStore>,
     waiting: NamedBacklogs,
-    messages: BTreeMap<u64, GroupEntry>,
-    runs: BTreeMap<u64, Run>,
+    messages: BTreeMap<u64, GroupBacklogEntry>,
+    runs: BTreeMap<u64, MessageRun>,
 }
 
 impl Stored {
     fn with(count: u32) -> Stored {
-        let blocks = Arc::new(Blocks::default());
+        let blocks = Arc::new(BlockStore::default());
         blocks.set_budget(BacklogBudget { memory: 1 << 20, ..BacklogBudget::default() });
         let mut waiting = NamedBacklogs::new(blocks.clone(), 0);
         waiting.begin_saving();
@@ -95,7 +95,7 @@ impl Stored {
     }
 
     /// Writes a batch, and returns the messages on disk.
-    fn save(&mut self) -> StoredGroup {
+    fn save(&mut self) -> StoredGroupBacklog {
         self.waiting.save(|change| match change {
             BacklogChange::Message(number, Some(kept)) => {
                 drop(self.messages.insert(number, kept.entry.clone()))
@@ -108,7 +108,7 @@ impl Stored {
         });
         assert_eq!(self.waiting.unsaved(), 0);
         let loose = self.messages.iter().map(|(number, entry)| (entry.place, (*number, entry.clone())));
-        StoredGroup { loose: loose.collect(), runs: self.runs.values().cloned().collect() }
+        StoredGroupBacklog { loose: loose.collect(), runs: self.runs.values().cloned().collect() }
     }
 
     fn restart(&mut self) {
@@ -117,9 +117,10 @@ impl Stored {
         self.waiting.restore(&BacklogKey::Owed(share()), stored);
     }
 
-    fn take(&mut self) -> Option<GroupEntry> {
+    fn take(&mut self) -> Option<GroupBacklogEntry> {
         if let Some(run) = self.waiting.change(&share(), |backlog| backlog.poll_load(0, 1)) {
-            let (entries, _) = self.blocks.load_now(&run).expect("it is here").entries(Clocks::read());
+            let (entries, _) =
+                self.blocks.load_now(&run).expect("it is here").entries(InstantWallConverter::read());
             assert!(self.waiting.handle_loaded(&share(), &run, entries));
         }
         let first = self.waiting.backlog(&share())?.loaded_from(0).next()?.clone();

@@ -8,14 +8,14 @@ use rumormq_gossip::IncarnationId;
 
 use crate::backlog::BacklogEntry;
 use crate::cluster::host::SharedMessage;
-use crate::message::{PublishId, ShareOutcome};
+use crate::message::{PublishId, SharedDeliveryOutcome};
 use crate::topic::SubscriptionFilter;
 
 /// This node's copies of unacknowledged shared-subscription messages, by the node that has the message, in sending
 /// order.
 #[derive(Debug, Default)]
-pub struct UnacknowledgedShares {
-    held: BTreeMap<IncarnationId, SharesOnNode>,
+pub struct UnackedSharedMessages {
+    held: BTreeMap<IncarnationId, SharedMessagesOnNode>,
     last_replica: u64,
     bytes: usize,
     /// The messages that need another member, and whose copies were dropped.
@@ -26,7 +26,7 @@ pub struct UnacknowledgedShares {
 pub type Uncopied = (Arc<SubscriptionFilter>, Option<PublishId>);
 
 #[derive(Debug, Default)]
-struct SharesOnNode {
+struct SharedMessagesOnNode {
     copies: BTreeMap<u64, SharedMessage>,
     /// The unacknowledged messages whose copies were dropped for lack of room. The receiving node's budget limits their
     /// number.
@@ -43,7 +43,7 @@ pub struct GroupLoad {
     pub bytes: usize,
 }
 
-impl UnacknowledgedShares {
+impl UnackedSharedMessages {
     /// Keeps a copy of a message that `holder` gets. Returns the number of the copy.
     pub fn keep(&mut self, kept: SharedMessage, holder: &IncarnationId) -> u64 {
         self.last_replica += 1;
@@ -57,9 +57,9 @@ impl UnacknowledgedShares {
         &mut self,
         holder: &IncarnationId,
         copy: u64,
-        outcome: ShareOutcome,
+        outcome: SharedDeliveryOutcome,
     ) -> Option<SharedMessage> {
-        if outcome == ShareOutcome::Moved {
+        if outcome == SharedDeliveryOutcome::Moved {
             if let Some(uncopied) = self.take_uncopied(copy) {
                 self.held.entry(holder.clone()).or_default().uncopied.insert(copy, uncopied);
             }
@@ -68,7 +68,7 @@ impl UnacknowledgedShares {
             return None;
         }
         let held = self.held.get_mut(holder)?;
-        self.lost.extend(held.uncopied.remove(&copy).filter(|_| outcome == ShareOutcome::Returned));
+        self.lost.extend(held.uncopied.remove(&copy).filter(|_| outcome == SharedDeliveryOutcome::Returned));
         let kept = held.remove(copy)?;
         self.bytes -= kept.entry.size();
         Some(kept)
@@ -94,19 +94,23 @@ impl UnacknowledgedShares {
 
     /// Takes the copies of messages that never reached this holder.
     pub fn take_copies(&mut self, holder: &IncarnationId, copies: &[u64]) -> Vec<SharedMessage> {
-        copies.iter().filter_map(|copy| self.handle_report(holder, *copy, ShareOutcome::Returned)).collect()
+        copies
+            .iter()
+            .filter_map(|copy| self.handle_report(holder, *copy, SharedDeliveryOutcome::Returned))
+            .collect()
     }
 
     /// Takes the copies of all messages that this holder has, by number.
     pub fn take_held(&mut self, holder: &IncarnationId) -> BTreeMap<u64, SharedMessage> {
-        let SharesOnNode { copies: taken, uncopied, .. } = self.held.remove(holder).unwrap_or_default();
+        let SharedMessagesOnNode { copies: taken, uncopied, .. } =
+            self.held.remove(holder).unwrap_or_default();
         self.lost.extend(uncopied.into_values());
         self.bytes -= taken.values().map(|kept| kept.entry.size()).sum::<usize>();
         taken
     }
 
     /// Drops the oldest copy, but never the newest, however large it is. Returns whether there was one to drop. Its
-    /// message is [lost](UnacknowledgedShares::take_lost) if the node that has it fails, or returns it.
+    /// message is [lost](UnackedSharedMessages::take_lost) if the node that has it fails, or returns it.
     pub fn drop_oldest(&mut self) -> bool {
         let firsts = self.held.values_mut().filter_map(|held| Some((*held.copies.keys().next()?, held)));
         let oldest = firsts.min_by_key(|(copy, _)| *copy).filter(|(copy, _)| *copy < self.last_replica);
@@ -158,7 +162,7 @@ impl UnacknowledgedShares {
     }
 }
 
-impl SharesOnNode {
+impl SharedMessagesOnNode {
     fn insert(&mut self, copy: u64, kept: SharedMessage) {
         debug_assert!(!self.copies.contains_key(&copy), "two copies have the same number");
         let load = self.loads.entry(kept.share.clone()).or_default();

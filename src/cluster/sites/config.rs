@@ -18,7 +18,7 @@ pub const MEMBERS_MAX: usize = 4000;
 #[derive(Clone, Debug)]
 pub struct SiteConfig {
     /// The site's name and WAN link settings, which the node sends in each handshake.
-    pub greeting: SiteGreeting,
+    pub greeting: SiteHandshakeSettings,
     /// The nodes that acknowledgements wait for.
     pub wait_for: WaitFor,
     /// Filters whose messages, retained values and routes stay within the site.
@@ -29,7 +29,7 @@ pub struct SiteConfig {
 
 /// A node's site and its settings for WAN links, as sent in a handshake. The stricter setting of the two ends applies.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SiteGreeting {
+pub struct SiteHandshakeSettings {
     /// The name of the node's site.
     pub name: SiteName,
     /// The most bytes a second in each direction of a WAN link, or 0 for no limit.
@@ -48,13 +48,13 @@ pub enum WaitFor {
     Cluster,
 }
 
-impl Default for SiteGreeting {
-    fn default() -> SiteGreeting {
-        SiteGreeting { name: DEFAULT_SITE.into(), line_rate: 0, compresses: true }
+impl Default for SiteHandshakeSettings {
+    fn default() -> SiteHandshakeSettings {
+        SiteHandshakeSettings { name: DEFAULT_SITE.into(), line_rate: 0, compresses: true }
     }
 }
 
-impl SiteGreeting {
+impl SiteHandshakeSettings {
     /// Returns whether a text may be the name of a site, which is a level of a topic and a label of metrics, too.
     pub fn is_name(text: &str) -> bool {
         let is_allowed =

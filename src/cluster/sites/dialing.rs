@@ -20,7 +20,7 @@ const NEVER_LINKED_PAUSE: Duration = Duration::from_secs(6 * 3600);
 
 /// The facts about another site that decide whether and when this node dials it.
 #[derive(Clone, Copy, Debug)]
-pub struct DialTarget<'a> {
+pub struct SiteDialTarget<'a> {
     /// The addresses of the other site's nodes, the most promising first.
     pub addresses: &'a [String],
     /// Whether this site has a direct WAN link to the other site. `is_reached` also counts paths through third sites.
@@ -46,7 +46,7 @@ pub struct SiteDialer {
 impl SiteDialer {
     /// Returns the address to dial now, if any. Call [`SiteDialer::handle_ended`] when the attempt or its WAN link has
     /// ended.
-    pub fn poll<'a>(&mut self, target: DialTarget<'a>, now: Instant) -> Option<&'a String> {
+    pub fn poll<'a>(&mut self, target: SiteDialTarget<'a>, now: Instant) -> Option<&'a String> {
         self.due = None;
         if target.has_wan_link {
             (self.wanted, self.has_had_wan_link) = (None, true);

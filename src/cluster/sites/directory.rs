@@ -7,16 +7,16 @@ use std::net::SocketAddr;
 use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
-use super::config::{SiteGreeting, SiteName};
-use crate::thin::ThinCollect;
+use super::config::{SiteHandshakeSettings, SiteName};
+use crate::thin::CollectBTree;
 
 /// The facts that each incarnation has published for other sites: its site, its WAN links and the members that it sees.
-pub type SiteDirectory = BTreeMap<IncarnationId, NodeEntry>;
+pub type SiteDirectory = BTreeMap<IncarnationId, SiteDirectoryNodeEntry>;
 
 /// The facts that other sites know of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NodeEntry {
-    pub placement: Placement,
+pub struct SiteDirectoryNodeEntry {
+    pub placement: NodeSiteAndAddress,
     /// The keys and values that the node gossips within its site, except for its progress in the replicated sets.
     pub announced: BTreeMap<String, String>,
     /// The node's WAN links, by the node at the other end.
@@ -27,7 +27,7 @@ pub struct NodeEntry {
 
 /// A node's site and address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Placement {
+pub struct NodeSiteAndAddress {
     pub site: SiteName,
     /// The node's cluster address as `HOST:PORT`. `address` is the resolved form.
     pub host: String,
@@ -71,17 +71,22 @@ impl SiteMemberState {
     }
 }
 
-impl NodeEntry {
+impl SiteDirectoryNodeEntry {
     /// Creates the entry of a node that holds no WAN link.
-    pub fn new(placement: Placement) -> NodeEntry {
-        NodeEntry { placement, announced: BTreeMap::new(), wan_links: BTreeMap::new(), sees: BTreeMap::new() }
+    pub fn new(placement: NodeSiteAndAddress) -> SiteDirectoryNodeEntry {
+        SiteDirectoryNodeEntry {
+            placement,
+            announced: BTreeMap::new(),
+            wan_links: BTreeMap::new(),
+            sees: BTreeMap::new(),
+        }
     }
 
     /// Decodes the elements that one node has written to the replicated set of sites, and skips those of later
     /// releases. Returns `None` without a valid site and address.
-    pub fn read<'a>(elements: impl Iterator<Item = (&'a [u8], &'a [u8])>) -> Option<NodeEntry> {
+    pub fn read<'a>(elements: impl Iterator<Item = (&'a [u8], &'a [u8])>) -> Option<SiteDirectoryNodeEntry> {
         let (mut placement, mut announced, mut wan_links, mut sees) =
-            <(Option<Placement>, BTreeMap<_, _>, BTreeMap<_, _>, BTreeMap<_, _>)>::default();
+            <(Option<NodeSiteAndAddress>, BTreeMap<_, _>, BTreeMap<_, _>, BTreeMap<_, _>)>::default();
         for (key, value) in elements {
             match postcard::from_bytes(key) {
                 Ok(SiteEntryKey::Placement) => placement = postcard::from_bytes(value).ok(),
@@ -97,8 +102,8 @@ impl NodeEntry {
                 Err(_) => {}
             }
         }
-        let placement = placement.filter(|it| SiteGreeting::is_name(&it.site))?;
-        Some(NodeEntry { placement, announced, wan_links, sees })
+        let placement = placement.filter(|it| SiteHandshakeSettings::is_name(&it.site))?;
+        Some(SiteDirectoryNodeEntry { placement, announced, wan_links, sees })
     }
 
     /// Encodes this entry as keys and values for the replicated set of sites.

@@ -22,8 +22,10 @@ mod directory;
 mod tests;
 pub(super) mod topology;
 
-pub use config::{DEFAULT_SITE, MEMBERS_MAX, SiteConfig, SiteGreeting, SiteName, WaitFor};
+pub use config::{DEFAULT_SITE, MEMBERS_MAX, SiteConfig, SiteHandshakeSettings, SiteName, WaitFor};
 pub use convoy::SiteStreamPacer;
-pub use dialing::{DialTarget, SiteDialer};
-pub use directory::{NodeEntry, Placement, SiteDirectory, SiteMemberState, WanLinkEntry};
-pub use topology::{FarMember, SitePath};
+pub use dialing::{SiteDialTarget, SiteDialer};
+pub use directory::{
+    NodeSiteAndAddress, SiteDirectory, SiteDirectoryNodeEntry, SiteMemberState, WanLinkEntry,
+};
+pub use topology::{RemoteSiteMember, SitePath};

@@ -2,8 +2,10 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
-use super::dialing::{DialTarget, SiteDialer};
-use super::directory::{NodeEntry, Placement, SiteDirectory, SiteMemberState, WanLinkEntry};
+use super::dialing::{SiteDialTarget, SiteDialer};
+use super::directory::{
+    NodeSiteAndAddress, SiteDirectory, SiteDirectoryNodeEntry, SiteMemberState, WanLinkEntry,
+};
 use super::topology::far_members;
 
 fn node(site: usize, number: usize) -> IncarnationId {
@@ -17,7 +19,7 @@ fn node(site: usize, number: usize) -> IncarnationId {
 fn chain(sites: usize, size: usize) -> SiteDirectory {
     let entry = |site: usize, number: usize| {
         let address = ([127, 0, 0, 1], 1).into();
-        let mut entry = NodeEntry::new(Placement {
+        let mut entry = SiteDirectoryNodeEntry::new(NodeSiteAndAddress {
             site: format!("s{site}").into(),
             host: "h:1".into(),
             address,
@@ -52,7 +54,7 @@ fn a_thousand_nodes_in_four_sites_are_reached_until_a_line_in_between_ends() {
 fn an_entry_is_read_as_it_was_written() {
     let entry = chain(2, 3).remove(&node(0, 0)).unwrap();
     assert_eq!(
-        NodeEntry::read(entry.elements().iter().map(|(key, value)| (&key[..], &value[..]))),
+        SiteDirectoryNodeEntry::read(entry.elements().iter().map(|(key, value)| (&key[..], &value[..]))),
         Some(entry)
     );
 }
@@ -61,7 +63,7 @@ fn an_entry_is_read_as_it_was_written() {
 fn a_site_that_is_reached_through_a_third_is_dialled_once_at_each_address() {
     let (mut dialer, began, addresses) =
         (SiteDialer::default(), Instant::now(), ["a:1".to_owned(), "b:1".to_owned()]);
-    let target = DialTarget {
+    let target = SiteDialTarget {
         addresses: &addresses,
         has_wan_link: false,
         is_reached: true,

@@ -11,8 +11,8 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::config::SiteName;
-use super::directory::{NodeEntry, SiteDirectory, SiteMemberState, WanLinkEntry};
-use crate::thin::{ThinCollect, ThinSort};
+use super::directory::{SiteDirectory, SiteDirectoryNodeEntry, SiteMemberState, WanLinkEntry};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The path to a member of another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub struct SitePath {
 
 /// A member of another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FarMember {
+pub struct RemoteSiteMember {
     pub site: SiteName,
     /// The member's state according to its own site. `None` while that site is unreachable.
     pub seen: Option<SiteMemberState>,
@@ -40,9 +40,9 @@ pub fn far_members<'a>(
     directory: &'a SiteDirectory,
     site: &SiteName,
     near: impl Iterator<Item = &'a IncarnationId>,
-) -> BTreeMap<IncarnationId, FarMember> {
+) -> BTreeMap<IncarnationId, RemoteSiteMember> {
     let others = directory.iter().filter(|(_, entry)| entry.placement.site != *site);
-    let unreached = |site: &SiteName| FarMember { site: site.clone(), seen: None, route: None };
+    let unreached = |site: &SiteName| RemoteSiteMember { site: site.clone(), seen: None, route: None };
     let mut members: BTreeMap<_, _> =
         others.map(|(it, entry)| (it.clone(), unreached(&entry.placement.site))).collect_map();
     let mut reached_sites = BTreeSet::new();
@@ -145,7 +145,7 @@ pub fn reached_otherwise(
     let own_site = directory.get(me).map(|entry| &entry.placement.site);
     // Members of this site never count: a second WAN link between the two sites is being replaced, and may lose
     // changes.
-    let goes_around = |member: &FarMember| {
+    let goes_around = |member: &RemoteSiteMember| {
         Some(&member.site) != own_site && member.route.as_ref().is_some_and(|route| route.far_end != *me)
     };
     far.into_iter()
@@ -161,13 +161,14 @@ pub fn partitioned_wan_nodes<'a>(
     directory: &'a SiteDirectory,
     reached: impl Iterator<Item = &'a IncarnationId>,
 ) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
-    let mut holders: BTreeMap<&SiteName, BTreeMap<&IncarnationId, &NodeEntry>> = BTreeMap::new();
+    let mut holders: BTreeMap<&SiteName, BTreeMap<&IncarnationId, &SiteDirectoryNodeEntry>> = BTreeMap::new();
     let ends = wan_links_of(directory, reached).into_iter().flat_map(|(holder, end, _)| [holder, end]);
     for (holder, entry) in ends.filter_map(|end| directory.get_key_value(end)) {
         holders.entry(&entry.placement.site).or_default().insert(holder, entry);
     }
-    let sees =
-        |entry: &NodeEntry, other: &IncarnationId| entry.sees.get(other).is_some_and(|seen| seen.is_there());
+    let sees = |entry: &SiteDirectoryNodeEntry, other: &IncarnationId| {
+        entry.sees.get(other).is_some_and(|seen| seen.is_there())
+    };
     let mut apart: BTreeMap<SiteName, BTreeSet<NodeName>> = BTreeMap::new();
     for (site, holders) in holders {
         for (one, entry) in &holders {

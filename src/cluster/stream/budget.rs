@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use tokio::sync::Notify;
 
-use crate::backlog::Blocks;
+use crate::backlog::BlockStore;
 
 /// Buffers report their size in steps of this many bytes, so that most messages cause no report.
 const STEP: usize = 64 << 10;
@@ -18,14 +18,14 @@ pub struct ForwardBudget {
     used: AtomicUsize,
     max: usize,
     waits_for_storage: AtomicBool,
-    blocks: Arc<Blocks>,
+    blocks: Arc<BlockStore>,
     /// Wakes the task that reads paged-out forwards into memory.
     loads: Notify,
 }
 
 impl ForwardBudget {
     /// Creates a budget of `max` bytes.
-    pub fn new(max: usize, blocks: Arc<Blocks>) -> ForwardBudget {
+    pub fn new(max: usize, blocks: Arc<BlockStore>) -> ForwardBudget {
         ForwardBudget {
             used: AtomicUsize::new(0),
             max,
@@ -36,7 +36,7 @@ impl ForwardBudget {
     }
 
     /// Returns the node's store of message bodies.
-    pub fn blocks(&self) -> &Arc<Blocks> {
+    pub fn blocks(&self) -> &Arc<BlockStore> {
         &self.blocks
     }
 
@@ -79,15 +79,15 @@ impl ForwardBudget {
 
 /// The bytes that one stream counts against the budget of all forward buffers. They are given back on drop.
 #[derive(Debug)]
-pub struct StreamCharge {
+pub struct StreamBudgetCharge {
     budget: Arc<ForwardBudget>,
     charged: usize,
 }
 
-impl StreamCharge {
+impl StreamBudgetCharge {
     /// Creates the charge of an empty stream, which is zero bytes.
-    pub fn new(budget: Arc<ForwardBudget>) -> StreamCharge {
-        StreamCharge { budget, charged: 0 }
+    pub fn new(budget: Arc<ForwardBudget>) -> StreamBudgetCharge {
+        StreamBudgetCharge { budget, charged: 0 }
     }
 
     /// Returns the budget that all forward buffers share.
@@ -116,7 +116,7 @@ impl StreamCharge {
     }
 }
 
-impl Drop for StreamCharge {
+impl Drop for StreamBudgetCharge {
     fn drop(&mut self) {
         self.settle(0);
     }
@@ -129,7 +129,7 @@ mod tests {
     #[test]
     fn what_streams_hold_is_known_to_within_two_steps_each() {
         let budget = Arc::new(ForwardBudget::new(10 * STEP, Arc::default()));
-        let mut charges = [0; 3].map(|_| StreamCharge::new(budget.clone()));
+        let mut charges = [0; 3].map(|_| StreamBudgetCharge::new(budget.clone()));
         let mut held = [0usize; 3];
         let mut random = 1u64;
         for _ in 0..10_000 {

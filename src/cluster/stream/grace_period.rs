@@ -1,7 +1,7 @@
 //! Grace periods, as in RCU: they end when every publish that was being routed has been delivered or queued.
 //!
 //! A publish looks up its routes and then enters the forward buffers of other nodes while its task holds a
-//! [`GraceGuard`], which no `await` interrupts. Each thread counts these guards, its *readers*. When every reader that
+//! [`PublishRoutingGuard`], which no `await` interrupts. Each thread counts these guards, its *readers*. When every reader that
 //! was running at some moment is over, each publish that is not queued yet was matched with the routes of that moment
 //! or later ones.
 
@@ -17,18 +17,18 @@ use thread::Thread;
 static THREADS: Mutex<Vec<&'static Thread>> = Mutex::new(Vec::new());
 static FREE: Mutex<Vec<&'static Thread>> = Mutex::new(Vec::new());
 
-struct ThreadEntry(&'static Thread);
+struct GracePeriodThreadEntry(&'static Thread);
 
-impl Drop for ThreadEntry {
+impl Drop for GracePeriodThreadEntry {
     fn drop(&mut self) {
         FREE.lock().push(self.0);
     }
 }
 
 thread_local! {
-    static ENTRY: ThreadEntry = {
+    static ENTRY: GracePeriodThreadEntry = {
         let free = FREE.lock().pop();
-        ThreadEntry(free.unwrap_or_else(|| {
+        GracePeriodThreadEntry(free.unwrap_or_else(|| {
             let thread: &'static Thread = Box::leak(Box::default());
             THREADS.lock().push(thread);
             thread
@@ -38,18 +38,18 @@ thread_local! {
 
 /// Marks that this thread is routing publishes, like an RCU read lock. It must not be held across an `await`.
 #[derive(Debug)]
-pub struct GraceGuard(&'static Thread);
+pub struct PublishRoutingGuard(&'static Thread);
 
-impl GraceGuard {
+impl PublishRoutingGuard {
     /// Begins to read routes on this thread.
-    pub fn begin() -> GraceGuard {
+    pub fn begin() -> PublishRoutingGuard {
         let thread = ENTRY.with(|entry| entry.0);
         thread.enter();
-        GraceGuard(thread)
+        PublishRoutingGuard(thread)
     }
 }
 
-impl Drop for GraceGuard {
+impl Drop for PublishRoutingGuard {
     fn drop(&mut self) {
         self.0.leave();
     }
@@ -80,12 +80,12 @@ mod tests {
         let (begun, is_begun) = std::sync::mpsc::channel();
         let (end, ended) = std::sync::mpsc::channel::<()>();
         let thread = std::thread::spawn(move || {
-            let outer = GraceGuard::begin();
-            drop(GraceGuard::begin());
+            let outer = PublishRoutingGuard::begin();
+            drop(PublishRoutingGuard::begin());
             begun.send(()).expect("awaited");
             ended.recv().expect("told to end");
             drop(outer);
-            let _next = GraceGuard::begin();
+            let _next = PublishRoutingGuard::begin();
             begun.send(()).expect("awaited");
             ended.recv().expect("told to end");
         });

@@ -9,21 +9,21 @@ use rumormq_gossip::{Incarnation, IncarnationId};
 
 use crate::cluster::wire::forward::{ForwardAck, ForwardSkip};
 use crate::cluster::wire::origin_of;
-use crate::custody::unsettled::Unsettled;
-use crate::custody::{Floors, SessionStreamPosition};
-use crate::thin::ThinSort;
+use crate::custody::unsettled::UnsavedForwardRanges;
+use crate::custody::{SessionStreamPosition, StreamRetentionPins};
+use crate::thin::SmallCodeSort;
 
 /// The most streams of ended incarnations whose positions are remembered. Other nodes may still deliver their forwards.
 const ENDED_MAX: usize = 64;
 
 /// The progress of one received stream. It is locked while a forward is delivered to sessions, so that two links of one
 /// origin cannot both deliver it.
-pub type Received = Arc<Mutex<InboundProgress>>;
+pub type Received = Arc<Mutex<InboundStreamProgress>>;
 
 /// The receiver's state of one stream: the last forward that arrived without a gap, and the origin's newest QoS 0
 /// publish.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct InboundProgress {
+pub struct InboundStreamProgress {
     sequence: u64,
     /// All publishes up to `sequence` had lower numbers than this.
     next_number: u64,
@@ -47,7 +47,7 @@ pub struct InboundProgress {
     /// The number of the newest QoS 0 publish that arrived on another link or path than `newest`.
     newest_elsewhere: u64,
     /// The forwards that persistent sessions have only in memory. They are not acknowledged yet.
-    pub unsettled: Unsettled<SessionStreamPosition>,
+    pub unsettled: UnsavedForwardRanges<SessionStreamPosition>,
 }
 
 /// Identifies a link or a relayed path on which frames arrive. The number is unique within the process.
@@ -64,7 +64,7 @@ impl InboundPathId {
 
 /// What to do with a forwarded message that has arrived, going by its sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ForwardVerdict {
+pub enum ForwardSequenceVerdict {
     /// The forward is the next in its stream. Deliver it.
     Next,
     /// Non-shared subscriptions already have the message from a node that inherited the stream. Deliver it only to
@@ -76,25 +76,25 @@ pub enum ForwardVerdict {
     Gap,
 }
 
-impl InboundProgress {
+impl InboundStreamProgress {
     /// Notes a forward from the origin, which carries the publish `number`. Returns what to do with it.
-    pub fn admit(&mut self, sequence: u64, number: u64) -> ForwardVerdict {
+    pub fn admit(&mut self, sequence: u64, number: u64) -> ForwardSequenceVerdict {
         let last = self.sequence_for_origin();
         match sequence {
-            _ if sequence <= last => ForwardVerdict::Duplicate,
-            _ if sequence > last + 1 => ForwardVerdict::Gap,
+            _ if sequence <= last => ForwardSequenceVerdict::Duplicate,
+            _ if sequence > last + 1 => ForwardSequenceVerdict::Gap,
             _ if self.overtaken.is_some() => {
                 self.skip(sequence);
-                ForwardVerdict::Overtaken
+                ForwardSequenceVerdict::Overtaken
             }
             _ => {
                 self.advance(sequence, number);
-                ForwardVerdict::Next
+                ForwardSequenceVerdict::Next
             }
         }
     }
 
-    /// Like [`InboundProgress::admit`], for a forward that another node delivers in the origin's place. Gaps are allowed.
+    /// Like [`InboundStreamProgress::admit`], for a forward that another node delivers in the origin's place. Gaps are allowed.
     /// Returns whether the forward is new.
     pub fn admit_from_heir(&mut self, sequence: u64, number: u64) -> bool {
         let is_new = (self.sequence.saturating_add(1)..=u64::MAX / 2).contains(&sequence);
@@ -170,7 +170,7 @@ impl InboundProgress {
 
     /// Returns the acknowledgement to send to `origin`, and records it as sent. Lock `floors` after the stream, because
     /// other code changes them while it holds the stream's lock.
-    pub fn acknowledgement(&mut self, floors: &Floors, origin: u64) -> ForwardAck {
+    pub fn acknowledgement(&mut self, floors: &StreamRetentionPins, origin: u64) -> ForwardAck {
         let pinned = floors.of(origin);
         self.told = self.released(pinned);
         // The origin must store these forwards: their session may still be in the replica of an earlier incarnation of
@@ -182,9 +182,9 @@ impl InboundProgress {
         ForwardAck { sequence, released: self.told.min(self.sequence_for_origin()), is_pinned }
     }
 
-    /// Like [`InboundProgress::acknowledgement`], for a node that delivers in the origin's place. Returns the positions up to
+    /// Like [`InboundStreamProgress::acknowledgement`], for a node that delivers in the origin's place. Returns the positions up to
     /// which forwards are accepted, and up to which they may be deleted.
-    pub fn acknowledgement_for_heir(&self, floors: &Floors, origin: u64) -> (u64, u64) {
+    pub fn acknowledgement_for_heir(&self, floors: &StreamRetentionPins, origin: u64) -> (u64, u64) {
         (self.settled().sequence, self.released(floors.of(origin)))
     }
 
@@ -226,12 +226,12 @@ impl InboundStreams {
     /// before it was restarted.
     pub fn begin_storing(&self, positions: impl Iterator<Item = (IncarnationId, SessionStreamPosition)>) {
         self.are_stored.store(true, Ordering::Release);
-        let high_water = |position: SessionStreamPosition| InboundProgress {
+        let high_water = |position: SessionStreamPosition| InboundStreamProgress {
             sequence: position.sequence,
             next_number: position.from,
             stored: Some(position.sequence),
             held: self.are_held().then_some(0),
-            ..InboundProgress::default()
+            ..InboundStreamProgress::default()
         };
         let streams =
             positions.map(|(origin, position)| (origin, Arc::new(Mutex::new(high_water(position)))));
@@ -299,7 +299,12 @@ impl InboundStreams {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
             let held = (self.are_held() || self.needed.lock().contains(&origin_of(origin))).then_some(0);
             let is_new = !self.needed.lock().is_empty() || self.was_out_of_reach(origin);
-            Arc::new(Mutex::new(InboundProgress { stored, held, is_new, ..InboundProgress::default() }))
+            Arc::new(Mutex::new(InboundStreamProgress {
+                stored,
+                held,
+                is_new,
+                ..InboundStreamProgress::default()
+            }))
         };
         self.streams.lock().entry(origin.clone()).or_insert_with(new).clone()
     }
@@ -341,7 +346,7 @@ mod tests {
     #[test]
     fn what_comes_by_one_way_is_late_only_behind_what_came_by_the_other() {
         let ways = [InboundPathId::next(), InboundPathId::next(), InboundPathId::next()];
-        let mut high_water = InboundProgress::default();
+        let mut high_water = InboundStreamProgress::default();
         let mut admits = |way: usize, publish: u64| high_water.admit_at_most_once(ways[way], publish);
         assert!(admits(0, 5));
         assert!(
@@ -358,39 +363,39 @@ mod tests {
 
     #[test]
     fn the_origin_answers_for_a_forward_that_goes_back() {
-        let mut high_water = InboundProgress::default();
+        let mut high_water = InboundStreamProgress::default();
         high_water.admit(1, 0);
         high_water.note_returned();
         high_water.admit(2, 1);
-        assert!(high_water.acknowledgement(&Floors::default(), 0).is_pinned);
+        assert!(high_water.acknowledgement(&StreamRetentionPins::default(), 0).is_pinned);
         high_water.admit(3, 2);
-        assert!(!high_water.acknowledgement(&Floors::default(), 0).is_pinned);
+        assert!(!high_water.acknowledgement(&StreamRetentionPins::default(), 0).is_pinned);
     }
 
     #[test]
     fn the_origin_goes_on_where_an_heir_has_overtaken_it() {
-        let (mut high_water, floors) = (InboundProgress::default(), Floors::default());
+        let (mut high_water, floors) = (InboundStreamProgress::default(), StreamRetentionPins::default());
         high_water.admit(1, 0);
         assert!(high_water.admit_from_heir(3, 2) && !high_water.admit_from_heir(3, 2));
         assert_eq!(high_water.acknowledgement_for_heir(&floors, 0), (3, 3));
         assert_eq!(high_water.acknowledgement(&floors, 0).sequence, 1);
-        use ForwardVerdict::*;
+        use ForwardSequenceVerdict::*;
         let verdicts = [4, 2, 2, 3, 4].map(|sequence| high_water.admit(sequence, sequence - 1));
         assert_eq!(verdicts, [Gap, Overtaken, Duplicate, Overtaken, Next]);
     }
 
     #[test]
     fn a_skip_does_not_hide_a_forward_that_a_relay_has_dropped() {
-        let (mut high_water, skip) = (InboundProgress::default(), ForwardSkip { to: 9, after: 1 });
+        let (mut high_water, skip) = (InboundStreamProgress::default(), ForwardSkip { to: 9, after: 1 });
         high_water.handle_skip(skip, true);
-        assert_eq!(high_water.admit(1, 0), ForwardVerdict::Next);
+        assert_eq!(high_water.admit(1, 0), ForwardSequenceVerdict::Next);
         high_water.handle_skip(skip, true);
         assert_eq!(high_water.sequence(), 9);
     }
 
     #[test]
     fn the_first_of_all_counts() {
-        let (mut high_water, way) = (InboundProgress::default(), InboundPathId::next());
+        let (mut high_water, way) = (InboundStreamProgress::default(), InboundPathId::next());
         assert!(high_water.admit_at_most_once(way, 0));
         assert!(!high_water.admit_at_most_once(InboundPathId::next(), 0));
     }

@@ -9,11 +9,12 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::Stamp;
 
 use crate::backlog::{
-    Backlog, BacklogEntry, Blocks, EncodedDelivery, MessageStub, Run, RunChanges, SavedRuns,
+    Backlog, BacklogEntry, BlockStore, EncodedDelivery, MessageRun, MessageRunChanges, MessageStub,
+    SavedMessageRuns,
 };
 use crate::cluster::host::Receipt;
-use crate::cluster::wire::forward::{Publication, Shares};
-use crate::machine::clock::Clocks;
+use crate::cluster::wire::forward::{ForwardTargetGroups, PublishNumberAndStamp};
+use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, PublishId};
 
 /// How many bytes of one stream's individually stored forwards a new keeper gets with one batch.
@@ -25,11 +26,11 @@ pub struct Forward {
     /// The forward's position in the stream.
     pub sequence: u64,
     /// The number of the publish, and its stamp if it was retained.
-    pub publication: Publication,
+    pub publication: PublishNumberAndStamp,
     /// The published message.
     pub message: Arc<Message>,
     /// The shared subscriptions for which the destination is to choose a member.
-    pub shares: Option<Box<Shares>>,
+    pub shares: Option<Box<ForwardTargetGroups>>,
     /// The receipt of the publisher, while it waits for the destination's acknowledgement.
     pub receipt: Option<Receipt>,
     /// When the forward was appended to the stream.
@@ -42,7 +43,7 @@ pub struct Forward {
 #[derive(Clone, Debug)]
 pub struct SavedForward {
     /// The number of the publish, and its stamp if it was retained.
-    pub publication: Publication,
+    pub publication: PublishNumberAndStamp,
     /// The message.
     pub message: Arc<Message>,
     /// When the forward was appended to its stream.
@@ -51,11 +52,11 @@ pub struct SavedForward {
 
 /// A snapshot of a stream's forwards for non-shared subscriptions.
 #[derive(Debug, Default)]
-pub struct Forwards {
+pub struct ForwardStreamSnapshot {
     /// The forwards that are held individually in memory, with their positions.
     pub loose: Vec<(u64, SavedForward)>,
     /// The ranges of forwards whose bodies are in blocks.
-    pub runs: Vec<Run>,
+    pub runs: Vec<MessageRun>,
 }
 
 /// The forwards of a stream by their positions, which may have gaps.
@@ -66,7 +67,7 @@ pub struct ForwardLog {
     singles: BTreeSet<u64>,
     /// The positions of stored entries that the next save deletes.
     obsolete: Vec<u64>,
-    runs: SavedRuns,
+    runs: SavedMessageRuns,
     /// Since when this process has seen paged-out forwards in the log.
     has_runs_since: Option<Instant>,
     /// The first individually stored forward that a new keeper has yet to get, and whether it lacks the paged-out runs.
@@ -127,9 +128,9 @@ impl BacklogEntry for Forward {
         )
     }
 
-    fn load(stub: &MessageStub, message: Message, clocks: Clocks) -> Option<Forward> {
+    fn load(stub: &MessageStub, message: Message, clocks: InstantWallConverter) -> Option<Forward> {
         let retained = stub.how.first_chunk().map(|stamp| Stamp(u64::from_le_bytes(*stamp)));
-        let publication = Publication { number: stub.publish?.number, retained };
+        let publication = PublishNumberAndStamp { number: stub.publish?.number, retained };
         let since = clocks.to_past_instant(stub.times.newest_ms);
         let forward =
             Forward::new(stub.number, SavedForward { publication, message: Arc::new(message), since });
@@ -149,9 +150,9 @@ impl Deref for ForwardLog {
 impl ForwardLog {
     /// Returns the forwards for non-shared subscriptions after `position`. The first paged-out run may include earlier
     /// ones.
-    pub fn after(&self, position: u64) -> Forwards {
+    pub fn after(&self, position: u64) -> ForwardStreamSnapshot {
         let loose = self.loose().range(self.index_of(position.saturating_add(1))..);
-        Forwards {
+        ForwardStreamSnapshot {
             loose: loose
                 .filter(|it| it.is_plain() && !it.is_loaded)
                 .map(|it| (it.sequence, it.saved()))
@@ -162,14 +163,15 @@ impl ForwardLog {
 
     /// Returns the last position, or 0.
     pub fn last_number(&self) -> u64 {
-        let sealed = self.runs().next_back().map_or(0, Run::last);
+        let sealed = self.runs().next_back().map_or(0, MessageRun::last);
         self.loose().back().map_or(sealed, |last| last.sequence.max(sealed))
     }
 
     /// Returns how long the first forward from this position on has waited.
     pub fn age_from(&self, position: u64, now: Instant) -> Duration {
-        let of_run =
-            |run: &Run| Duration::from_millis(Clocks::read().wall_ms.saturating_sub(run.times().oldest_ms));
+        let of_run = |run: &MessageRun| {
+            Duration::from_millis(InstantWallConverter::read().wall_ms.saturating_sub(run.times().oldest_ms))
+        };
         let loose =
             self.loaded_from(position).next().map(|oldest| now.saturating_duration_since(oldest.since));
         loose.or_else(|| self.unloaded_from(position).next().map(of_run)).unwrap_or_default()
@@ -189,10 +191,11 @@ impl ForwardLog {
         if now.saturating_duration_since(*self.has_runs_since.as_ref()?) < age {
             return None;
         }
-        let is_old = |run: &&Run| {
-            Clocks::read().wall_ms.saturating_sub(run.times().newest_ms) >= age.as_millis() as u64
+        let is_old = |run: &&MessageRun| {
+            InstantWallConverter::read().wall_ms.saturating_sub(run.times().newest_ms)
+                >= age.as_millis() as u64
         };
-        self.unloaded_from(position).take(MAX).take_while(is_old).last().map(Run::last)
+        self.unloaded_from(position).take(MAX).take_while(is_old).last().map(MessageRun::last)
     }
 
     /// Returns the position at which the forwards from `position` on add up to `bytes`, or the last position if they
@@ -217,8 +220,8 @@ impl ForwardLog {
 
     /// Moves forwards out of memory into blocks. `window` is a position, and the bytes from there on that stay in
     /// memory.
-    pub fn seal(&mut self, window: (u64, usize), blocks: &Blocks) {
-        let sealed = self.backlog.seal(window, blocks, true, Clocks::read());
+    pub fn seal(&mut self, window: (u64, usize), blocks: &BlockStore) {
+        let sealed = self.backlog.seal(window, blocks, true, InstantWallConverter::read());
         self.note_gone(&sealed);
     }
 
@@ -236,7 +239,7 @@ impl ForwardLog {
     }
 
     /// Notes that a run of paged-out forwards is stored. The next save deletes the run unless it is in the log.
-    pub fn note_stored_run(&mut self, run: Run) {
+    pub fn note_stored_run(&mut self, run: MessageRun) {
         self.runs.insert(run);
     }
 
@@ -257,7 +260,7 @@ impl ForwardLog {
     }
 
     /// Returns which runs of paged-out forwards to write and delete since the last call. A new keeper gets all runs.
-    pub fn save_runs(&mut self) -> RunChanges {
+    pub fn save_runs(&mut self) -> MessageRunChanges {
         let mut changes = self.runs.update(&self.backlog);
         if std::mem::take(&mut self.resend.1) {
             changes.added = self.runs.iter().cloned().collect();

@@ -6,7 +6,7 @@
 //! `inbound` is the receiving end.
 //!
 //! A destination has two positions in a stream. Its sessions have all forwards up to the *accepted* position. The
-//! origin may forget all forwards up to the *released* position, the destination's [floor](crate::custody::Floors).
+//! origin may forget all forwards up to the *released* position, the destination's [floor](crate::custody::StreamRetentionPins).
 //! That lags behind while a session may still read on: see `scan`. A stream keeps its forwards in a `log`, which is a
 //! [backlog](crate::backlog).
 //!
@@ -26,9 +26,9 @@ mod sieve;
 mod tests;
 
 pub use budget::ForwardBudget;
-pub use inbound::{ForwardVerdict, InboundPathId, InboundStreams, Received};
+pub use inbound::{ForwardSequenceVerdict, InboundPathId, InboundStreams, Received};
 pub use limits::ForwardLimits;
-pub use log::{Forward, ForwardLog, Forwards, SavedForward};
-pub use outbound::{ForwardStream, Forwarding, OutgoingStreamFrame};
-pub use scan::StreamScan;
-pub use sieve::Sieve;
+pub use log::{Forward, ForwardLog, ForwardStreamSnapshot, SavedForward};
+pub use outbound::{ForwardStream, OutgoingForward, OutgoingStreamFrame};
+pub use scan::MissedPublishScan;
+pub use sieve::UnroutedForwardFilter;

@@ -8,16 +8,16 @@ mod saved;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::budget::{ForwardBudget, StreamCharge};
+use super::budget::{ForwardBudget, StreamBudgetCharge};
 use super::limits::ForwardLimits;
-use super::log::{Forward, ForwardLog, Forwards, SavedForward};
+use super::log::{Forward, ForwardLog, ForwardStreamSnapshot, SavedForward};
 use super::send_window::StreamSendWindow;
-use super::sieve::Sieve;
-use crate::backlog::{BacklogEntry, BacklogItem, BacklogSize, Publishes, interleave};
+use super::sieve::UnroutedForwardFilter;
+use crate::backlog::{BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, interleave};
 use crate::cluster::host::Receipt;
-use crate::cluster::link_state::Delay;
-use crate::cluster::wire::forward::{ForwardPosition, Publication, Shares};
-use crate::message::{LeaseId, Message};
+use crate::cluster::link_state::PathDelay;
+use crate::cluster::wire::forward::{ForwardPosition, ForwardTargetGroups, PublishNumberAndStamp};
+use crate::message::{JobLeaseId, Message};
 
 /// How many delayed forwards, for which no publisher waits any more, may be in flight. They arrive in a burst, for
 /// example after an outage, and the limit lets subscribers keep up.
@@ -57,9 +57,9 @@ pub struct ForwardStream {
     /// How many accepted forwards were dropped while the destination might still need them.
     unkept: u64,
     /// The dropped forwards that are still to be [reported as lost](ForwardStream::note_loss).
-    dropped: Publishes,
+    dropped: CountedPublishIds,
     limits: ForwardLimits,
-    charge: StreamCharge,
+    charge: StreamBudgetCharge,
     /// The copy numbers of the shared-subscription messages that were dropped. This node must choose other members for
     /// them.
     lost: Vec<u64>,
@@ -78,7 +78,7 @@ pub struct ForwardStream {
     /// Whether sending waits until the destination has the forwards of this node's earlier incarnations.
     pub is_paused: bool,
     /// The filter for forwards that were queued while the destination's routes were unknown.
-    pub sieve: Sieve,
+    pub sieve: UnroutedForwardFilter,
 }
 
 /// The next frame to send.
@@ -87,18 +87,18 @@ pub enum OutgoingStreamFrame<'a> {
     /// Announces that no forward up to this number will come.
     Skip(u64),
     /// Carries one forwarded message.
-    Forward(Forwarding<'a>),
+    Forward(OutgoingForward<'a>),
 }
 
 /// A forward to send.
 #[derive(Debug)]
-pub struct Forwarding<'a> {
+pub struct OutgoingForward<'a> {
     /// The forward's position in the stream.
     pub place: ForwardPosition,
     /// The message.
     pub message: &'a Message,
     /// The shared subscriptions for which the destination is to choose a member.
-    pub shares: Option<&'a Shares>,
+    pub shares: Option<&'a ForwardTargetGroups>,
     /// Whether the forward was already sent on an earlier link.
     pub again: bool,
     /// Whether no publisher waits for the forward's acknowledgement any more.
@@ -124,9 +124,9 @@ impl ForwardStream {
             has_expiring: false,
             expired: 0,
             unkept: 0,
-            dropped: Publishes::default(),
+            dropped: CountedPublishIds::default(),
             limits,
-            charge: StreamCharge::new(budget),
+            charge: StreamBudgetCharge::new(budget),
             lost: Vec::new(),
             handed_on: Vec::new(),
             saved: 0,
@@ -134,16 +134,16 @@ impl ForwardStream {
             is_overdue: false,
             pinned_through: 0,
             is_paused: false,
-            sieve: Sieve::Off,
+            sieve: UnroutedForwardFilter::Off,
         }
     }
 
     /// Appends a forward. This may exceed the limits. Then call [`ForwardStream::trim`], or accept no more forwards.
     pub fn push(
         &mut self,
-        publication: Publication,
+        publication: PublishNumberAndStamp,
         message: Arc<Message>,
-        shares: Option<Box<Shares>>,
+        shares: Option<Box<ForwardTargetGroups>>,
         receipt: Option<Receipt>,
         now: Instant,
     ) {
@@ -157,7 +157,7 @@ impl ForwardStream {
     }
 
     /// Appends the forwards of another stream. No publisher waits for them.
-    pub fn append(&mut self, Forwards { loose, runs }: Forwards) {
+    pub fn append(&mut self, ForwardStreamSnapshot { loose, runs }: ForwardStreamSnapshot) {
         let loose = loose.into_iter().map(|(sequence, forward)| Forward::new(sequence, forward));
         let mut items = interleave(loose, runs).peekable();
         while let Some(item) = items.next() {
@@ -287,12 +287,12 @@ impl ForwardStream {
     }
 
     /// Sets the network delay to the destination, and whether the destination is in another site.
-    pub fn set_delay(&mut self, delay: Delay, is_far: bool) {
+    pub fn set_delay(&mut self, delay: PathDelay, is_far: bool) {
         (self.pace.delay, self.pace.is_far) = (delay, is_far);
     }
 
     /// Returns the network delay to the destination: the time that an acknowledgement takes.
-    pub fn delay(&self) -> Delay {
+    pub fn delay(&self) -> PathDelay {
         self.pace.delay
     }
 
@@ -336,7 +336,7 @@ impl ForwardStream {
             return Some(OutgoingStreamFrame::Skip(self.sent));
         }
         let is_unwanted = |it: &&Forward| it.shares.is_none() && self.sieve.drops(it.message.topic());
-        if matches!(self.sieve, Sieve::Open(..))
+        if matches!(self.sieve, UnroutedForwardFilter::Open(..))
             && let Some(last) =
                 self.log.loaded_from(next).take_while(is_unwanted).last().map(|it| it.sequence)
         {
@@ -362,7 +362,7 @@ impl ForwardStream {
         self.pace.handle_sent(next, now);
         let place = ForwardPosition { sequence: next, publication: forward.publication };
         let (shares, late) = (forward.shares.as_deref(), forward.receipt.is_none());
-        Some(OutgoingStreamFrame::Forward(Forwarding {
+        Some(OutgoingStreamFrame::Forward(OutgoingForward {
             place,
             message: &forward.message,
             shares,
@@ -403,7 +403,7 @@ impl ForwardStream {
 
     /// Returns the forwards after `position` that non-shared subscriptions on the destination have received or will
     /// receive.
-    pub fn forwards_after(&self, position: u64) -> Forwards {
+    pub fn forwards_after(&self, position: u64) -> ForwardStreamSnapshot {
         self.log.after(position)
     }
 
@@ -415,7 +415,7 @@ impl ForwardStream {
                 && forward.sequence > self.pinned_through
             {
                 let copies = shares.list.iter().map(|share| share.copy);
-                self.handed_on.extend(copies.filter(|copy| LeaseId::of_copy(*copy).is_none()));
+                self.handed_on.extend(copies.filter(|copy| JobLeaseId::of_copy(*copy).is_none()));
             }
             self.receipts -= usize::from(forward.receipt.is_some());
             done.extend(forward.receipt.take());

@@ -7,23 +7,23 @@ use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
 
-use super::log::{Forward, Forwards};
-use crate::backlog::{BacklogReceiver, Blocks, Exit, LossReason, Run};
-use crate::custody::{ReadEntry, ReadStream, SessionStreamPosition};
-use crate::machine::clock::Clocks;
+use super::log::{Forward, ForwardStreamSnapshot};
+use crate::backlog::{BacklogReceiver, BacklogRemovalReason, BlockStore, LossReason, MessageRun};
+use crate::custody::{CatchUpReplyEntry, CatchUpStreamSelection, SessionStreamPosition};
+use crate::machine::clock::InstantWallConverter;
 use crate::message::Message;
 use crate::topic::{Topic, TopicFilter};
 
 /// A search for the publishes that sessions have missed. It yields each publish once, in the order of their numbers.
-pub struct StreamScan {
+pub struct MissedPublishScan {
     asker: NodeName,
     /// The filters whose messages the asking node must not get.
     withheld: Vec<TopicFilter>,
     streams: Vec<ScanCriteria>,
-    found: BTreeMap<u64, ReadEntry<Arc<Message>>>,
+    found: BTreeMap<u64, CatchUpReplyEntry<Arc<Message>>>,
     /// The runs of paged-out forwards that are still to be loaded, each with its lowest publish number and the index of
     /// its stream. The lowest number comes last.
-    runs: Vec<(u64, Run, usize)>,
+    runs: Vec<(u64, MessageRun, usize)>,
 }
 
 struct ScanCriteria {
@@ -32,10 +32,10 @@ struct ScanCriteria {
     wildcards: Vec<TopicFilter>,
 }
 
-impl StreamScan {
+impl MissedPublishScan {
     /// Begins a search for a node that must not get the messages of these filters.
-    pub fn new(asker: NodeName, withheld: &[TopicFilter]) -> StreamScan {
-        StreamScan {
+    pub fn new(asker: NodeName, withheld: &[TopicFilter]) -> MissedPublishScan {
+        MissedPublishScan {
             asker,
             withheld: withheld.to_vec(),
             streams: Vec::new(),
@@ -46,12 +46,16 @@ impl StreamScan {
 
     /// Adds a stream to search: the position and filters that were asked for, and the forwards that this node has of
     /// it.
-    pub fn add(&mut self, ReadStream { position, filters, .. }: &ReadStream, forwards: Vec<Forwards>) {
+    pub fn add(
+        &mut self,
+        CatchUpStreamSelection { position, filters, .. }: &CatchUpStreamSelection,
+        forwards: Vec<ForwardStreamSnapshot>,
+    ) {
         let (wildcards, topics): (Vec<_>, Vec<_>) =
             filters.iter().cloned().partition(TopicFilter::has_wildcards);
         let (topics, stream) = (topics.iter().map(|it| it.as_str().into()).collect(), self.streams.len());
         self.streams.push(ScanCriteria { position: *position, topics, wildcards });
-        for Forwards { loose, runs } in forwards {
+        for ForwardStreamSnapshot { loose, runs } in forwards {
             loose.into_iter().for_each(|(sequence, it)| self.consider(Forward::new(sequence, it), stream));
             for run in runs {
                 let numbers = run.publishes().map(|(.., numbers)| numbers);
@@ -63,15 +67,15 @@ impl StreamScan {
     }
 
     /// Returns the next publish, or `None` at the end.
-    pub async fn next(&mut self, blocks: &Arc<Blocks>) -> Option<ReadEntry<Arc<Message>>> {
+    pub async fn next(&mut self, blocks: &Arc<BlockStore>) -> Option<CatchUpReplyEntry<Arc<Message>>> {
         loop {
             let first = self.found.keys().next().copied().unwrap_or(u64::MAX);
             let Some((_, run, stream)) = self.runs.pop_if(|(lowest, ..)| *lowest <= first) else {
                 return self.found.pop_first().map(|(_, entry)| entry);
             };
-            let (forwards, lost) = blocks.load(run).await.entries(Clocks::read());
+            let (forwards, lost) = blocks.load(run).await.entries(InstantWallConverter::read());
             blocks.note_exit(
-                Exit::PossibleLoss(LossReason::Damage),
+                BacklogRemovalReason::PossibleLoss(LossReason::Damage),
                 BacklogReceiver::Node(self.asker.as_str()),
                 || lost,
             );
@@ -91,7 +95,8 @@ impl StreamScan {
             && number >= position.from
             && Topic::new(message.topic()).is_ok_and(matches)
         {
-            let entry = self.found.entry(number).or_insert(ReadEntry { number, places: Vec::new(), message });
+            let entry =
+                self.found.entry(number).or_insert(CatchUpReplyEntry { number, places: Vec::new(), message });
             entry.places.push((stream, sequence));
         }
     }

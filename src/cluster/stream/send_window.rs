@@ -8,7 +8,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::cluster::link_state::Delay;
+use crate::cluster::link_state::PathDelay;
 
 /// The bytes that may be in flight on a new link.
 const START: usize = 64 << 10;
@@ -46,7 +46,7 @@ pub struct StreamSendWindow {
     /// Whether a full window has been acknowledged.
     is_tried: bool,
     /// The network delay to the destination. `is_far` says whether the destination is in another site.
-    pub delay: Delay,
+    pub delay: PathDelay,
     pub is_far: bool,
 }
 
@@ -59,7 +59,7 @@ impl Default for StreamSendWindow {
             timed: None,
             limited: false,
             is_tried: false,
-            delay: Delay::default(),
+            delay: PathDelay::default(),
             is_far: false,
         }
     }
@@ -111,7 +111,7 @@ impl StreamSendWindow {
         let limited = std::mem::take(&mut self.limited);
         // The thresholds allow for retransmissions, which are no sign of a queue: each lost packet delays all later
         // ones by a round trip.
-        let Delay { round_trip, repair, queue, is_thin } = self.delay;
+        let PathDelay { round_trip, repair, queue, is_thin } = self.delay;
         let grows_below = GROWS_BELOW + 4 * round_trip + repair;
         let shrinks_above = SHRINKS_ABOVE + 10 * round_trip + 3 * repair;
         self.window = self.window();

@@ -9,7 +9,7 @@ use crate::router::PeerIndex;
 
 /// Decides which forwards a stream may send, after it has queued messages without knowing the destination's routes.
 #[derive(Clone, Default)]
-pub enum Sieve {
+pub enum UnroutedForwardFilter {
     /// All forwards are sent.
     #[default]
     Off,
@@ -19,30 +19,30 @@ pub enum Sieve {
     Open(IncarnationId, PeerIndex, Arc<dyn Host>),
 }
 
-impl Sieve {
+impl UnroutedForwardFilter {
     /// Returns whether nothing may be sent to this incarnation.
     #[inline]
     pub fn is_closed_for(&self, to: Option<&IncarnationId>) -> bool {
         match self {
-            Sieve::Off => false,
-            Sieve::Closed => true,
-            Sieve::Open(incarnation_id, ..) => to != Some(incarnation_id),
+            UnroutedForwardFilter::Off => false,
+            UnroutedForwardFilter::Closed => true,
+            UnroutedForwardFilter::Open(incarnation_id, ..) => to != Some(incarnation_id),
         }
     }
 
     /// Returns whether a message with this topic is left out.
     #[inline]
     pub fn drops(&self, topic: &str) -> bool {
-        matches!(self, Sieve::Open(_, index, host) if !host.is_routed(topic, *index))
+        matches!(self, UnroutedForwardFilter::Open(_, index, host) if !host.is_routed(topic, *index))
     }
 }
 
-impl std::fmt::Debug for Sieve {
+impl std::fmt::Debug for UnroutedForwardFilter {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Sieve::Off => "off",
-            Sieve::Closed => "closed",
-            Sieve::Open(..) => "open",
+            UnroutedForwardFilter::Off => "off",
+            UnroutedForwardFilter::Closed => "closed",
+            UnroutedForwardFilter::Open(..) => "open",
         })
     }
 }

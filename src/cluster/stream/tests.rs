@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use super::budget::ForwardBudget;
-use super::inbound::{ForwardVerdict, InboundProgress};
+use super::inbound::{ForwardSequenceVerdict, InboundStreamProgress};
 use super::limits::ForwardLimits;
 use super::outbound::{ForwardStream, OutgoingStreamFrame};
 use crate::backlog::BacklogSize;
 use crate::backlog::Overflow;
-use crate::cluster::host::{Confirm, Receipt, confirm_all};
-use crate::cluster::wire::forward::{ForwardAck, Publication};
+use crate::cluster::host::{Receipt, WaitingPublisher, confirm_all};
+use crate::cluster::wire::forward::{ForwardAck, PublishNumberAndStamp};
 use crate::codec::packet::{PropertySet, QoS};
 use crate::message::{ApplicationMessage, Message};
 use crate::topic::Topic;
@@ -24,7 +24,7 @@ use proptest::prelude::*;
 #[derive(Default)]
 struct Publisher(Mutex<Vec<u64>>);
 
-impl Confirm for Publisher {
+impl WaitingPublisher for Publisher {
     fn confirm(&self, receipts: &[Receipt], _: Instant) {
         self.0.lock().extend(receipts.iter().map(|receipt| receipt.slot));
     }
@@ -109,10 +109,10 @@ struct World {
     stream: ForwardStream,
     link: VecDeque<Frame>,
     acks: VecDeque<ForwardAck>,
-    high_water: InboundProgress,
+    high_water: InboundStreamProgress,
     delivered: Vec<u64>,
     /// The stored state of both.
-    stored: (InboundProgress, Vec<u64>),
+    stored: (InboundStreamProgress, Vec<u64>),
     publisher: Arc<Publisher>,
     pushed: u64,
     trimmed: u64,
@@ -128,9 +128,9 @@ impl World {
             budget,
             link: VecDeque::new(),
             acks: VecDeque::new(),
-            high_water: InboundProgress::default(),
+            high_water: InboundStreamProgress::default(),
             delivered: Vec::new(),
-            stored: (InboundProgress::default(), Vec::new()),
+            stored: (InboundStreamProgress::default(), Vec::new()),
             publisher: Arc::default(),
             pushed: 0,
             trimmed: 0,
@@ -141,7 +141,7 @@ impl World {
     fn push(&mut self, expires_at: Option<Instant>) {
         self.pushed += 1;
         let receipt = Receipt { to: self.publisher.clone(), slot: self.pushed };
-        let publication = Publication { number: self.pushed, retained: None };
+        let publication = PublishNumberAndStamp { number: self.pushed, retained: None };
         let message = expiring(self.pushed, expires_at);
         self.stream.push(publication, message, None, Some(receipt), self.now);
     }
@@ -180,10 +180,10 @@ impl World {
                         Frame::Skip(to) => self.high_water.skip(to),
                         Frame::Forward { sequence, number } => {
                             match self.high_water.admit(sequence, number) {
-                                ForwardVerdict::Next => self.delivered.push(number),
-                                ForwardVerdict::Duplicate => {}
-                                ForwardVerdict::Gap => panic!("a gap before {sequence}"),
-                                ForwardVerdict::Overtaken => panic!("there is no heir"),
+                                ForwardSequenceVerdict::Next => self.delivered.push(number),
+                                ForwardSequenceVerdict::Duplicate => {}
+                                ForwardSequenceVerdict::Gap => panic!("a gap before {sequence}"),
+                                ForwardSequenceVerdict::Overtaken => panic!("there is no heir"),
                             }
                         }
                     }
@@ -202,7 +202,7 @@ impl World {
                 self.stream.handle_link_up(self.high_water.sequence(), self.now, &mut done);
             }
             Step::Restart => {
-                self.high_water = InboundProgress::default();
+                self.high_water = InboundStreamProgress::default();
                 self.step(Step::Cut);
             }
             Step::Store => {
@@ -300,7 +300,7 @@ fn a_receiver_that_claims_every_number_there_is_breaks_nothing() {
     let mut stream =
         ForwardStream::new(ForwardLimits::default(), Arc::new(ForwardBudget::new(1 << 20, Arc::default())));
     let push = |stream: &mut ForwardStream| {
-        let publication = Publication { number: 1, retained: None };
+        let publication = PublishNumberAndStamp { number: 1, retained: None };
         stream.push(publication, message(1), None, None, Instant::now());
     };
     push(&mut stream);
@@ -436,7 +436,7 @@ fn each_publisher_gets_its_receipts_together_and_in_order() {
     #[derive(Default)]
     struct Calls(Mutex<Vec<Vec<u64>>>);
 
-    impl Confirm for Calls {
+    impl WaitingPublisher for Calls {
         fn confirm(&self, receipts: &[Receipt], _: Instant) {
             self.0.lock().push(receipts.iter().map(|receipt| receipt.slot).collect());
         }

@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use crate::backlog::default_at_end;
 use crate::machine::clock;
 pub(super) use vote::VOTERS_MAX;
-use vote::{Ballot, SAME_US, vote};
+use vote::{ClockBallot, SAME_US, vote};
 
 /// This node's timestamps follow a member whose time is ahead, but only if it is ahead by at most this much.
 pub const LEAD_MAX: Duration = Duration::from_micros(crate::history::LEAD_MAX);
@@ -84,7 +84,7 @@ struct KnownClocks {
 
 #[derive(Debug)]
 struct MemberClock {
-    ballot: Ballot,
+    ballot: ClockBallot,
     /// The microseconds by which the member's time was ahead in the previous reading. A slow answer understates that,
     /// so the greater of the last two readings counts.
     former_lead: i64,
@@ -130,8 +130,11 @@ impl ClusterClock {
         // Only the part of a clock difference that network delay cannot explain is counted.
         let [time, wall] = [least, least + 1000 * state.wall_offset_ms]
             .map(|least| 0.clamp(least, least + age.as_micros() as i64));
-        let ballot =
-            Ballot { time, wall: (!state.is_unsettled).then_some(wall), is_confirmed: state.is_confirmed };
+        let ballot = ClockBallot {
+            time,
+            wall: (!state.is_unsettled).then_some(wall),
+            is_confirmed: state.is_confirmed,
+        };
         let former_lead =
             known.members.get(from).map_or(0, |it| it.ballot.time).min(time + age.as_micros() as i64);
         known.members.insert(from.clone(), MemberClock { ballot, former_lead, at });
@@ -145,7 +148,8 @@ impl ClusterClock {
     pub(super) fn decide(&self, members: usize) {
         let mut known = self.known.lock();
         let ClockState { wall_offset_ms, is_unsettled, is_confirmed } = known.own_state();
-        let own = Ballot { time: 0, wall: (!is_unsettled).then_some(1000 * wall_offset_ms), is_confirmed };
+        let own =
+            ClockBallot { time: 0, wall: (!is_unsettled).then_some(1000 * wall_offset_ms), is_confirmed };
         let ballots = Vec::from_iter([own].into_iter().chain(known.recent()));
         let by;
         (by, known.is_confirmed) =
@@ -233,7 +237,7 @@ impl KnownClocks {
         ClockState { wall_offset_ms: offset / 1000, is_unsettled, is_confirmed: self.is_confirmed }
     }
 
-    fn recent(&self) -> impl Iterator<Item = Ballot> {
+    fn recent(&self) -> impl Iterator<Item = ClockBallot> {
         self.members.values().filter(|it| clock::since(it.at) < VOTES_FOR).map(|it| it.ballot)
     }
 

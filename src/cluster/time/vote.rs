@@ -13,7 +13,7 @@ pub const VOTERS_MAX: usize = 7;
 
 /// One member's clocks in the vote on the cluster's time.
 #[derive(Clone, Copy, Debug)]
-pub struct Ballot {
+pub struct ClockBallot {
     /// The microseconds by which the member's cluster time is ahead of this node's.
     pub time: i64,
     /// The microseconds by which the member's wall clock is ahead of this node's cluster time. `None` if it has just
@@ -25,7 +25,7 @@ pub struct Ballot {
 
 /// Returns the cluster's time as an offset from this node's, and whether a majority confirms it. The first ballot is
 /// this node's. Only a majority of all `members` can set the time before `floor`, when this node last ran.
-pub fn vote(ballots: &[Ballot], members: usize, floor: i64) -> (i64, bool) {
+pub fn vote(ballots: &[ClockBallot], members: usize, floor: i64) -> (i64, bool) {
     let mut walls: Vec<i64> = ballots.iter().filter_map(|it| it.wall).collect();
     walls.sort_unstable();
     let is_confirmed = ballots.iter().any(|it| it.is_confirmed);
@@ -64,12 +64,12 @@ mod tests {
 
     const DAY: i64 = 86_400_000_000;
 
-    fn running(wall: i64) -> Ballot {
-        Ballot { time: 0, wall: Some(wall), is_confirmed: true }
+    fn running(wall: i64) -> ClockBallot {
+        ClockBallot { time: 0, wall: Some(wall), is_confirmed: true }
     }
 
-    fn booted(wall: i64) -> Ballot {
-        Ballot { time: wall, wall: Some(wall), is_confirmed: false }
+    fn booted(wall: i64) -> ClockBallot {
+        ClockBallot { time: wall, wall: Some(wall), is_confirmed: false }
     }
 
     #[test]
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn a_node_that_starts_takes_a_confirmed_time_or_else_the_earlier_credible_one() {
-        assert_eq!(vote(&[booted(0), Ballot { time: DAY, ..running(0) }], 2, -DAY), (DAY, true));
+        assert_eq!(vote(&[booted(0), ClockBallot { time: DAY, ..running(0) }], 2, -DAY), (DAY, true));
         assert_eq!(vote(&[booted(0), booted(-DAY)], 2, -2 * DAY), (-DAY, false));
         assert_eq!(vote(&[booted(0), booted(-9 * DAY)], 2, -2 * DAY), (0, false));
         assert_eq!(vote(&[booted(0)], 3, DAY), (DAY, false));

@@ -9,7 +9,7 @@ use rumormq_gossip::{Digest, IncarnationId};
 use super::ClusterTransport;
 use super::handshakes::Handshakes;
 use super::life::NameTaken;
-use super::refusal_log::{Conflict, advice};
+use super::refusal_log::{LinkConfigConflict, advice};
 use crate::cluster::link::LinkError;
 use crate::machine::clock;
 
@@ -47,11 +47,11 @@ impl ClusterTransport {
 
     /// Notes that the incarnation `start` seems to run at the same time as another node with the same name.
     pub(crate) fn note_duplicate_name(&self, start: &IncarnationId, now: Instant) {
-        self.refusal_log.note(Conflict::SameName, start.to_string(), now);
+        self.refusal_log.note(LinkConfigConflict::SameName, start.to_string(), now);
     }
 
     /// Returns the causes of links that are refused again and again: hosts of another cluster, or duplicate node names.
-    pub fn conflicts(&self, of: Conflict, now: Instant) -> Vec<String> {
+    pub fn conflicts(&self, of: LinkConfigConflict, now: Instant) -> Vec<String> {
         let mut subjects = self.refusal_log.conflicts(of, 20 * self.context.round_trip(), now);
         // An incarnation is written as `NAME#INCARNATION`. Only the name is kept.
         subjects.iter_mut().for_each(|it| it.truncate(it.find('#').unwrap_or(it.len())));
@@ -77,7 +77,7 @@ impl ClusterTransport {
                     match &error {
                         LinkError::SameName(holder) => self.note_duplicate_name(holder, now),
                         _ if matches!(reason, "link_wrong_key" | "link_other_cluster") => {
-                            log.note(Conflict::OtherCluster, address.ip().to_string(), now)
+                            log.note(LinkConfigConflict::OtherCluster, address.ip().to_string(), now)
                         }
                         _ => {}
                     }

@@ -13,7 +13,7 @@ use super::ClusterTransport;
 use crate::cluster::link::read_hello;
 use crate::cluster::time::VOTERS_MAX;
 use crate::machine::{clock, socket, spawn_in};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// After a longer downtime, a starting node asks two members for the time. The saved time of its last run may be some
 /// minutes older than its real stop.

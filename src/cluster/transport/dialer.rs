@@ -9,15 +9,15 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::Spell;
-use rumormq_gossip::probe::Health;
+use rumormq_gossip::probe::MemberLiveness;
 use rumormq_gossip::{IncarnationId, MemberState, Node, NodeName};
 
 use super::ClusterTransport;
 use crate::cluster::link_state::{LinkTransport, RESOLUTION, TransportChoice};
 use crate::cluster::membership::Link;
 use crate::machine::clock;
-pub use attempts::TargetStatus;
-use attempts::{DialAttempts, Urgency};
+pub use attempts::DialTargetStatus;
+use attempts::{DialAttempts, DialUrgency};
 use connect::CONNECT_MAX;
 pub use connect::{Dial, DialPlan};
 
@@ -62,11 +62,11 @@ pub enum DialOutcome {
 
 /// A member to dial.
 #[derive(Clone, Copy, Debug)]
-pub struct MemberTarget {
+pub struct MemberDialTarget {
     /// The member's advertised address. `None` if the member is known only from mDNS.
     pub address: Option<SocketAddr>,
     /// The facts that decide how soon and how often the member is dialled.
-    pub status: TargetStatus,
+    pub status: DialTargetStatus,
     /// The transports to try.
     pub plan: DialPlan,
 }
@@ -89,8 +89,8 @@ pub(crate) enum NodeDialTarget {
 }
 
 /// How seeds are dialled: at once, whatever is known about them.
-pub(crate) const SEED: TargetStatus =
-    TargetStatus { urgency: Urgency::Seed, heard: false, held: false, courtesy: Duration::ZERO };
+pub(crate) const SEED: DialTargetStatus =
+    DialTargetStatus { urgency: DialUrgency::Seed, heard: false, held: false, courtesy: Duration::ZERO };
 
 impl NodeDialer {
     /// Creates a dialer that has not dialled any node yet.
@@ -125,7 +125,12 @@ impl NodeDialer {
 
     /// Records the start of an attempt to dial `target`, and returns the number of earlier attempts. Returns `None` if
     /// no attempt is due.
-    pub(crate) fn begin(&self, target: &NodeDialTarget, status: TargetStatus, now: Instant) -> Option<usize> {
+    pub(crate) fn begin(
+        &self,
+        target: &NodeDialTarget,
+        status: DialTargetStatus,
+        now: Instant,
+    ) -> Option<usize> {
         let mut targets = self.targets.lock();
         let attempts = targets.entry(target.clone()).or_insert_with(|| DialAttempts::new(status, now));
         let (pause, last) = &mut *self.pace.lock();
@@ -226,14 +231,17 @@ impl ClusterTransport {
     }
 
     /// Returns the members to which this node should have a link, or a better one than it has.
-    pub(crate) fn members_to_dial(&self, node: &Node, now: Instant) -> BTreeMap<NodeName, MemberTarget> {
+    pub(crate) fn members_to_dial(&self, node: &Node, now: Instant) -> BTreeMap<NodeName, MemberDialTarget> {
         // Begin with the nodes found by mDNS. The loop below overwrites the entries of those that are members.
         let mut found = Vec::from_iter(self.locator.book().found().cloned());
         found.retain(|name| self.context.peers.link_to(name).is_none());
         // A node with links dials these nodes rarely, because mDNS remembers a node for an hour after it has gone.
-        let urgency = if self.context.has_links() { Urgency::Reached } else { Urgency::Seed };
-        let stranger =
-            MemberTarget { address: None, status: TargetStatus { urgency, ..SEED }, plan: self.seed_plan() };
+        let urgency = if self.context.has_links() { DialUrgency::Reached } else { DialUrgency::Seed };
+        let stranger = MemberDialTarget {
+            address: None,
+            status: DialTargetStatus { urgency, ..SEED },
+            plan: self.seed_plan(),
+        };
         let mut members = BTreeMap::from_iter(found.into_iter().map(|name| (name, stranger)));
         let me = self.context.me();
         let addresses = self.context.members.addresses();
@@ -284,7 +292,7 @@ impl ClusterTransport {
         beats: bool,
         vouched: bool,
         now: Instant,
-    ) -> Option<MemberTarget> {
+    ) -> Option<MemberDialTarget> {
         let address = Some(address);
         let has_moved = self
             .locator
@@ -305,7 +313,7 @@ impl ClusterTransport {
         // If only UDP has stopped working, a link over TCP must be there before the member is taken for dead.
         let may_lack_udp = |link: &Link| {
             link.transport == LinkTransport::Quic
-                && self.health(incarnation_id).is_some_and(|health| health != Health::Alive)
+                && self.health(incarnation_id).is_some_and(|health| health != MemberLiveness::Alive)
                 && now > link.heard() + COURTESY + 4 * network.delay
         };
         let needs_link = |link: &Link| {
@@ -331,27 +339,27 @@ impl ClusterTransport {
                     && (!network.is_thin || link.forced.is_some())
                     && (wanted == LinkTransport::Quic || held))
                     .then_some(())?;
-                let status = TargetStatus {
-                    urgency: Urgency::Reached,
+                let status = DialTargetStatus {
+                    urgency: DialUrgency::Reached,
                     heard: spell.is_some(),
                     held,
                     courtesy: courtesy / 2,
                 };
-                return Some(MemberTarget { address, status, plan: DialPlan::Change(wanted) });
+                return Some(MemberDialTarget { address, status, plan: DialPlan::Change(wanted) });
             }
-            _ if spell.is_some() => (Urgency::Live, self.plan_for(best)),
-            _ if has_moved => (Urgency::Live, self.seed_plan()),
+            _ if spell.is_some() => (DialUrgency::Live, self.plan_for(best)),
+            _ if has_moved => (DialUrgency::Live, self.seed_plan()),
             // A member that is reached through relays is dialled rarely. An answered probe will show when a link may
             // work again.
             None if beats && self.context.path_to(incarnation_id).is_some() => {
-                (Urgency::Reached, DialPlan::Tcp)
+                (DialUrgency::Reached, DialPlan::Tcp)
             }
-            _ if beats || vouched => (Urgency::Live, self.seed_plan()),
-            _ => (Urgency::Dead, DialPlan::Tcp),
+            _ if beats || vouched => (DialUrgency::Live, self.seed_plan()),
+            _ => (DialUrgency::Dead, DialPlan::Tcp),
         };
-        Some(MemberTarget {
+        Some(MemberDialTarget {
             address,
-            status: TargetStatus { urgency, heard: spell.is_some(), held, courtesy },
+            status: DialTargetStatus { urgency, heard: spell.is_some(), held, courtesy },
             plan,
         })
     }

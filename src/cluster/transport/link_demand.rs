@@ -17,19 +17,19 @@ const LINKS_MAX: usize = 64;
 
 /// Tracks which peers have lately been sent publishes, and so need a direct link. Limited by the number of peers.
 #[derive(Debug, Default)]
-pub struct Demand {
-    uses: Mutex<BTreeMap<NodeName, Use>>,
+pub struct DirectLinkDemand {
+    uses: Mutex<BTreeMap<NodeName, PeerForwardActivity>>,
 }
 
 #[derive(Debug)]
-struct Use {
+struct PeerForwardActivity {
     /// The number of publishes forwarded to the node so far, directly or through relays.
     forwards: u64,
     /// When `forwards` was last seen to change. `None` if the node's traffic does not warrant a link.
     last: Option<Instant>,
 }
 
-impl Demand {
+impl DirectLinkDemand {
     /// Notes the total number of publishes forwarded to each node, and marks the most recently used nodes as needing a
     /// link.
     fn note(&self, forwards: impl Iterator<Item = (NodeName, u64)>, now: Instant) {
@@ -41,7 +41,7 @@ impl Demand {
                 true => known.last.filter(|last| now.saturating_duration_since(*last) < KEPT),
                 false => Some(now),
             });
-            uses.insert(name, Use { forwards, last });
+            uses.insert(name, PeerForwardActivity { forwards, last });
         }
         let mut used: Vec<(Instant, NodeName)> =
             uses.iter().filter_map(|(name, known)| Some((known.last?, name.clone()))).collect();
@@ -92,7 +92,7 @@ mod tests {
 
     #[test]
     fn a_node_is_in_demand_for_a_while_after_a_forward() {
-        let (demand, start) = (Demand::default(), Instant::now());
+        let (demand, start) = (DirectLinkDemand::default(), Instant::now());
         let note = |forwards, secs| {
             demand.note([(name(1), forwards)].into_iter(), start + Duration::from_secs(secs));
             demand.is_for(&name(1))
@@ -108,7 +108,7 @@ mod tests {
 
     #[test]
     fn the_longest_unused_peer_is_replaced() {
-        let (demand, start) = (Demand::default(), Instant::now());
+        let (demand, start) = (DirectLinkDemand::default(), Instant::now());
         let count =
             |moved: usize| (0..LINKS_MAX + 2).map(move |number| (name(number), u64::from(number < moved)));
         demand.note(count(0), start);

@@ -10,24 +10,24 @@ use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{Datagrams, Observation};
 
 use crate::cluster::addresses::{
-    AddressBook, GossipSocket, Redirections, listening_at, read_addresses, write_addresses,
+    AddressBook, GossipAddressRedirects, GossipSocket, listening_at, read_addresses, write_addresses,
 };
 use crate::cluster::context::ClusterContext;
-use crate::cluster::link::{Addresses, LinkHello};
+use crate::cluster::link::{AdvertisedAddresses, LinkHello};
 use crate::cluster::wire::{LISTENS_AT, REACHED_AT};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 /// Tracks the current addresses of this node and of its members, and redirects gossip to them.
-pub struct Locator {
+pub struct NodeAddressTracker {
     context: Arc<ClusterContext>,
     /// Only the lock of the redirections is taken while this is held.
     book: Mutex<AddressBook>,
-    redirections: Arc<Redirections>,
+    redirections: Arc<GossipAddressRedirects>,
 }
 
-impl Locator {
-    pub(super) fn new(context: Arc<ClusterContext>) -> Locator {
-        Locator { context, book: Mutex::default(), redirections: Arc::default() }
+impl NodeAddressTracker {
+    pub(super) fn new(context: Arc<ClusterContext>) -> NodeAddressTracker {
+        NodeAddressTracker { context, book: Mutex::default(), redirections: Arc::default() }
     }
 
     pub(crate) fn book(&self) -> MutexGuard<'_, AddressBook> {
@@ -35,7 +35,7 @@ impl Locator {
     }
 
     /// Returns the addresses that this node advertises now.
-    pub fn advertised(&self) -> Addresses {
+    pub fn advertised(&self) -> AdvertisedAddresses {
         let (config, first) = (&self.context.config, self.book().own().first().copied());
         let mut all = config.advertise.clone();
         let each = [Some(&mut all.cluster), all.mqtt.as_mut(), all.http.as_mut()];
@@ -51,7 +51,7 @@ impl Locator {
 
     /// Returns the addresses of this node as keys and values of membership gossip.
     pub(crate) fn published_keys(&self) -> impl Iterator<Item = (String, String)> + use<> {
-        let Addresses { mqtt, http, .. } = self.advertised();
+        let AdvertisedAddresses { mqtt, http, .. } = self.advertised();
         let own = self.context.config.addressing.announces.then(|| write_addresses(self.book().own()));
         let outer = Some(self.book().outer.announcement()).filter(|text| !text.is_empty());
         let all = [("mqtt", mqtt), ("http", http), (LISTENS_AT, own), (REACHED_AT, outer)];

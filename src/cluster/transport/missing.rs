@@ -9,8 +9,8 @@ use rumormq_gossip::NodeName;
 use super::ClusterTransport;
 use crate::cluster::link::LinkHello;
 use crate::cluster::wire::REACHED_AT;
-use crate::store::MemberHints;
-use crate::thin::ThinCollect;
+use crate::store::MemberDiscoveryHints;
+use crate::thin::CollectBTree;
 
 /// The time after which two nodes behind NAT are assumed to have tried each other's public addresses.
 const TRIED_WITHIN: Duration = Duration::from_secs(15);
@@ -31,12 +31,12 @@ impl ClusterTransport {
 
     /// Returns what is remembered of a member: its other addresses, whether it was ever linked, and whether it is
     /// diskless.
-    pub fn hints_of(&self, name: &NodeName) -> MemberHints {
+    pub fn hints_of(&self, name: &NodeName) -> MemberDiscoveryHints {
         self.known_peers.lock().hints(name).cloned().unwrap_or_default()
     }
 
     /// Returns the remembered addresses and flags of all members, to be saved for the next start.
-    pub fn member_hints(&self) -> BTreeMap<NodeName, MemberHints> {
+    pub fn member_hints(&self) -> BTreeMap<NodeName, MemberDiscoveryHints> {
         let known = self.known_peers.lock();
         known
             .addresses()

@@ -38,18 +38,18 @@ use crate::cluster::quic::QuicEndpoint;
 use crate::cluster::sites::DEFAULT_SITE;
 use crate::machine::clock;
 use crate::store::KnownPeer;
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 pub use clock_check::Downtime;
 use dialer::NodeDialer;
-pub use dialer::{Dial, DialOutcome, DialPlan, MemberTarget};
+pub use dialer::{Dial, DialOutcome, DialPlan, MemberDialTarget};
 pub(crate) use dialer::{NodeDialTarget, SEED};
 pub use handshakes::Handshakes;
 pub use invited::InvitationHandler;
 pub use life::NameTaken;
 use life::TransportLifecycle;
-use link_demand::Demand;
-pub use locator::Locator;
-pub use refusal_log::Conflict;
+use link_demand::DirectLinkDemand;
+pub use locator::NodeAddressTracker;
+pub use refusal_log::LinkConfigConflict;
 use refusal_log::RefusalLog;
 use secrets::LinkSecrets;
 pub use secrets::SecretsError;
@@ -61,7 +61,7 @@ const HANDSHAKES_MAX: usize = 256;
 pub struct ClusterTransport {
     context: Arc<ClusterContext>,
     /// The addresses of all nodes.
-    pub locator: Locator,
+    pub locator: NodeAddressTracker,
     life: TransportLifecycle,
     membership: RwLock<Option<Membership>>,
     /// The members that this node has met. Only the locks of their sites and announcements are taken while this is
@@ -74,7 +74,7 @@ pub struct ClusterTransport {
     /// The UDP socket, from the start of the node on.
     quic: OnceLock<Arc<QuicEndpoint>>,
     dialer: NodeDialer,
-    demand: Demand,
+    demand: DirectLinkDemand,
     secrets: RwLock<LinkSecrets>,
     handshakes: Handshakes,
     invitations: OnceLock<Weak<dyn InvitationHandler>>,
@@ -97,7 +97,7 @@ impl ClusterTransport {
             clock::now(),
         );
         ClusterTransport {
-            locator: Locator::new(context.clone()),
+            locator: NodeAddressTracker::new(context.clone()),
             life: TransportLifecycle::default(),
             membership: RwLock::default(),
             announced: Mutex::default(),
@@ -106,7 +106,7 @@ impl ClusterTransport {
             known_peers: Mutex::new(known_peers),
             identity_changed: Notify::new(),
             topology_due: Notify::new(),
-            demand: Demand::default(),
+            demand: DirectLinkDemand::default(),
             secrets: RwLock::new(LinkSecrets::new(&config.cluster, keys, tls)),
             handshakes: Handshakes::new(HANDSHAKES_MAX.min(crate::machine::files_for_port())),
             invitations: OnceLock::new(),

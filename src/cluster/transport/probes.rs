@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{Membership, Spell};
-use rumormq_gossip::probe::{Conditions, Health};
+use rumormq_gossip::probe::{MemberLiveness, NetworkConditions};
 use tokio::time::error::Elapsed;
 
 use super::ClusterTransport;
@@ -12,7 +12,7 @@ use crate::machine::clock;
 
 impl ClusterTransport {
     /// Returns the measured state of the network within the site.
-    pub(crate) fn conditions(&self) -> Conditions {
+    pub(crate) fn conditions(&self) -> NetworkConditions {
         self.membership.read().as_ref().map(Membership::conditions).unwrap_or_default()
     }
 
@@ -36,7 +36,7 @@ impl ClusterTransport {
     }
 
     /// Returns a member's health according to probes, or `None` if the member is not probed.
-    pub(crate) fn health(&self, member: &IncarnationId) -> Option<Health> {
+    pub(crate) fn health(&self, member: &IncarnationId) -> Option<MemberLiveness> {
         self.membership.read().as_ref()?.health(member)
     }
 

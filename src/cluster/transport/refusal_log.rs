@@ -22,7 +22,7 @@ const RECURS_FOR: Duration = Duration::from_secs(5);
 
 /// A misconfiguration that makes nodes refuse links until an operator fixes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Conflict {
+pub enum LinkConfigConflict {
     /// The node on a host has another cookie, or another name for its cluster.
     OtherCluster,
     /// Two running nodes have the same name.
@@ -38,7 +38,7 @@ pub(crate) struct RefusalLog {
     /// Since when each host is refused.
     since: Mutex<ExpiringMap<IpAddr, Instant>>,
     /// The conflicts by their host or name, with the times of the first refusal and the last one.
-    conflicts: Mutex<ExpiringMap<String, (Conflict, Instant, Instant)>>,
+    conflicts: Mutex<ExpiringMap<String, (LinkConfigConflict, Instant, Instant)>>,
 }
 
 impl Default for RefusalLog {
@@ -53,12 +53,12 @@ impl Default for RefusalLog {
 
 impl RefusalLog {
     /// Notes a conflict with a host, or about a name.
-    pub(super) fn note(&self, conflict: Conflict, subject: String, now: Instant) {
+    pub(super) fn note(&self, conflict: LinkConfigConflict, subject: String, now: Instant) {
         let mut conflicts = self.conflicts.lock();
         let first = conflicts.get(&subject, now).map_or(now, |(_, first, _)| *first);
         // A conflict with another cluster is remembered longer, because that cluster dials a missing member only now
         // and then.
-        let lasts = if conflict == Conflict::SameName { PASSING } else { 2 * INTERVAL };
+        let lasts = if conflict == LinkConfigConflict::SameName { PASSING } else { 2 * INTERVAL };
         conflicts.insert(subject, (conflict, first, now), now + lasts, now);
     }
 
@@ -68,7 +68,7 @@ impl RefusalLog {
     }
 
     /// Returns the hosts or node names whose refusals have recurred over at least `RECURS_FOR` plus `delay`.
-    pub(super) fn conflicts(&self, of: Conflict, delay: Duration, now: Instant) -> Vec<String> {
+    pub(super) fn conflicts(&self, of: LinkConfigConflict, delay: Duration, now: Instant) -> Vec<String> {
         let conflicts = self.conflicts.lock();
         let recurring = conflicts
             .iter(now)

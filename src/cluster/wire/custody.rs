@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 use serde::{Deserialize, Serialize};
 
-use super::forward::Publication;
-use super::held::WireAnswer;
-use crate::backlog::UnseenLosses;
+use super::forward::PublishNumberAndStamp;
+use super::held::WireCustodyAnswer;
+use crate::backlog::UnclearedLosses;
 use crate::custody::{
-    Outdated, Read, RecoveredIncarnations, ReplicaEvidence, ReplicaId, SessionStreamPosition, StateOnDisk,
-    StreamReadReply,
+    CatchUpRequest, RecoveredIncarnations, ReplicaEvidence, ReplicaId, SessionStreamPosition, StateOnDisk,
+    StreamReadReply, SupersededDiskData,
 };
 use crate::message::PortableMessage;
 
@@ -26,7 +26,7 @@ pub(crate) const CUSTODY: u8 = 18;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReplicaMessage<'a> {
     /// A piece of the sender's sessions for its keeper.
-    Piece(Piece<'a>),
+    Piece(ReplicaBatchPiece<'a>),
     /// The keeper's answer to each piece: the replica's number, how many of its pieces have arrived, and whether the
     /// keeper has still to fetch a block of message bodies.
     Ack(u64, u64, bool),
@@ -34,7 +34,7 @@ pub enum ReplicaMessage<'a> {
 
 /// A piece of a batch of changes that a node sends to its keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Piece<'a> {
+pub struct ReplicaBatchPiece<'a> {
     /// The number of the replica. It grows each time that the sender begins a new replica.
     pub series: u64,
     /// The number of the piece in the series, starting with 0.
@@ -58,12 +58,12 @@ pub enum CustodyMessage {
     /// A question with its number.
     Ask(u64, CustodyQuestion),
     /// The answer to the question with this number.
-    Held(u64, WireAnswer),
+    Held(u64, WireCustodyAnswer),
     /// The sender no longer needs the routes and claims of its earlier incarnations.
     Settled,
     /// The sender, a keeper, has published wills from a replica of the receiver, or has taken the replica over. The
     /// replica may be that of an earlier incarnation.
-    Taken(TakenNotice),
+    Taken(ReplicaTakeoverNotice),
     /// Confirms `Taken` for this replica, with the numbers of the wills in the notice and whether it was the last
     /// notice.
     TakenAck(ReplicaId, Vec<u64>, bool),
@@ -76,7 +76,7 @@ pub enum CustodyMessage {
     /// The answer to `WantBlock`. It has no bytes if the sender does not have the block.
     Block(u64, #[serde(with = "serde_bytes")] Option<Vec<u8>>),
     /// A message by which a moved session's owner fetches the publishes that the session has missed.
-    Reading(ReadMessage),
+    Reading(CatchUpMessage),
     /// Asks for [`CustodyMessage::Routes`].
     AskRoutes,
     /// The sequence number of the sender's last route change. `None` until it has all sessions of its earlier
@@ -128,14 +128,14 @@ pub enum CustodyQuestion {
     /// The sender asks for which ended origins the receiver holds undelivered messages.
     Heirs,
     /// The sender leaves, and the receiver shows these losses in its place. Only protocol 7 sends this.
-    Losses(UnseenLosses),
+    Losses(UnclearedLosses),
     /// The sender's process was suspended, and has to catch up on all claims on sessions.
     Claims,
 }
 
 /// A keeper's notice of what it has taken over from a node's replica; the body of [`CustodyMessage::Taken`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TakenNotice {
+pub struct ReplicaTakeoverNotice {
     /// The keeper's number for the replica.
     pub replica: ReplicaId,
     /// The incarnation whose state the replica has.
@@ -144,7 +144,7 @@ pub struct TakenNotice {
     pub wills: Vec<PublishedWill>,
     /// If the whole replica is taken over: the number of its last delayed message, and how much of the receiver's disk
     /// is outdated by the takeover.
-    pub whole: Option<(u64, Outdated)>,
+    pub whole: Option<(u64, SupersededDiskData)>,
     /// How far the replica's sessions had received the stream of each origin.
     pub positions: BTreeMap<IncarnationId, SessionStreamPosition>,
     /// The numbers of the replica's messages for shared subscriptions that the keeper delivers now, as ordered ranges.
@@ -192,19 +192,19 @@ pub enum HeirMessage {
 }
 
 /// A forward with its position in its stream.
-pub type HeirForward = (u64, Publication, PortableMessage);
+pub type HeirForward = (u64, PublishNumberAndStamp, PortableMessage);
 
 /// A message by which the owner of moved sessions fetches their missed publishes from a node that has an origin's
 /// streams. The first number identifies the request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ReadMessage {
+pub enum CatchUpMessage {
     /// Asks for the next publishes that the sessions have missed.
-    Read(u64, Read),
-    /// The answer to `Read`. The final answer also lists the origins of its site that the sender reaches.
+    Read(u64, CatchUpRequest),
+    /// The answer to `CatchUpRequest`. The final answer also lists the origins of its site that the sender reaches.
     Reply(u64, StreamReadReply<PortableMessage>, Vec<u64>),
-    /// Asks whether the receiver still works on the `Read` with this number.
+    /// Asks whether the receiver still works on the `CatchUpRequest` with this number.
     Probe(u64),
-    /// The answer to `Probe` if the sender is not working on that `Read`.
+    /// The answer to `Probe` if the sender is not working on that `CatchUpRequest`.
     Lost(u64),
 }
 
@@ -218,7 +218,7 @@ mod tests {
 
     #[test]
     fn pieces_and_their_answers_keep_their_bytes() {
-        let piece = Piece { series: 1, number: 2, bytes: &[3], is_last: true };
+        let piece = ReplicaBatchPiece { series: 1, number: 2, bytes: &[3], is_last: true };
         for (message, written) in [
             (ReplicaMessage::Piece(piece), &[15, 1, 2, 1, 3, 1][..]),
             (ReplicaMessage::Ack(1, 2, false), &[16, 1, 2]),

@@ -13,7 +13,7 @@ use smallvec::SmallVec;
 use super::frame::{self, FrameError};
 use super::kind;
 use crate::codec::packet::QoS;
-use crate::message::{ApplicationMessage, CarriedProperties, remaining_expiry_secs};
+use crate::message::{ApplicationMessage, ForwardedProperties, remaining_expiry_secs};
 use crate::topic::{SubscriptionFilter, Topic};
 
 /// The part of a forward before the payload. The payload is the rest of the frame.
@@ -21,28 +21,28 @@ use crate::topic::{SubscriptionFilter, Topic};
 struct ForwardHead<'a> {
     /// The position in the stream. It is 0 for QoS 0, which is not in the stream.
     sequence: u64,
-    publication: Publication,
+    publication: PublishNumberAndStamp,
     qos: u8,
     retain: bool,
     expiry_secs: Option<u32>,
     topic: &'a str,
     #[serde(borrow)]
-    properties: Option<CarriedProperties<'a>>,
+    properties: Option<ForwardedProperties<'a>>,
     /// Whether the forward is only for `shares`, because plain subscribers had it before.
     only_shares: bool,
     /// The shared subscriptions of the message. The receiver chooses a member for each.
     #[serde(borrow)]
-    shares: Vec<ForwardedShare<'a>>,
+    shares: Vec<ForwardedGroupDelivery<'a>>,
 }
 
 /// A message's delivery to one group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ForwardedShare<'a> {
+pub struct ForwardedGroupDelivery<'a> {
     /// The group's name.
     pub name: &'a str,
     /// The group's topic filter.
     pub filter: &'a str,
-    /// See [`Choice::key`](crate::router::Choice::key).
+    /// See [`Choice::key`](crate::router::GroupMemberSelector::key).
     pub key: u64,
     /// The number under which the origin keeps the message until a member acknowledges it, or 0 if it does not keep it.
     pub copy: u64,
@@ -50,31 +50,31 @@ pub struct ForwardedShare<'a> {
 
 /// The shared subscriptions that a forwarded publish is for.
 #[derive(Clone, Debug, Default)]
-pub struct Shares {
+pub struct ForwardTargetGroups {
     /// Whether the publish is only for these shared subscriptions, and not for ordinary subscribers.
     pub only: bool,
     /// The shared subscriptions.
-    pub list: SmallVec<[Share; 1]>,
+    pub list: SmallVec<[OwnedGroupDelivery; 1]>,
 }
 
-/// An owned [`ForwardedShare`].
+/// An owned [`ForwardedGroupDelivery`].
 #[derive(Clone, Debug)]
-pub struct Share {
+pub struct OwnedGroupDelivery {
     /// The group.
     pub share: Arc<SubscriptionFilter>,
-    /// See [`ForwardedShare::key`].
+    /// See [`ForwardedGroupDelivery::key`].
     pub key: u64,
-    /// The number under which the origin keeps the message, or 0; see [`ForwardedShare::copy`].
+    /// The number under which the origin keeps the message, or 0; see [`ForwardedGroupDelivery::copy`].
     pub copy: u64,
 }
 
 /// The receivers of a forward on the destination.
 #[derive(Clone, Copy, Debug)]
-pub struct Addressees<'a> {
+pub struct ForwardRecipients<'a> {
     /// Whether subscribers outside shared subscriptions get the publish.
     pub plain: bool,
     /// The groups in each of which one member gets the publish.
-    pub shares: &'a [ForwardedShare<'a>],
+    pub shares: &'a [ForwardedGroupDelivery<'a>],
     /// The position of the forward in its stream.
     pub sequence: u64,
 }
@@ -128,7 +128,7 @@ pub struct MalformedForward;
 
 /// The number that an origin gives a publish, and the stamp if the publish is retained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Publication {
+pub struct PublishNumberAndStamp {
     /// The number of the publish among those of its origin. Together with the origin, it identifies the publish.
     pub number: u64,
     /// The stamp that a retained message got where it was published.
@@ -141,27 +141,32 @@ pub struct ForwardPosition {
     /// The position in the stream. It is 0 for QoS 0.
     pub sequence: u64,
     /// The publish.
-    pub publication: Publication,
+    pub publication: PublishNumberAndStamp,
 }
 
-impl Shares {
+impl ForwardTargetGroups {
     /// Returns the shares as they are sent.
-    fn forwarded(&self) -> Vec<ForwardedShare<'_>> {
-        self.list.iter().filter_map(Share::forwarded).collect()
+    fn forwarded(&self) -> Vec<ForwardedGroupDelivery<'_>> {
+        self.list.iter().filter_map(OwnedGroupDelivery::forwarded).collect()
     }
 }
 
-impl Addressees<'_> {
+impl ForwardRecipients<'_> {
     /// Returns addressees without any shared subscription, for the publish at this stream position.
-    pub const fn plain(sequence: u64) -> Addressees<'static> {
-        Addressees { plain: true, shares: &[], sequence }
+    pub const fn plain(sequence: u64) -> ForwardRecipients<'static> {
+        ForwardRecipients { plain: true, shares: &[], sequence }
     }
 }
 
-impl Share {
-    fn forwarded(&self) -> Option<ForwardedShare<'_>> {
+impl OwnedGroupDelivery {
+    fn forwarded(&self) -> Option<ForwardedGroupDelivery<'_>> {
         let name = self.share.share.as_ref()?.as_str();
-        Some(ForwardedShare { name, filter: self.share.filter.as_str(), key: self.key, copy: self.copy })
+        Some(ForwardedGroupDelivery {
+            name,
+            filter: self.share.filter.as_str(),
+            key: self.key,
+            copy: self.copy,
+        })
     }
 }
 
@@ -170,19 +175,19 @@ pub fn append(
     out: &mut Vec<u8>,
     place: ForwardPosition,
     application: &ApplicationMessage<'_>,
-    shares: Option<&Shares>,
+    shares: Option<&ForwardTargetGroups>,
     now: Instant,
 ) -> Result<(), FrameError> {
     let head = ForwardHead {
         only_shares: shares.is_some_and(|shares| shares.only),
-        shares: shares.map_or(Vec::new(), Shares::forwarded),
+        shares: shares.map_or(Vec::new(), ForwardTargetGroups::forwarded),
         sequence: place.sequence,
         publication: place.publication,
         qos: application.qos as u8,
         retain: application.retain,
         expiry_secs: remaining_expiry_secs(application.expires_at, now),
         topic: application.topic.as_str(),
-        properties: CarriedProperties::of(application.properties),
+        properties: ForwardedProperties::of(application.properties),
     };
     frame::append(out, kind::FORWARD, false, |out| {
         append_postcard(out, &head);
@@ -219,7 +224,7 @@ impl Extend<u8> for AppendToVec<'_> {
 pub fn read<R>(
     body: &[u8],
     now: Instant,
-    deliver: impl FnOnce(ForwardPosition, &ApplicationMessage<'_>, Addressees<'_>) -> R,
+    deliver: impl FnOnce(ForwardPosition, &ApplicationMessage<'_>, ForwardRecipients<'_>) -> R,
 ) -> Result<R, MalformedForward> {
     let (head, payload) = postcard::take_from_bytes::<ForwardHead<'_>>(body).map_err(|_| MalformedForward)?;
     let qos = match head.qos {
@@ -231,7 +236,7 @@ pub fn read<R>(
     if (qos == QoS::AtMostOnce) != (head.sequence == 0) {
         return Err(MalformedForward);
     }
-    let properties = CarriedProperties::read(head.properties).map_err(|_| MalformedForward)?;
+    let properties = ForwardedProperties::read(head.properties).map_err(|_| MalformedForward)?;
     let application = ApplicationMessage {
         topic: Topic::new(head.topic).map_err(|_| MalformedForward)?,
         payload,
@@ -241,7 +246,8 @@ pub fn read<R>(
         properties: &properties,
         expires_at: head.expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
     };
-    let addressees = Addressees { plain: !head.only_shares, shares: &head.shares, sequence: head.sequence };
+    let addressees =
+        ForwardRecipients { plain: !head.only_shares, shares: &head.shares, sequence: head.sequence };
     Ok(deliver(
         ForwardPosition { sequence: head.sequence, publication: head.publication },
         &application,
@@ -263,7 +269,7 @@ mod tests {
     /// another field.
     #[test]
     fn a_forward_of_version_1_is_what_it_was() {
-        let publication = Publication { number: 300, retained: Some(Stamp(9)) };
+        let publication = PublishNumberAndStamp { number: 300, retained: Some(Stamp(9)) };
         let set = PropertySet { content_type: Some("t"), ..PropertySet::EMPTY };
         let now = Instant::now();
         let application = ApplicationMessage {
@@ -276,8 +282,8 @@ mod tests {
             expires_at: None,
         };
         let share = Arc::new(SubscriptionFilter::parse("$share/g/a/+").unwrap());
-        let list = [Share { share, key: 4, copy: 5 }].into_iter().collect();
-        let shares = Shares { only: true, list };
+        let list = [OwnedGroupDelivery { share, key: 4, copy: 5 }].into_iter().collect();
+        let shares = ForwardTargetGroups { only: true, list };
         let mut out = Vec::new();
         append(&mut out, ForwardPosition { sequence: 2, publication }, &application, Some(&shares), now)
             .unwrap();
@@ -311,12 +317,12 @@ mod tests {
                 properties: &set,
                 expires_at: expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
             };
-            let publication = Publication { number, retained };
+            let publication = PublishNumberAndStamp { number, retained };
             let sequence = if qos == QoS::AtMostOnce { 0 } else { sequence };
             let mut out = Vec::new();
-            let shares: Option<Shares> = (!groups.is_empty()).then(|| Shares {
+            let shares: Option<ForwardTargetGroups> = (!groups.is_empty()).then(|| ForwardTargetGroups {
                 only: retain,
-                list: groups.iter().map(|(name, key, copy)| Share {
+                list: groups.iter().map(|(name, key, copy)| OwnedGroupDelivery {
                     share: Arc::new(SubscriptionFilter::parse(&format!("$share/{name}/a/+")).expect("a filter")),
                     key: *key,
                     copy: *copy,

@@ -6,7 +6,7 @@
 use rumormq_gossip::{IncarnationId, Stamp};
 use serde::{Deserialize, Serialize};
 
-use crate::custody::PinId;
+use crate::custody::StreamRetentionPinId;
 
 /// A message about one session, or about the streams between two nodes. The variant numbers 15 to 18, which would
 /// follow, belong to [replicas](super::custody::ReplicaMessage).
@@ -41,7 +41,7 @@ pub enum HandoverMessage {
         /// The number of the offer.
         offer: u64,
         /// The step.
-        step: OfferMessage,
+        step: SessionOfferMessage,
     },
     /// Asks for [`HandoverMessage::Fenced`] once all publishes that the receiver matched with earlier routes are in its
     /// streams.
@@ -94,12 +94,12 @@ pub enum HandoverMessage {
     /// A former owner of sessions asks the current owner whether origins must still keep publishes for the sessions.
     AskNeeded {
         /// The pins in question, at most [`PINS_MAX`]. Each names a session, and an origin that keeps publishes for it.
-        pins: Vec<PinId>,
+        pins: Vec<StreamRetentionPinId>,
     },
     /// Tells a former owner of sessions that origins need no longer keep publishes for them.
     NotNeeded {
         /// The pins to release. Each names a session, and an origin that keeps publishes for it.
-        pins: Vec<PinId>,
+        pins: Vec<StreamRetentionPinId>,
     },
 }
 
@@ -108,15 +108,15 @@ pub const PINS_MAX: usize = 1000;
 
 /// A message about one offer of a session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum OfferMessage {
+pub enum SessionOfferMessage {
     /// The new owner asks for the session, or only for the messages that the client may not have.
     Take {
         /// Whether the new owner wants the whole session with its subscriptions.
         complete: bool,
     },
-    /// Never sent, like [`OfferMessage::Unused2`]. They keep the numbers of the other messages.
+    /// Never sent, like [`SessionOfferMessage::Unused2`]. They keep the numbers of the other messages.
     Unused1,
-    /// See [`OfferMessage::Unused1`].
+    /// See [`SessionOfferMessage::Unused1`].
     Unused2,
     /// The new owner has the session. The holder can forget it.
     Installed,
@@ -159,15 +159,18 @@ mod tests {
             (HandoverMessage::Holding { id: id.clone(), offer: 300, claim: Stamp(5) }, "000163ac0205"),
             (HandoverMessage::Ask { id: id.clone() }, "010163"),
             (HandoverMessage::Nothing { id }, "020163"),
-            (session(OfferMessage::Take { complete: true }), "030163ac020001"),
-            (session(OfferMessage::Installed), "030163ac0203"),
-            (session(OfferMessage::Gone), "030163ac0204"),
-            (session(OfferMessage::Declined), "030163ac0205"),
+            (session(SessionOfferMessage::Take { complete: true }), "030163ac020001"),
+            (session(SessionOfferMessage::Installed), "030163ac0203"),
+            (session(SessionOfferMessage::Gone), "030163ac0204"),
+            (session(SessionOfferMessage::Declined), "030163ac0205"),
             (
-                session(OfferMessage::NumberedPiece { number: 7, bytes: vec![1, 2], last: true }),
+                session(SessionOfferMessage::NumberedPiece { number: 7, bytes: vec![1, 2], last: true }),
                 "030163ac02060702010201",
             ),
-            (session(OfferMessage::ShipAfter { sequence: 4, routes: 5, next_from: 6 }), "030163ac0207040506"),
+            (
+                session(SessionOfferMessage::ShipAfter { sequence: 4, routes: 5, next_from: 6 }),
+                "030163ac0207040506",
+            ),
             (HandoverMessage::Fence { token: 6 }, "0406"),
             (HandoverMessage::Fenced { token: 6, sequence: 7 }, "050607"),
             (

@@ -7,15 +7,15 @@ use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 
 use crate::custody::{
-    ClaimsAnswer, Forgotten, HeirsAnswer, LossesAnswer, NeededBlocks, NeedsAnswer, RecoveryAnswer,
-    StopAnswer, TakeoverAnswer,
+    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, LossCountHandoverAnswer, MessagesNeededAnswer,
+    NeededBlocks, RecoveryAnswer, SafeToStopAnswer, TakeoverAnswer,
 };
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
 
 /// The common wire format of the answers to all `CustodyQuestion`s. Each [`CustodyAnswer`] gives the fields its own meaning.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WireAnswer {
+pub struct WireCustodyAnswer {
     is_busy: bool,
     numbers: BTreeSet<u64>,
     is_whole: bool,
@@ -29,32 +29,40 @@ pub struct WireAnswer {
 /// The typed answer to one kind of `CustodyQuestion`, which converts to and from the common wire format.
 pub trait CustodyAnswer {
     /// Converts the answer to the common wire format.
-    fn write(self) -> WireAnswer;
+    fn write(self) -> WireCustodyAnswer;
 
     /// Converts the common wire format to this kind of answer.
-    fn read(held: WireAnswer) -> Self;
+    fn read(held: WireCustodyAnswer) -> Self;
 }
 
 impl CustodyAnswer for TakeoverAnswer {
-    fn write(self) -> WireAnswer {
-        WireAnswer { is_busy: self.is_busy, numbers: self.needs, ..WireAnswer::default() }
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer { is_busy: self.is_busy, numbers: self.needs, ..WireCustodyAnswer::default() }
     }
 
-    fn read(held: WireAnswer) -> TakeoverAnswer {
+    fn read(held: WireCustodyAnswer) -> TakeoverAnswer {
         TakeoverAnswer { is_busy: held.is_busy, needs: held.numbers }
     }
 }
 
 impl CustodyAnswer for RecoveryAnswer {
-    fn write(self) -> WireAnswer {
+    fn write(self) -> WireCustodyAnswer {
         let RecoveryAnswer { holdings, is_whole, keepers, has_awaited, reaches, unknown, groups } = self;
         let keepers = keepers.map(|names| names.iter().map(NodeName::to_string).collect());
-        WireAnswer { is_whole, keepers, has_awaited, reaches, unknown, groups, ..holdings.write() }
+        WireCustodyAnswer { is_whole, keepers, has_awaited, reaches, unknown, groups, ..holdings.write() }
     }
 
-    fn read(held: WireAnswer) -> RecoveryAnswer {
-        let WireAnswer { is_busy, numbers: needs, is_whole, keepers, has_awaited, reaches, unknown, groups } =
-            held;
+    fn read(held: WireCustodyAnswer) -> RecoveryAnswer {
+        let WireCustodyAnswer {
+            is_busy,
+            numbers: needs,
+            is_whole,
+            keepers,
+            has_awaited,
+            reaches,
+            unknown,
+            groups,
+        } = held;
         let keepers =
             keepers.map(|names| names.iter().filter_map(|name| NodeName::parse(name).ok()).collect());
         RecoveryAnswer {
@@ -69,73 +77,81 @@ impl CustodyAnswer for RecoveryAnswer {
     }
 }
 
-impl CustodyAnswer for StopAnswer {
-    fn write(self) -> WireAnswer {
-        WireAnswer { is_busy: self.is_returning, is_whole: self.is_whole, ..WireAnswer::default() }
+impl CustodyAnswer for SafeToStopAnswer {
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer {
+            is_busy: self.is_returning,
+            is_whole: self.is_whole,
+            ..WireCustodyAnswer::default()
+        }
     }
 
-    fn read(held: WireAnswer) -> StopAnswer {
-        StopAnswer { is_returning: held.is_busy, is_whole: held.is_whole }
-    }
-}
-
-impl CustodyAnswer for NeedsAnswer {
-    fn write(self) -> WireAnswer {
-        WireAnswer { reaches: self.reaches, ..self.holdings.write() }
-    }
-
-    fn read(held: WireAnswer) -> NeedsAnswer {
-        NeedsAnswer { reaches: held.reaches, holdings: TakeoverAnswer::read(held) }
+    fn read(held: WireCustodyAnswer) -> SafeToStopAnswer {
+        SafeToStopAnswer { is_returning: held.is_busy, is_whole: held.is_whole }
     }
 }
 
-impl CustodyAnswer for HeirsAnswer {
-    fn write(self) -> WireAnswer {
-        WireAnswer { is_busy: self.may_inherit, numbers: self.origins, ..WireAnswer::default() }
+impl CustodyAnswer for MessagesNeededAnswer {
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer { reaches: self.reaches, ..self.holdings.write() }
     }
 
-    fn read(held: WireAnswer) -> HeirsAnswer {
-        HeirsAnswer { origins: held.numbers, may_inherit: held.is_busy }
+    fn read(held: WireCustodyAnswer) -> MessagesNeededAnswer {
+        MessagesNeededAnswer { reaches: held.reaches, holdings: TakeoverAnswer::read(held) }
+    }
+}
+
+impl CustodyAnswer for HeirSearchAnswer {
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer { is_busy: self.may_inherit, numbers: self.origins, ..WireCustodyAnswer::default() }
+    }
+
+    fn read(held: WireCustodyAnswer) -> HeirSearchAnswer {
+        HeirSearchAnswer { origins: held.numbers, may_inherit: held.is_busy }
     }
 }
 
 impl CustodyAnswer for NeededBlocks {
-    fn write(self) -> WireAnswer {
-        WireAnswer { numbers: self.0, ..WireAnswer::default() }
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer { numbers: self.0, ..WireCustodyAnswer::default() }
     }
 
-    fn read(held: WireAnswer) -> NeededBlocks {
+    fn read(held: WireCustodyAnswer) -> NeededBlocks {
         NeededBlocks(held.numbers)
     }
 }
 
-impl CustodyAnswer for LossesAnswer {
-    fn write(self) -> WireAnswer {
-        WireAnswer { is_busy: !self.has_taken, ..WireAnswer::default() }
+impl CustodyAnswer for LossCountHandoverAnswer {
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer { is_busy: !self.has_taken, ..WireCustodyAnswer::default() }
     }
 
-    fn read(held: WireAnswer) -> LossesAnswer {
-        LossesAnswer { has_taken: !held.is_busy }
+    fn read(held: WireCustodyAnswer) -> LossCountHandoverAnswer {
+        LossCountHandoverAnswer { has_taken: !held.is_busy }
     }
 }
 
 impl CustodyAnswer for ClaimsAnswer {
-    fn write(self) -> WireAnswer {
-        WireAnswer { is_busy: !self.reaches_asker, numbers: [self.last].into(), ..WireAnswer::default() }
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer {
+            is_busy: !self.reaches_asker,
+            numbers: [self.last].into(),
+            ..WireCustodyAnswer::default()
+        }
     }
 
-    fn read(held: WireAnswer) -> ClaimsAnswer {
+    fn read(held: WireCustodyAnswer) -> ClaimsAnswer {
         ClaimsAnswer { last: held.numbers.last().copied().unwrap_or(0), reaches_asker: !held.is_busy }
     }
 }
 
-impl CustodyAnswer for Forgotten {
-    fn write(self) -> WireAnswer {
-        WireAnswer::default()
+impl CustodyAnswer for ForgetMemberAnswer {
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer::default()
     }
 
-    fn read(_: WireAnswer) -> Forgotten {
-        Forgotten
+    fn read(_: WireCustodyAnswer) -> ForgetMemberAnswer {
+        ForgetMemberAnswer
     }
 }
 

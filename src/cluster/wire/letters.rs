@@ -20,7 +20,7 @@ const AGE_MAX: Duration = Duration::from_secs(15);
 /// The header of a [`LETTER`](kind::LETTER), a numbered frame that is repeated until confirmed. The wrapped frame
 /// follows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LetterHead {
+pub struct ReliableFrameHead {
     number: u64,
     /// The number of earlier letters that the sender may still repeat.
     earlier: u64,
@@ -28,7 +28,7 @@ pub struct LetterHead {
 
 /// The letters for one peer: numbered frames that are kept and repeated until the peer confirms them.
 #[derive(Debug)]
-pub struct LettersOut {
+pub struct ReliableFrameSender {
     to: Option<IncarnationId>,
     log: VecDeque<(Instant, Vec<u8>)>,
     bytes: usize,
@@ -40,21 +40,21 @@ pub struct LettersOut {
 
 /// Tracks the next expected number of one peer's letters (reliably sent frames), to accept each once and in order.
 #[derive(Debug, Default)]
-pub struct LettersIn {
+pub struct ReliableFrameReceiver {
     from: Option<IncarnationId>,
     next: u64,
 }
 
-impl Default for LettersOut {
-    fn default() -> LettersOut {
+impl Default for ReliableFrameSender {
+    fn default() -> ReliableFrameSender {
         // Each instance numbers from a higher base: a forgotten peer may return, and remember the earlier numbers.
         static SERIES: AtomicU64 = AtomicU64::new(0);
         let first = SERIES.fetch_add(1, Ordering::Relaxed) << 40;
-        LettersOut { to: None, log: VecDeque::new(), bytes: 0, first, sent: 0 }
+        ReliableFrameSender { to: None, log: VecDeque::new(), bytes: 0, first, sent: 0 }
     }
 }
 
-impl LettersOut {
+impl ReliableFrameSender {
     /// Queues a whole frame for the incarnation `to`. Frames queued for another incarnation are dropped.
     pub fn push(&mut self, to: &IncarnationId, frame: Vec<u8>, now: Instant) {
         if self.to.as_ref() != Some(to) {
@@ -79,7 +79,7 @@ impl LettersOut {
             && queue.len() < limit
             && let Some((_, frame)) = self.log.get(self.sent)
         {
-            let head = LetterHead { number: self.first + self.sent as u64, earlier: self.sent as u64 };
+            let head = ReliableFrameHead { number: self.first + self.sent as u64, earlier: self.sent as u64 };
             // This cannot fail: the size limit of `LETTER` frames leaves room for the extra header.
             let _ = relay::append(queue, kind::LETTER, &head, frame);
             self.sent += 1;
@@ -110,7 +110,7 @@ impl LettersOut {
         self.log.front().map(|(since, _)| *since)
     }
 
-    fn forget_while(&mut self, goes: impl Fn(&LettersOut) -> bool) {
+    fn forget_while(&mut self, goes: impl Fn(&ReliableFrameSender) -> bool) {
         while goes(self)
             && let Some((_, frame)) = self.log.pop_front()
         {
@@ -125,11 +125,11 @@ impl LettersOut {
     }
 }
 
-impl LettersIn {
+impl ReliableFrameReceiver {
     /// Returns whether a numbered frame is the next in order, and counts it if so. The caller drops any other.
-    pub fn admit(&mut self, from: &IncarnationId, head: LetterHead) -> bool {
+    pub fn admit(&mut self, from: &IncarnationId, head: ReliableFrameHead) -> bool {
         if self.from.as_ref() != Some(from) {
-            *self = LettersIn { from: Some(from.clone()), next: 0 };
+            *self = ReliableFrameReceiver { from: Some(from.clone()), next: 0 };
         }
         self.next = self.next.max(head.number.saturating_sub(head.earlier));
         let is_next = head.number == self.next;
@@ -157,7 +157,11 @@ mod tests {
     }
 
     /// Sends what is due, and returns the letters that the receiver admits of those that `arrives` lets through.
-    fn carry(out: &mut LettersOut, to: &mut LettersIn, mut arrives: impl FnMut() -> bool) -> Vec<u8> {
+    fn carry(
+        out: &mut ReliableFrameSender,
+        to: &mut ReliableFrameReceiver,
+        mut arrives: impl FnMut() -> bool,
+    ) -> Vec<u8> {
         let (mut queue, mut admitted) = (Vec::new(), Vec::new());
         out.send(&incarnation_id(1), &mut queue, usize::MAX);
         let mut rest = &queue[..];
@@ -174,7 +178,7 @@ mod tests {
     proptest! {
         #[test]
         fn letters_arrive_once_and_in_order_whatever_is_lost(steps in vec(any::<(bool, bool, bool)>(), 0..60)) {
-            let (mut out, mut to, mut got, now) = (LettersOut::default(), LettersIn::default(), Vec::new(), Instant::now());
+            let (mut out, mut to, mut got, now) = (ReliableFrameSender::default(), ReliableFrameReceiver::default(), Vec::new(), Instant::now());
             for (number, (arrives, is_confirmed, rewinds)) in (0..).zip(&steps) {
                 out.push(&incarnation_id(1), vec![number], now);
                 got.extend(carry(&mut out, &mut to, || *arrives));
@@ -193,14 +197,15 @@ mod tests {
 
     #[test]
     fn letters_that_are_given_up_hold_back_no_later_one() {
-        let (mut out, mut to, now) = (LettersOut::default(), LettersIn::default(), Instant::now());
+        let (mut out, mut to, now) =
+            (ReliableFrameSender::default(), ReliableFrameReceiver::default(), Instant::now());
         out.push(&incarnation_id(1), vec![1], now);
         assert_eq!(carry(&mut out, &mut to, || false), [0; 0]);
         out.expire(now + AGE_MAX);
         out.push(&incarnation_id(1), vec![2], now + AGE_MAX);
         assert_eq!(carry(&mut out, &mut to, || true), [2]);
         // The sender has forgotten the node, and meets it again.
-        let mut anew = LettersOut::default();
+        let mut anew = ReliableFrameSender::default();
         anew.push(&incarnation_id(2), vec![3], now);
         assert_eq!(carry(&mut anew, &mut to, || true), [0; 0], "it is for another incarnation");
         anew.push(&incarnation_id(1), vec![4], now);

@@ -18,16 +18,16 @@ mod share_reports;
 
 use rumormq_gossip::IncarnationId;
 
-use crate::router::Choice;
+use crate::router::GroupMemberSelector;
 pub use announced::{
     AWAITED, DECLINED, DISKLESS, DRAINING, EMPTY, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, INVENTORY, KEEPER,
     KNOWS_ALL, LAST_FOUND, LISTENS_AT, PROCESS, PROTOCOL, REACHED_AT, REPLICATED, RESUMED, RETURNING, STATUS,
     WILLS_KEEPER, WORK_LEFT, ZONE, head_key, read_origins, write_origins,
 };
-pub use letters::{LetterHead, LettersIn, LettersOut};
+pub use letters::{ReliableFrameHead, ReliableFrameReceiver, ReliableFrameSender};
 pub use purpose::{BytesByPurpose, TrafficPurpose};
-pub use rebalance::{MemberLoad, Rebalance};
-pub use share_reports::{ShareReport, ShareReportAck, ShareReports};
+pub use rebalance::{GroupMemberLoad, GroupRebalanceMessage};
+pub use share_reports::{SharedDeliveryReport, SharedDeliveryReportAck, SharedDeliveryReportOutbox};
 
 /// Returns the number that identifies an incarnation as the origin of publishes. It is the same on all nodes (FNV-1a).
 pub fn origin_of(incarnation_id: &IncarnationId) -> u64 {
@@ -35,7 +35,7 @@ pub fn origin_of(incarnation_id: &IncarnationId) -> u64 {
     bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
 }
 
-/// Returns the hash of a node's name, which identifies the node in the [`Choice`] of a group's member.
+/// Returns the hash of a node's name, which identifies the node in the [`GroupMemberSelector`] of a group's member.
 pub fn identity_of(name: &str) -> u64 {
-    Choice::key_of(name)
+    GroupMemberSelector::key_of(name)
 }

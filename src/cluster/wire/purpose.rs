@@ -1,7 +1,7 @@
 //! Sorts the bytes between nodes by their purpose.
 
 use super::frame::LinkFrame;
-use super::{LetterHead, kind, relay};
+use super::{ReliableFrameHead, kind, relay};
 
 /// The reason why a node sends bytes to another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +34,8 @@ impl TrafficPurpose {
 
     /// Returns the purpose of a frame. A `LETTER` has the purpose of the frame that it wraps.
     pub fn of(frame: LinkFrame<'_>) -> TrafficPurpose {
-        let enclosed = || Some(LinkFrame::parse(relay::read::<LetterHead>(frame.body)?.1).ok()??.0.kind);
+        let enclosed =
+            || Some(LinkFrame::parse(relay::read::<ReliableFrameHead>(frame.body)?.1).ok()??.0.kind);
         let kind = if frame.kind == kind::LETTER { enclosed().unwrap_or(kind::LETTER) } else { frame.kind };
         match kind {
             kind::HELLO

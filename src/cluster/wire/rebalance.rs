@@ -8,16 +8,16 @@ use crate::topic::SubscriptionFilter;
 
 /// The body of [`REBALANCE`](super::kind::REBALANCE). It may be lost, and the question is repeated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Rebalance {
+pub struct GroupRebalanceMessage {
     /// The group or the queue.
     pub share: SubscriptionFilter,
     /// The state of the sender's members.
-    pub members: MemberLoad,
+    pub members: GroupMemberLoad,
 }
 
 /// The state of the members that a group has on one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum MemberLoad {
+pub enum GroupMemberLoad {
     /// Messages wait for the sender's group members. A node with an idle member answers.
     Busy,
     /// Messages wait for the sender's group members, which acknowledge none. A node whose members make progress
@@ -27,7 +27,7 @@ pub enum MemberLoad {
     Available,
 }
 
-impl Rebalance {
+impl GroupRebalanceMessage {
     /// The time that a message waits for the members of its node before others are asked, and between two questions.
     pub const PATIENCE: Duration = Duration::from_millis(100);
 }

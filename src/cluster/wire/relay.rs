@@ -10,14 +10,14 @@ use super::frame::{self, FrameError};
 
 /// Asks the destination of a stream of forwards for its position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AskPosition {
+pub struct StreamPositionRequest {
     /// Identifies the question.
     pub token: u64,
 }
 
-/// The answer to [`AskPosition`]. Every publish that was sent on this path before the question has arrived, or is lost.
+/// The answer to [`StreamPositionRequest`]. Every publish that was sent on this path before the question has arrived, or is lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PositionReply {
+pub struct StreamPositionReply {
     /// The token of the question.
     pub token: u64,
     /// The number of the last forward that was received without a gap.

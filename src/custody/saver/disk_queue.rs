@@ -8,7 +8,7 @@ const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// Schedules the writes and syncs of batches of changes. Each stage stores the number of its oldest non-empty batch.
 #[derive(Debug, Default)]
-pub struct DiskQueue {
+pub struct DiskWriteScheduler {
     state: DiskState,
     queued: Option<u64>,
     writing: Option<RunningDiskJob>,
@@ -55,7 +55,7 @@ impl DiskState {
     }
 }
 
-impl DiskQueue {
+impl DiskWriteScheduler {
     /// Returns the health of the disk.
     pub fn state(&self) -> DiskState {
         self.state

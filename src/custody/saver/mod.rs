@@ -19,26 +19,28 @@ mod tests;
 
 use std::time::Instant;
 
-pub use disk_queue::{DiskJob, DiskQueue, DiskState};
+pub use disk_queue::{DiskJob, DiskState, DiskWriteScheduler};
 pub use pending::PendingByBatch;
-pub use replica_window::{ForKeeper, KeeperState, KeeperWay, ReplicaPiece, ReplicaWindow};
+pub use replica_window::{
+    BatchChangesForKeeper, KeeperPathState, ReplicaPiece, ReplicaSendWindow, ReplicaSyncState,
+};
 
 /// Tracks how far a node's batches of changes are written, replicated and synced.
 #[derive(Debug)]
 pub struct SaveTracker {
     /// The batches on their way to the disk, if there is one.
-    pub disk: Option<DiskQueue>,
+    pub disk: Option<DiskWriteScheduler>,
     /// The batches on their way to the keeper, if there is one.
-    pub replica: Option<ReplicaWindow>,
+    pub replica: Option<ReplicaSendWindow>,
     /// How durable a batch has to be on disk before clients get their acknowledgements.
-    pub promise: DiskPromise,
+    pub promise: DiskDurabilityLevel,
     collected: u64,
     progress: SaveProgress,
 }
 
 /// How durable a batch of changes has to be on disk before clients get their acknowledgements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DiskPromise {
+pub enum DiskDurabilityLevel {
     /// The batch is written to the kernel, but need not be synced.
     Written,
     /// The batch is written. It also has to be synced, unless clients wait until a keeper has it.
@@ -62,9 +64,9 @@ impl SaveTracker {
     /// Creates a saver without a keeper.
     pub fn new(has_disk: bool) -> SaveTracker {
         SaveTracker {
-            disk: has_disk.then(DiskQueue::default),
+            disk: has_disk.then(DiskWriteScheduler::default),
             replica: None,
-            promise: DiskPromise::Written,
+            promise: DiskDurabilityLevel::Written,
             collected: 0,
             progress: SaveProgress::default(),
         }
@@ -78,8 +80,8 @@ impl SaveTracker {
     /// Returns whether all batches are stored, and neither the disk nor a keeper that answers needs a further one.
     pub fn is_idle(&self) -> bool {
         self.progress.stored == self.collected
-            && self.disk.as_ref().is_none_or(DiskQueue::works)
-            && self.replica.as_ref().is_none_or(ReplicaWindow::is_idle)
+            && self.disk.as_ref().is_none_or(DiskWriteScheduler::works)
+            && self.replica.as_ref().is_none_or(ReplicaSendWindow::is_idle)
     }
 
     /// Returns whether another batch could be written or sent now. Until then, changes accumulate for the next batch.
@@ -95,7 +97,7 @@ impl SaveTracker {
 
     /// Begins a replica on a new keeper. It gets the batches from now on.
     pub fn handle_new_keeper(&mut self, now: Instant) {
-        self.replica = Some(ReplicaWindow::new(self.collected, now));
+        self.replica = Some(ReplicaSendWindow::new(self.collected, now));
     }
 
     /// Handles the next batch. `for_keeper` is given if there is a keeper.
@@ -103,7 +105,7 @@ impl SaveTracker {
         &mut self,
         batch: u64,
         changes_disk: bool,
-        for_keeper: Option<ForKeeper>,
+        for_keeper: Option<BatchChangesForKeeper>,
         now: Instant,
     ) {
         assert_eq!(batch, self.collected + 1, "a batch is missing");
@@ -127,9 +129,9 @@ impl SaveTracker {
     pub fn poll_progress(&mut self) -> SaveProgress {
         let before = |first: Option<u64>| first.map_or(self.collected, |first| first - 1);
         let working = self.disk.as_ref().filter(|disk| disk.works());
-        let written = before(working.and_then(DiskQueue::first_unwritten));
-        let synced = before(self.disk.as_ref().and_then(DiskQueue::first_unsynced));
-        let replicated = self.awaited_replica().map_or(self.collected, ReplicaWindow::replicated);
+        let written = before(working.and_then(DiskWriteScheduler::first_unwritten));
+        let synced = before(self.disk.as_ref().and_then(DiskWriteScheduler::first_unsynced));
+        let replicated = self.awaited_replica().map_or(self.collected, ReplicaSendWindow::replicated);
         let promised = if self.waits_for_sync() && working.is_some() { synced } else { written };
         let last = self.progress;
         let progress = SaveProgress {
@@ -146,18 +148,18 @@ impl SaveTracker {
     /// Returns whether the disk fails and no keeper stands in for it. Clients must not be told that a batch is safe.
     pub fn fails_clients(&self) -> bool {
         self.disk.as_ref().is_some_and(|disk| !disk.works())
-            && (self.promise == DiskPromise::Synced || self.awaited_replica().is_none())
+            && (self.promise == DiskDurabilityLevel::Synced || self.awaited_replica().is_none())
     }
 
-    fn awaited_replica(&self) -> Option<&ReplicaWindow> {
+    fn awaited_replica(&self) -> Option<&ReplicaSendWindow> {
         self.replica.as_ref().filter(|replica| replica.state().is_awaited())
     }
 
     fn waits_for_sync(&self) -> bool {
         match self.promise {
-            DiskPromise::Written => false,
-            DiskPromise::SyncedOrReplicated => self.awaited_replica().is_none(),
-            DiskPromise::Synced => true,
+            DiskDurabilityLevel::Written => false,
+            DiskDurabilityLevel::SyncedOrReplicated => self.awaited_replica().is_none(),
+            DiskDurabilityLevel::Synced => true,
         }
     }
 }

@@ -37,12 +37,12 @@ const ROUND_TRIPS: u32 = 8;
 
 /// The send window for a node's replica: the changes that the keeper has not acknowledged yet.
 #[derive(Debug)]
-pub struct ReplicaWindow {
-    state: KeeperState,
+pub struct ReplicaSendWindow {
+    state: ReplicaSyncState,
     last_batch: u64,
     /// The changes that wait for room in the send window: the number of their first batch, and their encoded bytes.
     unsent: Option<(u64, Vec<u8>)>,
-    parts: VecDeque<ReplicaPart>,
+    parts: VecDeque<ReplicaBatchGroup>,
     /// How many pieces (frames of changes) the keeper has acknowledged. The next two fields count those sent and
     /// created.
     acknowledged: u64,
@@ -72,7 +72,7 @@ pub struct ReplicaWindow {
 
 /// How complete this node's replica on its keeper is, and whether clients' acknowledgements wait for the keeper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum KeeperState {
+pub enum ReplicaSyncState {
     /// The keeper is still receiving the node's existing state. No client waits for the keeper.
     Filling,
     /// Clients wait for the keeper from this batch on. With this batch it has everything.
@@ -88,7 +88,7 @@ pub enum KeeperState {
 
 /// The changes of one batch that are sent to the keeper.
 #[derive(Debug)]
-pub struct ForKeeper {
+pub struct BatchChangesForKeeper {
     /// The changes, encoded.
     pub bytes: Vec<u8>,
     /// Whether the batches so far have all of the node's own state.
@@ -99,7 +99,7 @@ pub struct ForKeeper {
 
 /// The current state of the link or path to the keeper.
 #[derive(Clone, Copy, Debug)]
-pub struct KeeperWay {
+pub struct KeeperPathState {
     /// Whether there is a link or path to the keeper, and the keeper counts as alive.
     pub is_reachable: bool,
     /// Whether the keeper has recently answered on this link or path.
@@ -125,40 +125,40 @@ pub struct ReplicaPiece<'a> {
 }
 
 #[derive(Debug)]
-struct ReplicaPart {
+struct ReplicaBatchGroup {
     first_batch: u64,
     pieces: std::ops::Range<u64>,
     piece_len: usize,
     bytes: Vec<u8>,
 }
 
-impl KeeperState {
+impl ReplicaSyncState {
     /// Returns whether clients learn of a change only when the keeper has it.
     pub fn is_awaited(self) -> bool {
-        matches!(self, KeeperState::Completing(_) | KeeperState::Awaited)
+        matches!(self, ReplicaSyncState::Completing(_) | ReplicaSyncState::Awaited)
     }
 
     /// Returns whether other nodes may be told that the keeper has everything.
     pub fn is_complete(self) -> bool {
-        matches!(self, KeeperState::Awaited | KeeperState::Trailing)
+        matches!(self, ReplicaSyncState::Awaited | ReplicaSyncState::Trailing)
     }
 
     /// Returns the state's name in traces.
     pub fn name(self) -> &'static str {
         match self {
-            KeeperState::Filling => "keeper filling",
-            KeeperState::Completing(_) => "keeper completing",
-            KeeperState::Awaited => "keeper awaited",
-            KeeperState::Trailing => "keeper trailing",
-            KeeperState::Silent => "keeper silent",
+            ReplicaSyncState::Filling => "keeper filling",
+            ReplicaSyncState::Completing(_) => "keeper completing",
+            ReplicaSyncState::Awaited => "keeper awaited",
+            ReplicaSyncState::Trailing => "keeper trailing",
+            ReplicaSyncState::Silent => "keeper silent",
         }
     }
 }
 
-impl ReplicaWindow {
-    pub(super) fn new(last_batch: u64, now: Instant) -> ReplicaWindow {
-        ReplicaWindow {
-            state: KeeperState::Filling,
+impl ReplicaSendWindow {
+    pub(super) fn new(last_batch: u64, now: Instant) -> ReplicaSendWindow {
+        ReplicaSendWindow {
+            state: ReplicaSyncState::Filling,
             last_batch,
             unsent: None,
             parts: VecDeque::new(),
@@ -179,7 +179,7 @@ impl ReplicaWindow {
         }
     }
 
-    pub fn state(&self) -> KeeperState {
+    pub fn state(&self) -> ReplicaSyncState {
         self.state
     }
 
@@ -213,31 +213,31 @@ impl ReplicaWindow {
     /// Returns whether so much waits for a silent keeper that the replica has to begin anew.
     pub fn is_overflown(&self) -> bool {
         let most = if self.is_slow && self.is_unreachable { SLOW_UNSENT_MAX } else { UNSENT_MAX };
-        self.state == KeeperState::Silent && self.unsent.as_ref().is_some_and(|it| it.1.len() > most)
+        self.state == ReplicaSyncState::Silent && self.unsent.as_ref().is_some_and(|it| it.1.len() > most)
     }
 
     /// Returns whether the next batch may carry more existing state to fill the replica. One portion is in flight at a
     /// time.
     pub fn may_fill(&self) -> bool {
-        self.state != KeeperState::Silent && self.replicated() >= self.last_fill
+        self.state != ReplicaSyncState::Silent && self.replicated() >= self.last_fill
     }
 
     /// Returns whether the replica needs a batch to get on, even if nothing has changed.
     pub fn wants_batch(&self) -> bool {
-        matches!(self.state, KeeperState::Completing(first) if self.last_batch < first)
+        matches!(self.state, ReplicaSyncState::Completing(first) if self.last_batch < first)
             || self.may_fill() && (!self.is_filled || self.is_passing)
     }
 
     pub(super) fn is_idle(&self) -> bool {
-        self.state == KeeperState::Silent || self.is_whole() && !self.is_busy() && !self.lacks_blocks
+        self.state == ReplicaSyncState::Silent || self.is_whole() && !self.is_busy() && !self.lacks_blocks
     }
 
     pub(super) fn has_room(&self) -> bool {
         self.parts.len() < if self.state.is_awaited() { PARTS_MAX } else { 1 }
     }
 
-    pub(super) fn handle_batch(&mut self, batch: u64, for_keeper: ForKeeper, now: Instant) {
-        let ForKeeper { mut bytes, is_filled, is_passing } = for_keeper;
+    pub(super) fn handle_batch(&mut self, batch: u64, for_keeper: BatchChangesForKeeper, now: Instant) {
+        let BatchChangesForKeeper { mut bytes, is_filled, is_passing } = for_keeper;
         assert!(is_filled || !self.is_filled, "a complete copy lacks older state");
         if self.may_fill() && (!self.is_filled || is_passing) {
             self.last_fill = batch;
@@ -273,26 +273,26 @@ impl ReplicaWindow {
         self.parts.drain(..done);
         let is_filled = self.is_filled && self.replicated() >= self.last_fill;
         self.state = match self.state {
-            KeeperState::Completing(first) if self.replicated() >= first && !lacks_blocks => {
-                KeeperState::Awaited
+            ReplicaSyncState::Completing(first) if self.replicated() >= first && !lacks_blocks => {
+                ReplicaSyncState::Awaited
             }
-            awaited @ (KeeperState::Completing(_) | KeeperState::Awaited) => awaited,
-            _ if is_filled && may_await => KeeperState::Completing(self.last_batch + 1),
-            KeeperState::Trailing => KeeperState::Trailing,
-            _ if is_filled && !lacks_blocks => KeeperState::Trailing,
-            _ => KeeperState::Filling,
+            awaited @ (ReplicaSyncState::Completing(_) | ReplicaSyncState::Awaited) => awaited,
+            _ if is_filled && may_await => ReplicaSyncState::Completing(self.last_batch + 1),
+            ReplicaSyncState::Trailing => ReplicaSyncState::Trailing,
+            _ if is_filled && !lacks_blocks => ReplicaSyncState::Trailing,
+            _ => ReplicaSyncState::Filling,
         };
         self.make_part(now);
     }
 
     /// Notes that the keeper cannot be reached.
     pub fn handle_silence(&mut self) {
-        self.state = KeeperState::Silent;
+        self.state = ReplicaSyncState::Silent;
     }
 
     /// Checks the timeouts: marks the keeper as silent, or schedules a retransmission. Call this periodically while the
-    /// keeper [owes an answer](ReplicaWindow::is_busy).
-    pub fn handle_way(&mut self, way: KeeperWay, now: Instant) {
+    /// keeper [owes an answer](ReplicaSendWindow::is_busy).
+    pub fn handle_way(&mut self, way: KeeperPathState, now: Instant) {
         self.is_unreachable = !way.is_reachable;
         let Some(oldest) = self.parts.front() else { return };
         if way.answers && !way.has_room && self.has_piece() {
@@ -310,7 +310,7 @@ impl ReplicaWindow {
             + if self.state.is_awaited() { Duration::ZERO } else { transfer };
         let patience = SILENCE_MAX + if way.answers { crossing.unwrap_or(slack) } else { Duration::ZERO };
         if !way.is_reachable || now >= self.heard_at + patience {
-            self.state = KeeperState::Silent;
+            self.state = ReplicaSyncState::Silent;
         }
         let retry = crossing.unwrap_or(
             (RETRY + way.link.map_or(2 * way.round_trip, |_| thin + ROUND_TRIPS * way.round_trip) + transfer)
@@ -321,7 +321,7 @@ impl ReplicaWindow {
         } else if self.sent > self.acknowledged && now >= self.heard_at.max(self.sent_at) + retry {
             // Over relays, back off only once the keeper counts as silent: a path may lose the first retransmission,
             // too, and clients are waiting until then.
-            let backs_off = way.link.is_some() || self.state == KeeperState::Silent;
+            let backs_off = way.link.is_some() || self.state == ReplicaSyncState::Silent;
             (self.sent, self.repeats) =
                 (self.acknowledged, DOUBLINGS_MAX.min(self.repeats + u32::from(backs_off)));
         }
@@ -346,7 +346,7 @@ impl ReplicaWindow {
             let piece_len = self.thin.map_or(PIECE_MAX, |_| THIN_PIECE_MAX);
             let pieces = self.made..self.made + bytes.len().div_ceil(piece_len).max(1) as u64;
             self.made = pieces.end;
-            self.parts.push_back(ReplicaPart { first_batch, pieces, piece_len, bytes });
+            self.parts.push_back(ReplicaBatchGroup { first_batch, pieces, piece_len, bytes });
             debug_assert!(self.parts.len() <= PARTS_MAX, "too many parts are unacknowledged");
         }
         assert!([self.acknowledged, self.sent, self.made].is_sorted(), "pieces are counted wrongly");

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-const OPEN: KeeperWay = KeeperWay {
+const OPEN: KeeperPathState = KeeperPathState {
     is_reachable: true,
     answers: true,
     has_room: true,
@@ -28,7 +28,7 @@ impl Stand {
     fn with_keeper(has_disk: bool) -> Stand {
         let mut stand = Stand::new(has_disk);
         stand.saver.handle_new_keeper(stand.now);
-        for (pieces, state) in [(1, KeeperState::Completing(2)), (2, KeeperState::Awaited)] {
+        for (pieces, state) in [(1, ReplicaSyncState::Completing(2)), (2, ReplicaSyncState::Awaited)] {
             assert!(stand.replica().wants_batch() && !stand.replica().is_whole());
             stand.batch(0);
             assert_eq!(stand.pieces(), [pieces - 1]);
@@ -40,17 +40,17 @@ impl Stand {
     }
 
     fn batch(&mut self, bytes: usize) {
-        let for_keeper = ForKeeper { bytes: vec![7; bytes], is_filled: true, is_passing: false };
+        let for_keeper = BatchChangesForKeeper { bytes: vec![7; bytes], is_filled: true, is_passing: false };
         let (number, for_keeper) =
             (self.saver.collected() + 1, self.saver.replica.is_some().then_some(for_keeper));
         self.saver.handle_batch(number, bytes > 0, for_keeper, self.now);
     }
 
-    fn replica(&mut self) -> &mut ReplicaWindow {
+    fn replica(&mut self) -> &mut ReplicaSendWindow {
         self.saver.replica.as_mut().unwrap()
     }
 
-    fn disk(&mut self) -> &mut DiskQueue {
+    fn disk(&mut self) -> &mut DiskWriteScheduler {
         self.saver.disk.as_mut().unwrap()
     }
 
@@ -64,7 +64,7 @@ impl Stand {
         self.replica().handle_ack(pieces, false, true, now);
     }
 
-    fn wait(&mut self, ms: u64, way: KeeperWay) {
+    fn wait(&mut self, ms: u64, way: KeeperPathState) {
         self.now += Duration::from_millis(ms);
         self.saver.replica.iter_mut().for_each(|replica| replica.handle_way(way, self.now));
     }
@@ -133,29 +133,29 @@ fn lost_pieces_are_sent_again_and_a_silent_keeper_continues() {
     stand.wait(1, OPEN);
     assert_eq!((stand.pieces(), stand.progress()), (vec![3, 4], [3, 2, 2]));
     stand.wait(1000, OPEN);
-    assert_eq!((stand.replica().state(), stand.progress()), (KeeperState::Silent, [3, 3, 3]));
+    assert_eq!((stand.replica().state(), stand.progress()), (ReplicaSyncState::Silent, [3, 3, 3]));
     stand.batch(1);
     stand.ack(5);
-    assert_eq!(stand.replica().state(), KeeperState::Completing(5));
+    assert_eq!(stand.replica().state(), ReplicaSyncState::Completing(5));
     stand.batch(0);
     assert_eq!((stand.pieces(), stand.progress()), (vec![5, 6], [5, 3, 3]));
     stand.ack(7);
-    assert_eq!((stand.replica().state(), stand.progress()), (KeeperState::Awaited, [5, 5, 5]));
+    assert_eq!((stand.replica().state(), stand.progress()), (ReplicaSyncState::Awaited, [5, 5, 5]));
 }
 
 #[test]
 fn a_keeper_in_another_site_holds_no_client_up_and_gets_time_for_a_thin_line() {
     let (mut stand, wan_link) =
-        (Stand::new(false), KeeperWay { wan_link: Some(Duration::from_millis(150)), ..OPEN });
+        (Stand::new(false), KeeperPathState { wan_link: Some(Duration::from_millis(150)), ..OPEN });
     stand.saver.handle_new_keeper(stand.now);
     stand.batch(40_000);
     stand.batch(1);
     assert_eq!((stand.pieces(), stand.progress()), (vec![0], [2, 2, 2]));
     stand.wait(15_000, wan_link);
-    assert_eq!((stand.replica().state(), stand.pieces()), (KeeperState::Filling, vec![]));
+    assert_eq!((stand.replica().state(), stand.pieces()), (ReplicaSyncState::Filling, vec![]));
     let now = stand.now;
     stand.replica().handle_ack(1, false, false, now);
-    assert_eq!((stand.replica().state(), stand.pieces()), (KeeperState::Trailing, vec![1]));
+    assert_eq!((stand.replica().state(), stand.pieces()), (ReplicaSyncState::Trailing, vec![1]));
 }
 
 #[test]
@@ -175,10 +175,10 @@ fn a_failing_disk_fails_clients_unless_the_keeper_stands_in() {
 #[test]
 fn a_sync_stands_in_for_a_keeper_that_falls_silent() {
     let mut stand = Stand::with_keeper(true);
-    stand.saver.promise = DiskPromise::SyncedOrReplicated;
+    stand.saver.promise = DiskDurabilityLevel::SyncedOrReplicated;
     stand.batch(1);
     stand.run(DiskJob::Write, true);
-    stand.wait(0, KeeperWay { is_reachable: false, ..OPEN });
+    stand.wait(0, KeeperPathState { is_reachable: false, ..OPEN });
     assert_eq!(stand.progress(), [3, 2, 2]);
     stand.run(DiskJob::Sync, true);
     assert_eq!(stand.progress(), [3, 3, 3]);
@@ -235,12 +235,16 @@ fn pending_values_leave_with_their_batches_and_are_bounded() {
 #[test]
 fn repeats_on_a_link_back_off_until_it_is_replaced() {
     let start = Stand::new(false).now;
-    let mut window = ReplicaWindow::new(0, start);
-    window.handle_batch(1, ForKeeper { bytes: Vec::new(), is_filled: true, is_passing: false }, start);
+    let mut window = ReplicaSendWindow::new(0, start);
+    window.handle_batch(
+        1,
+        BatchChangesForKeeper { bytes: Vec::new(), is_filled: true, is_passing: false },
+        start,
+    );
     let sends = |second: &u64| {
         let now = start + Duration::from_secs(*second);
         window.handle_way(
-            KeeperWay { round_trip: Duration::from_millis(250), link: Some(second / 20), ..OPEN },
+            KeeperPathState { round_trip: Duration::from_millis(250), link: Some(second / 20), ..OPEN },
             now,
         );
         window.poll_piece(now).is_some()

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use crate::custody::{
-    Keeper, LifecycleTimeouts, NodeLifecycle, Outdated, RecoveryAnswer, ReplicaHead, ReplicaId, ReplicaStage,
-    ReplicaSummary, RoundPace, Rounds, StateOnDisk,
+    Keeper, LifecycleTimeouts, NodeLifecycle, QuestionRoundPauseRange, RecoveryAnswer, ReplicaId,
+    ReplicaMetadata, ReplicaSummary, ReplicaTakeoverStage, Rounds, StateOnDisk, SupersededDiskData,
 };
 
 const TIMES: LifecycleTimeouts = LifecycleTimeouts {
@@ -75,7 +75,7 @@ impl Node {
             restored: disk.state.messages.clone(),
             disk,
             life,
-            rounds: Rounds::new(RoundPace::PROMPT, now),
+            rounds: Rounds::new(QuestionRoundPauseRange::PROMPT, now),
             keeper: Keeper::new(TIMES.forget_after),
             own_replica: None,
             keeps_publishes: false,
@@ -93,13 +93,13 @@ impl Node {
 
 impl Replica {
     pub fn new(id: ReplicaId, of: &IncarnationId, state: State) -> Replica {
-        let head = ReplicaHead {
+        let head = ReplicaMetadata {
             of: of.clone(),
             series: id,
             parent: None,
             is_arriving: false,
             is_complete: true,
-            stage: ReplicaStage::Intact,
+            stage: ReplicaTakeoverStage::Intact,
             delayed_through: 0,
             taken_shares: Vec::new(),
             has_to_report: false,
@@ -120,8 +120,8 @@ impl Replica {
         Replica { kept, state }
     }
 
-    pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> Outdated {
+    pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> SupersededDiskData {
         let descends = last.is_none_or(|(start, batch)| self.state.batches.get(start) >= Some(batch));
-        if descends { Outdated::Sessions } else { Outdated::Nothing }
+        if descends { SupersededDiskData::Sessions } else { SupersededDiskData::Nothing }
     }
 }

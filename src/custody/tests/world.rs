@@ -7,9 +7,9 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::node::{Disk, Node, Process, Replica};
 use crate::custody::{
-    KeeperDuty, KeeperNames, KeeperObservation, KeeperStep, LifecycleStep, NodePhase, Outdated, QuestionPath,
-    RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RecoveryView, ReplicaStage, ReplicaSummary,
-    RoundAnswers, RoundStep, Takeover, TakeoverAnswer,
+    DepartedNodeTakeover, KeeperDuty, KeeperNames, KeeperObservation, KeeperStep, LifecycleStep, NodePhase,
+    QuestionPath, QuestionRoundStep, RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RecoveryView,
+    ReplicaSummary, ReplicaTakeoverStage, RoundAnswers, SupersededDiskData, TakeoverAnswer,
 };
 
 pub struct World {
@@ -27,7 +27,7 @@ pub struct World {
     owed: BTreeSet<u32>,
     has_lost_disk: bool,
     /// The node that is being forgotten, and the incarnation that was told so.
-    forgetting: Option<(usize, IncarnationId, Takeover)>,
+    forgetting: Option<(usize, IncarnationId, DepartedNodeTakeover)>,
     numbers: u32,
 }
 
@@ -107,7 +107,7 @@ impl World {
             }
             (_, Fault::Forget) => {
                 node.process = Process::Forgotten;
-                self.forgetting = Some((at, node.me.clone(), Takeover::default()));
+                self.forgetting = Some((at, node.me.clone(), DepartedNodeTakeover::default()));
                 self.destroy_disk(at);
             }
         }
@@ -330,7 +330,8 @@ impl World {
             now,
         );
         given.into_iter().for_each(|(from, answer)| node.rounds.handle_answer(from, answer));
-        let RoundStep::Done(answers) = node.rounds.poll_question(|_| QuestionPath::Indirect, now) else {
+        let QuestionRoundStep::Done(answers) = node.rounds.poll_question(|_| QuestionPath::Indirect, now)
+        else {
             panic!("all have answered")
         };
         let steps = node.life.handle_round(&answers, outlook, now);
@@ -376,8 +377,10 @@ impl World {
         let (me, last) =
             (self.nodes[at].me.clone(), self.all().rfind(|at| self.nodes[*at].process != Process::Forgotten));
         let Some((gone, told, takeover)) = self.forgetting.take_if(|_| last == Some(at)) else { return };
-        let (name, mut takeover) =
-            (self.nodes[gone].me.name.clone(), if told == me { takeover } else { Takeover::default() });
+        let (name, mut takeover) = (
+            self.nodes[gone].me.name.clone(),
+            if told == me { takeover } else { DepartedNodeTakeover::default() },
+        );
         let (reachable, mut keepers) = (self.reachable(at), self.members());
         let mut answer = |other: usize| {
             let node = &mut self.nodes[other];
@@ -443,7 +446,9 @@ impl World {
         let [node, of] = self.nodes.get_disjoint_mut([at, owner]).expect("no node is its own keeper");
         let Some(replica) = node.disk.replicas.get_mut(&kept.id) else { return };
         match step {
-            KeeperStep::Retire if replica.kept.has_news() => replica.kept.head.stage = ReplicaStage::Retired,
+            KeeperStep::Retire if replica.kept.has_news() => {
+                replica.kept.head.stage = ReplicaTakeoverStage::Retired
+            }
             KeeperStep::Retire | KeeperStep::Forget => _ = node.disk.replicas.remove(&kept.id),
             KeeperStep::AskDisk(start) => {
                 for step in node.keeper.handle_disk(kept, start.incarnation, &of.found) {
@@ -454,7 +459,8 @@ impl World {
                 node.keeper.handle_compared(kept.id, &with, replica.outdates(with.last.as_ref()))
             }
             KeeperStep::TakeOver => {
-                (replica.kept.head.stage, replica.kept.head.has_to_report) = (ReplicaStage::Taken, true);
+                (replica.kept.head.stage, replica.kept.head.has_to_report) =
+                    (ReplicaTakeoverStage::Taken, true);
                 node.restored = &node.restored - &replica.state.messages;
                 node.disk.state.messages.append(&mut replica.state.messages);
                 self.taken.insert(kept.head.of.clone());
@@ -463,7 +469,7 @@ impl World {
             KeeperStep::Tell(_, outdates) => {
                 replica.kept.head.has_to_report = false;
                 of.life.handle_taken(kept.head.of.clone(), outdates);
-                if outdates >= Outdated::Delayed {
+                if outdates >= SupersededDiskData::Delayed {
                     of.disk.state.messages = &of.disk.state.messages - &of.restored;
                     self.save(owner);
                 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 
 use super::{SocketStream, connect, resolve};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The next address is tried after this time, while the earlier attempts go on.
 const HEAD_START: Duration = Duration::from_millis(250);

@@ -17,7 +17,7 @@ use socket2::{Domain, Protocol, Socket, Type};
 use tokio::net::{TcpListener, TcpSocket};
 
 use super::simulated;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 pub use control::{PacketCount, SocketControl};
 pub use datagrams::{DatagramSocket, SimulatedDatagrams};
 pub use dialing::{connect_by_name, connect_in_turn, connect_to_any, interleave_families};

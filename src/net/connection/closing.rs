@@ -11,14 +11,14 @@ use super::{
     CLOSE_PUT_OFF_MAX, ConnectionPhase, ConnectionTask, READ, READS_PER_POLL, SHORT_READ, try_write,
     wake_after_others,
 };
-use crate::broker::client::{Close, write_out};
+use crate::broker::client::{BrokerCloseReason, write_out};
 use crate::broker::connection::{ClientConnection, PacketCloseReason};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{ConnectionEnding, DisconnectReason, Disconnected};
 use crate::codec;
 use crate::codec::packet::{ConnAck, Disconnect, Packet, Properties, PropertySet, ReasonCode};
 use crate::machine::clock;
-use crate::net::stop::{ConnectRefusal, Stop};
+use crate::net::stop::{ConnectRefusal, ReadStopReason};
 use crate::net::transport::ClientTransport;
 use crate::observation::trace::{self, Happening};
 use crate::session::outbox::Outbox;
@@ -28,14 +28,15 @@ const LINGER: Duration = Duration::from_secs(1);
 
 impl<T: ClientTransport> ConnectionTask<T> {
     /// Returns the close that another task has requested, if it is to be handled now.
-    pub(super) fn due_close(&self) -> Option<Close> {
+    pub(super) fn due_close(&self) -> Option<BrokerCloseReason> {
         self.signal.closing().filter(|_| !matches!(self.phase, ConnectionPhase::Closing { .. }))
     }
 
     /// Returns whether the close must wait until another task has written. After half a packet, no DISCONNECT with a
     /// server reference can be sent.
-    pub(super) fn puts_off_close(&mut self, why: Close) -> bool {
-        let (ConnectionPhase::Open(open), Close::Leaving | Close::ShuttingDown) = (&mut self.phase, why)
+    pub(super) fn puts_off_close(&mut self, why: BrokerCloseReason) -> bool {
+        let (ConnectionPhase::Open(open), BrokerCloseReason::Leaving | BrokerCloseReason::ShuttingDown) =
+            (&mut self.phase, why)
         else {
             return false;
         };
@@ -46,26 +47,37 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Handles a close that another task requested.
-    pub(super) fn handle_close(&mut self, why: Close, batch: &mut TurnBatch) {
+    pub(super) fn handle_close(&mut self, why: BrokerCloseReason, batch: &mut FlushAndMetricsBatch) {
         let reason = match why {
-            Close::TakenOver { between_frames: true } => Some(ReasonCode::SessionTakenOver),
-            Close::TakenOver { between_frames: false } | Close::DiskFailed => None,
-            Close::Kicked { between_frames: true } => Some(ReasonCode::AdministrativeAction),
-            Close::Kicked { between_frames: false } => None,
-            Close::SubscriptionLost | Close::AckWait => Some(ReasonCode::QuotaExceeded),
-            Close::Forbidden => Some(ReasonCode::NotAuthorized),
-            Close::CertificateRevoked => Some(ReasonCode::NotAuthorized),
+            BrokerCloseReason::TakenOver { between_frames: true } => Some(ReasonCode::SessionTakenOver),
+            BrokerCloseReason::TakenOver { between_frames: false } | BrokerCloseReason::DiskFailed => None,
+            BrokerCloseReason::Kicked { between_frames: true } => Some(ReasonCode::AdministrativeAction),
+            BrokerCloseReason::Kicked { between_frames: false } => None,
+            BrokerCloseReason::SubscriptionLost | BrokerCloseReason::AckWait => {
+                Some(ReasonCode::QuotaExceeded)
+            }
+            BrokerCloseReason::Forbidden => Some(ReasonCode::NotAuthorized),
+            BrokerCloseReason::CertificateRevoked => Some(ReasonCode::NotAuthorized),
             // 5.0 has 0x8A (Banned) for CONNACK only.
-            Close::Banned | Close::Disabled => Some(ReasonCode::AdministrativeAction),
-            Close::TokenExpired => Some(ReasonCode::MaximumConnectTime),
-            Close::ShuttingDown => Some(self.broker.intake.reason_to_go(ReasonCode::ServerShuttingDown)),
-            Close::Leaving => Some(self.broker.intake.reason_to_move(ReasonCode::ServerShuttingDown)),
+            BrokerCloseReason::Banned | BrokerCloseReason::Disabled => Some(ReasonCode::AdministrativeAction),
+            BrokerCloseReason::TokenExpired => Some(ReasonCode::MaximumConnectTime),
+            BrokerCloseReason::ShuttingDown => {
+                Some(self.broker.intake.reason_to_go(ReasonCode::ServerShuttingDown))
+            }
+            BrokerCloseReason::Leaving => {
+                Some(self.broker.intake.reason_to_move(ReasonCode::ServerShuttingDown))
+            }
         };
-        self.end(reason.map_or(Stop::Lost, |reason| Stop::End(PacketCloseReason::Violation(reason))), batch);
+        self.end(
+            reason.map_or(ReadStopReason::Lost, |reason| {
+                ReadStopReason::End(PacketCloseReason::Violation(reason))
+            }),
+            batch,
+        );
     }
 
     /// Sends the last packet that the protocol allows, and tells the broker.
-    pub(super) fn end(&mut self, stop: Stop, batch: &mut TurnBatch) {
+    pub(super) fn end(&mut self, stop: ReadStopReason, batch: &mut FlushAndMetricsBatch) {
         let mut rest = Outbox::default();
         match std::mem::replace(&mut self.phase, ConnectionPhase::Connecting) {
             ConnectionPhase::Open(open) => {
@@ -99,7 +111,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                     }
                 }
                 let ending = match stop {
-                    Stop::End(PacketCloseReason::Disconnected(ending)) => ending,
+                    ReadStopReason::End(PacketCloseReason::Disconnected(ending)) => ending,
                     _ => ConnectionEnding { publish_will: true, expiry_secs: None, cause: stop.cause() },
                 };
                 let peer = self.transport.peer();
@@ -132,7 +144,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                     self.refuse(refusal, &mut rest);
                 }
                 self.broker.context.count_disconnect(match stop {
-                    Stop::Refused(_) => DisconnectReason::Refused,
+                    ReadStopReason::Refused(_) => DisconnectReason::Refused,
                     _ => DisconnectReason::NotConnected,
                 });
                 let peer = self.transport.peer().map(tracing::field::display);

@@ -5,17 +5,19 @@ use std::task::{Context, Poll};
 
 use tokio::io::{AsyncRead, ReadBuf};
 
-use super::{ConnectionPhase, ConnectionTask, NEVER, Open, READ, try_write};
-use crate::broker::client::{Attachment, write_out};
+use super::{ConnectionPhase, ConnectionTask, NEVER, OpenConnectionState, READ, try_write};
+use crate::broker::client::{AttachedConnection, write_out};
 use crate::broker::connection::ClientConnection;
-use crate::broker::context::TurnBatch;
-use crate::broker::{ConnectProgress, ConnectRefused, ConnectRequest, Connected, asks_for_compression};
+use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::{
+    AcceptedConnection, ConnectProgress, ConnectRefused, ConnectRequest, asks_for_compression,
+};
 use crate::codec;
 use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
 use crate::custody;
 use crate::machine::clock;
-use crate::net::pace::ConnectionPace;
-use crate::net::stop::{ConnectRefusal, Stop};
+use crate::net::pace::ConnectionRateLimits;
+use crate::net::stop::{ConnectRefusal, ReadStopReason};
 use crate::net::transport::ClientTransport;
 
 /// Most bytes after CONNECT that are read before it is answered. If a client has sent more, the driver notices later
@@ -29,12 +31,12 @@ impl<T: ClientTransport> ConnectionTask<T> {
         &mut self,
         connect: &Connect<'_>,
         frame: &[u8],
-        batch: &mut TurnBatch,
-    ) -> Result<(), Stop> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<(), ReadStopReason> {
         let peer = self.transport.peer();
         self.broker.context.trace_connect(connect, peer);
         let result = self.begin_connect(connect, frame, batch);
-        if let Some(refusal) = result.as_ref().err().and_then(Stop::refusal) {
+        if let Some(refusal) = result.as_ref().err().and_then(ReadStopReason::refusal) {
             self.broker.context.trace_refused(connect.client_id, refusal.reason, peer);
             self.broker.context.note_refused(connect.client_id, peer, refusal.reason);
         }
@@ -45,14 +47,14 @@ impl<T: ClientTransport> ConnectionTask<T> {
         &mut self,
         connect: &Connect<'_>,
         frame: &[u8],
-        batch: &mut TurnBatch,
-    ) -> Result<(), Stop> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<(), ReadStopReason> {
         let version = connect.version;
         if connect.properties.maximum_packet_size.is_some_and(|size| size.get() < CONNACK_MIN) {
-            return Err(Stop::Lost); // No CONNACK would fit [MQTT-3.1.2-24].
+            return Err(ReadStopReason::Lost); // No CONNACK would fit [MQTT-3.1.2-24].
         }
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
-        let refused = |reason| Stop::Refused(ConnectRefusal { reason, version, max_packet_size });
+        let refused = |reason| ReadStopReason::Refused(ConnectRefusal { reason, version, max_packet_size });
         let is_going = self.broker.intake.is_redirecting()
             || self.broker.context.phase() == custody::NodePhase::Stopping;
         if self.permit.admits_consumer && self.broker.sessions.has_backlog(connect.client_id) {
@@ -68,7 +70,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             return Err(refused(ReasonCode::ServerBusy));
         }
         let certificate = self.transport.certificate().cloned();
-        let attachment = Attachment {
+        let attachment = AttachedConnection {
             certificate: certificate.clone(),
             direct: self.transport.direct().filter(|_| !asks_for_compression(connect)),
             signal: self.signal.clone(),
@@ -95,7 +97,11 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Continues a connect that waits.
-    pub(super) fn poll_connect(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Result<(), Stop> {
+    pub(super) fn poll_connect(
+        &mut self,
+        cx: &mut Context<'_>,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<(), ReadStopReason> {
         let ConnectionPhase::Pending(pending) = &mut self.phase else { return Ok(()) };
         let version = pending.version();
         // A node that stops has closed its clients' connections, and soon stores nothing any more.
@@ -110,12 +116,12 @@ impl<T: ClientTransport> ConnectionTask<T> {
             }
             Poll::Ready(Err(ConnectRefused(reason))) => {
                 let max_packet_size = pending.max_packet_size();
-                return Err(Stop::Refused(ConnectRefusal { reason, version, max_packet_size }));
+                return Err(ReadStopReason::Refused(ConnectRefusal { reason, version, max_packet_size }));
             }
             Poll::Pending => {
                 let transport = &mut self.transport;
                 write_out(pending.outbox(), &mut |slices| try_write(transport, cx, slices))
-                    .map_err(|_| Stop::Lost)?;
+                    .map_err(|_| ReadStopReason::Lost)?;
             }
         }
         Ok(())
@@ -124,13 +130,21 @@ impl<T: ClientTransport> ConnectionTask<T> {
     /// Notices that a client has closed its connection while its CONNECT waits for an answer: then no client is left
     /// for the session. Bytes after CONNECT are kept until the answer. If they contain a complete packet, the client is
     /// served even if it has closed since, because it need not wait for CONNACK [MQTT-3.1.4-5].
-    pub(super) fn poll_given_up(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Result<(), Stop> {
+    pub(super) fn poll_given_up(
+        &mut self,
+        cx: &mut Context<'_>,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<(), ReadStopReason> {
         let is_waiting = matches!(&self.phase, ConnectionPhase::Pending(pending) if !pending.awaits_auth());
         if is_waiting { self.read_ahead(cx, batch) } else { Ok(()) }
     }
 
     /// Reads a few bytes without handling them, to see whether the end of the connection follows.
-    pub(super) fn read_ahead(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Result<(), Stop> {
+    pub(super) fn read_ahead(
+        &mut self,
+        cx: &mut Context<'_>,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<(), ReadStopReason> {
         while !self.has_ended && self.partial.len() < BEHIND_CONNECT_MAX {
             let room = BEHIND_CONNECT_MAX - self.partial.len();
             let read = READ.with_borrow_mut(|memory| {
@@ -142,10 +156,11 @@ impl<T: ClientTransport> ConnectionTask<T> {
             match read {
                 Poll::Pending => break,
                 Poll::Ready(Err(_) | Ok(0)) => {
-                    let first = codec::frame_len(&self.partial, u32::MAX).map_err(|_| Stop::Lost)?;
+                    let first =
+                        codec::frame_len(&self.partial, u32::MAX).map_err(|_| ReadStopReason::Lost)?;
                     let has_packet = first.is_some_and(|length| length <= self.partial.len());
                     if !has_packet {
-                        return Err(Stop::Lost);
+                        return Err(ReadStopReason::Lost);
                     }
                     self.has_ended = true;
                 }
@@ -159,7 +174,12 @@ impl<T: ClientTransport> ConnectionTask<T> {
         Ok(())
     }
 
-    fn open(&mut self, version: ProtocolVersion, connected: Connected, batch: &mut TurnBatch) {
+    fn open(
+        &mut self,
+        version: ProtocolVersion,
+        connected: AcceptedConnection,
+        batch: &mut FlushAndMetricsBatch,
+    ) {
         if connected.edge.is_some() {
             self.transport.tune_for_wan_link();
         }
@@ -173,14 +193,15 @@ impl<T: ClientTransport> ConnectionTask<T> {
         let client = ClientConnection::of(&self.broker, connected);
         client.handle_opened(&self.broker, batch);
         let is_limited = !self.transport.is_internal();
-        let pace = if is_limited { ConnectionPace::of(&self.limits.rates, batch.now) } else { None };
-        let open = Open { silence_max, remembers: false, close_put_off: 0, version, client, pace };
+        let pace = if is_limited { ConnectionRateLimits::of(&self.limits.rates, batch.now) } else { None };
+        let open =
+            OpenConnectionState { silence_max, remembers: false, close_put_off: 0, version, client, pace };
         self.phase = ConnectionPhase::Open(Box::new(open));
     }
 
     /// Updates the memory that this connection uses before its client is accepted. Returns an error if all such
     /// connections together use too much.
-    pub(super) fn hold(&mut self) -> Result<(), Stop> {
+    pub(super) fn hold(&mut self) -> Result<(), ReadStopReason> {
         let bytes = match &self.phase {
             ConnectionPhase::Connecting => self.partial.capacity(),
             ConnectionPhase::Pending(pending) => self.partial.capacity() + pending.size(),
@@ -191,7 +212,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         }
         if !self.broker.intake.connecting.change(self.held, bytes) {
             self.broker.context.metrics.connects.with_label_values(&["crowded_out"]).inc();
-            return Err(Stop::Lost);
+            return Err(ReadStopReason::Lost);
         }
         self.held = bytes;
         Ok(())

@@ -17,14 +17,14 @@ use tokio::io::AsyncWrite;
 use tokio::time::Sleep;
 
 use super::admission::ConnectionPermit;
-use super::compression::Compressible;
-use super::pace::ConnectionPace;
-use super::progress::PacketProgress;
-use super::stop::Stop;
+use super::compression::CompressibleStream;
+use super::pace::ConnectionRateLimits;
+use super::progress::IncomingPacketProgress;
+use super::stop::ReadStopReason;
 use super::transport::ClientTransport;
-use crate::broker::client::{Client, OutputSource, Signal};
+use crate::broker::client::{Client, ConnectionSignal, OutputSourceConnection};
 use crate::broker::connection::{ClientConnection, PacketCloseReason, ReadPauseReason};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{Broker, ConnectionEnding, DisconnectReason, Limits, PendingConnect};
 use crate::codec::packet::{ProtocolVersion, ReasonCode};
 use crate::machine::clock;
@@ -34,8 +34,8 @@ use crate::session::outbox::Outbox;
 /// belongs to the thread, and the write buffer exists only while there is something to write.
 pub struct ConnectionTask<T> {
     broker: Arc<Broker>,
-    transport: Compressible<T>,
-    signal: Arc<Signal>,
+    transport: CompressibleStream<T>,
+    signal: Arc<ConnectionSignal>,
     phase: ConnectionPhase,
     /// The beginning of an incomplete packet, or packets that had to wait.
     partial: BytesMut,
@@ -53,7 +53,7 @@ pub struct ConnectionTask<T> {
     /// The time of the client's last sign of life.
     last_read: Instant,
     /// The progress of the packet in `partial`.
-    progress: PacketProgress,
+    progress: IncomingPacketProgress,
     /// The bytes that this connection uses of the memory for all clients that are not accepted yet.
     held: usize,
     /// The limits at the time when the connection began, and from CONNACK on those granted to the client.
@@ -66,7 +66,7 @@ enum ConnectionPhase {
     Connecting,
     /// CONNECT has arrived, and the driver waits for what is needed to answer it. Packets that follow it wait, too.
     Pending(Box<PendingConnect>),
-    Open(Box<Open>),
+    Open(Box<OpenConnectionState>),
     /// The last packets are written. Further input is read and dropped, so that the peer's network stack does not
     /// discard them.
     Closing {
@@ -75,7 +75,7 @@ enum ConnectionPhase {
     },
 }
 
-struct Open {
+struct OpenConnectionState {
     client: ClientConnection,
     version: ProtocolVersion,
     /// The longest time that the client may be silent.
@@ -85,7 +85,7 @@ struct Open {
     /// How often a close that another task requested was postponed.
     close_put_off: u8,
     /// The client's rate limits. `None` if there are none.
-    pace: Option<Box<ConnectionPace>>,
+    pace: Option<Box<ConnectionRateLimits>>,
 }
 
 /// Size of the buffer for reads, and the most bytes that one poll reads into it.
@@ -115,8 +115,8 @@ impl<T: ClientTransport> ConnectionTask<T> {
         let timer = Box::pin(tokio::time::sleep(limits.connect_timeout));
         ConnectionTask {
             broker,
-            transport: Compressible::new(transport),
-            signal: Arc::new(Signal::of_task()),
+            transport: CompressibleStream::new(transport),
+            signal: Arc::new(ConnectionSignal::of_task()),
             phase: ConnectionPhase::Connecting,
             partial: BytesMut::new(),
             held_back: false,
@@ -126,7 +126,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             touched: Vec::new(),
             timer,
             last_read: clock::now(),
-            progress: PacketProgress::default(),
+            progress: IncomingPacketProgress::default(),
             held: 0,
             limits,
             permit,
@@ -134,7 +134,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Does everything that can be done now. Ready when the connection is over.
-    fn drive(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<()> {
+    fn drive(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) -> Poll<()> {
         // The messages that these waited for have been received by now.
         let followers = self.signal.followers();
         if let (ConnectionPhase::Open(open), true) = (&mut self.phase, followers > 0) {
@@ -170,7 +170,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             return Poll::Pending;
         }
         if matches!(self.phase, ConnectionPhase::Open(_)) {
-            batch.set_source(OutputSource::of(&self.signal));
+            batch.set_source(OutputSourceConnection::of(&self.signal));
         }
         self.poll_drain(cx, batch);
         if let Err(stop) = self.poll_given_up(cx, batch) {
@@ -190,7 +190,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             }
             let read = match self.poll_read(cx, batch) {
                 Poll::Pending if self.signal.has_write_failed() && !self.transport.has_unread() => {
-                    Poll::Ready(Err(Stop::Lost))
+                    Poll::Ready(Err(ReadStopReason::Lost))
                 }
                 read => read.map(|read| read.and_then(|()| self.hold())),
             };
@@ -231,18 +231,18 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
     /// Waits while the node learns what has happened during its standstill.
     #[cold]
-    fn poll_waking(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<()> {
+    fn poll_waking(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) -> Poll<()> {
         batch.flush();
         let goes_on = match &self.phase {
             // A CONNECT that its client has given up would take the session from the client's present connection.
             ConnectionPhase::Connecting => match self.read_ahead(cx, batch) {
-                Ok(()) if self.has_ended => Err(Stop::Lost),
+                Ok(()) if self.has_ended => Err(ReadStopReason::Lost),
                 read => read,
             },
             ConnectionPhase::Pending(pending)
                 if self.broker.route_barrier.has_missed_move(clock::since(self.last_read)) =>
             {
-                Err(Stop::refused(ReasonCode::ServerBusy, pending.version()))
+                Err(ReadStopReason::refused(ReasonCode::ServerBusy, pending.version()))
             }
             ConnectionPhase::Open(_) | ConnectionPhase::Pending(_) | ConnectionPhase::Closing { .. } => {
                 Ok(())
@@ -264,7 +264,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Writes what the socket refused from other tasks, what they could not write, and what the transport buffers.
-    fn poll_drain(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) {
+    fn poll_drain(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) {
         let transport = &mut self.transport;
         if let ConnectionPhase::Open(open) = &self.phase
             && let ClientConnection { client, epoch, .. } = &open.client
@@ -279,7 +279,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
     /// Returns whether the driver must not read from the client at the moment. The task is woken when it may read
     /// again.
-    fn is_throttled(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> bool {
+    fn is_throttled(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) -> bool {
         let open = match &mut self.phase {
             ConnectionPhase::Open(open) => open,
             ConnectionPhase::Pending(pending) => return !pending.awaits_auth(),
@@ -315,7 +315,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         hold.is_some()
     }
 
-    fn poll_timer(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<()> {
+    fn poll_timer(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) -> Poll<()> {
         while self.timer.as_mut().poll(cx).is_ready() {
             let open = match &mut self.phase {
                 ConnectionPhase::Open(open) => open,
@@ -326,7 +326,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                         continue;
                     }
                     let (reason, version) = (ReasonCode::ServerBusy, pending.version());
-                    self.end(Stop::refused(reason, version), batch);
+                    self.end(ReadStopReason::refused(reason, version), batch);
                     return self.poll_closing(cx);
                 }
                 ConnectionPhase::Connecting => {
@@ -347,7 +347,10 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 continue;
             }
             if due <= now {
-                self.end(Stop::End(PacketCloseReason::Violation(ReasonCode::KeepAliveTimeout)), batch);
+                self.end(
+                    ReadStopReason::End(PacketCloseReason::Violation(ReasonCode::KeepAliveTimeout)),
+                    batch,
+                );
                 batch.flush();
                 return self.poll_closing(cx);
             }
@@ -401,7 +404,7 @@ impl<T: ClientTransport> Future for ConnectionTask<T> {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         let this = &mut *self;
         this.signal.waker.register(cx.waker());
-        let mut batch = TurnBatch::new(clock::now());
+        let mut batch = FlushAndMetricsBatch::new(clock::now());
         batch.take_on(std::mem::take(&mut this.touched));
         let done = this.drive(cx, &mut batch);
         if done.is_ready() {
@@ -421,7 +424,7 @@ impl<T> Drop for ConnectionTask<T> {
     fn drop(&mut self) {
         let _ = self.broker.intake.connecting.change(self.held, 0);
         if let ConnectionPhase::Open(open) = &self.phase {
-            let mut batch = TurnBatch::new(clock::now());
+            let mut batch = FlushAndMetricsBatch::new(clock::now());
             let ending = ConnectionEnding { publish_will: true, expiry_secs: None, cause: "shutdown" };
             self.broker.connector.disconnect(&open.client.client, open.client.epoch, ending, &mut batch);
             batch.flush();

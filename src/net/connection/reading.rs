@@ -9,12 +9,12 @@ use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt, ReadBuf};
 
 use super::{ConnectionPhase, ConnectionTask, READ, READ_BUFFER, SHORT_READ};
-use crate::broker::context::TurnBatch;
+use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{ConnectRefused, PendingConnect};
 use crate::codec::packet::{Packet, ProtocolVersion, ReasonCode};
 use crate::codec::{self, DecodeError, PlainAck};
-use crate::net::progress::PacketProgress;
-use crate::net::stop::Stop;
+use crate::net::progress::IncomingPacketProgress;
+use crate::net::stop::ReadStopReason;
 use crate::net::transport::ClientTransport;
 
 /// Larger packets are read into their own memory.
@@ -27,15 +27,15 @@ impl<T: ClientTransport> ConnectionTask<T> {
     pub(super) fn poll_read(
         &mut self,
         cx: &mut Context<'_>,
-        batch: &mut TurnBatch,
-    ) -> Poll<Result<(), Stop>> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Poll<Result<(), ReadStopReason>> {
         if std::mem::take(&mut self.held_back) {
             // The memory is that of a whole read, which may be several times as much as a packet in it.
             self.handle_partial(false, batch)?;
             return Poll::Ready(Ok(()));
         }
         if self.has_ended {
-            return Poll::Ready(Err(Stop::Lost));
+            return Poll::Ready(Err(ReadStopReason::Lost));
         }
         if !self.partial.is_empty()
             && self.frame_len(&self.partial)?.is_some_and(|length| length > LARGE_FRAME)
@@ -49,12 +49,12 @@ impl<T: ClientTransport> ConnectionTask<T> {
             let mut buffer = ReadBuf::new(&mut memory[begun..self.read_size(batch)]);
             match Pin::new(&mut self.transport).poll_read(cx, &mut buffer) {
                 Poll::Pending => return Poll::Pending,
-                Poll::Ready(Err(_)) => return Poll::Ready(Err(Stop::Lost)),
+                Poll::Ready(Err(_)) => return Poll::Ready(Err(ReadStopReason::Lost)),
                 Poll::Ready(Ok(())) => {}
             }
             let count = buffer.filled().len();
             if count == 0 {
-                return Poll::Ready(Err(Stop::Lost));
+                return Poll::Ready(Err(ReadStopReason::Lost));
             }
             batch.bytes_in += count as u64;
             match self.handle_frames(&memory[..begun + count], None, batch)? {
@@ -69,7 +69,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Returns how much of the thread's buffer the next read may fill.
-    fn read_size(&self, batch: &TurnBatch) -> usize {
+    fn read_size(&self, batch: &FlushAndMetricsBatch) -> usize {
         if !self.sends_bulk {
             return SHORT_READ;
         }
@@ -80,7 +80,11 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
     /// Continues to read a packet that is too large for the thread's buffer. It is read in place, so that its payload
     /// can be kept without copying.
-    fn poll_read_large(&mut self, cx: &mut Context<'_>, batch: &mut TurnBatch) -> Poll<Result<(), Stop>> {
+    fn poll_read_large(
+        &mut self,
+        cx: &mut Context<'_>,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Poll<Result<(), ReadStopReason>> {
         let length = self.frame_len(&self.partial)?.unwrap_or(0);
         let missing = length.saturating_sub(self.partial.len());
         // Before CONNECT is accepted, a connection gets no more memory than the client has already sent.
@@ -88,7 +92,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         self.partial.reserve(if known { missing } else { missing.min(self.partial.len()) });
         match pin!(self.transport.read_buf(&mut self.partial)).poll(cx) {
             Poll::Pending => return Poll::Pending,
-            Poll::Ready(Err(_) | Ok(0)) => return Poll::Ready(Err(Stop::Lost)),
+            Poll::Ready(Err(_) | Ok(0)) => return Poll::Ready(Err(ReadStopReason::Lost)),
             Poll::Ready(Ok(count)) => batch.bytes_in += count as u64,
         }
         self.handle_partial(true, batch)?;
@@ -96,7 +100,11 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Handles the complete packets in `partial`. `may_share` says whether a large payload may keep its memory.
-    fn handle_partial(&mut self, may_share: bool, batch: &mut TurnBatch) -> Result<(), Stop> {
+    fn handle_partial(
+        &mut self,
+        may_share: bool,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<(), ReadStopReason> {
         if self.frame_len(&self.partial)?.is_none_or(|length| self.partial.len() < length) {
             return Ok(());
         }
@@ -118,8 +126,8 @@ impl<T: ClientTransport> ConnectionTask<T> {
         &mut self,
         mut input: &'a [u8],
         memory: Option<&Bytes>,
-        batch: &mut TurnBatch,
-    ) -> Result<&'a [u8], Stop> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<&'a [u8], ReadStopReason> {
         while let Some((frame, rest)) =
             self.frame_len(input)?.and_then(|length| input.split_at_checked(length))
         {
@@ -128,7 +136,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 continue;
             }
             match self.handle_frame(frame, memory.filter(|_| frame.len() > LARGE_FRAME), batch) {
-                Err(Stop::Wait) => {
+                Err(ReadStopReason::Wait) => {
                     self.held_back = true;
                     break;
                 }
@@ -142,7 +150,11 @@ impl<T: ClientTransport> ConnectionTask<T> {
     /// Handles acknowledgements at the beginning of `input` together, and returns the rest. Returns `None` if the first
     /// packet has to be handled by itself.
     #[inline]
-    fn handle_plain_acks<'a>(&mut self, input: &'a [u8], batch: &mut TurnBatch) -> Option<&'a [u8]> {
+    fn handle_plain_acks<'a>(
+        &mut self,
+        input: &'a [u8],
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Option<&'a [u8]> {
         PlainAck::split(input)?;
         let rest = match &self.phase {
             ConnectionPhase::Open(open) if open.pace.is_none() => {
@@ -158,10 +170,10 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
     /// Returns the length of the first packet in `input`, if that is known already.
     #[inline]
-    fn frame_len(&self, input: &[u8]) -> Result<Option<usize>, Stop> {
+    fn frame_len(&self, input: &[u8]) -> Result<Option<usize>, ReadStopReason> {
         match &self.phase {
             ConnectionPhase::Open(_) | ConnectionPhase::Closing { .. } => {
-                codec::frame_len(input, self.limits.max_packet_size).map_err(Stop::Undecodable)
+                codec::frame_len(input, self.limits.max_packet_size).map_err(ReadStopReason::Undecodable)
             }
             ConnectionPhase::Pending(pending) => self.frame_len_of_unknown(input, Some(pending)),
             ConnectionPhase::Connecting => self.frame_len_of_unknown(input, None),
@@ -174,16 +186,16 @@ impl<T: ClientTransport> ConnectionTask<T> {
         &self,
         input: &[u8],
         pending: Option<&PendingConnect>,
-    ) -> Result<Option<usize>, Stop> {
+    ) -> Result<Option<usize>, ReadStopReason> {
         let (max_packet_size, max_connect_size) = (self.limits.max_packet_size, self.limits.max_connect_size);
         if let Some(pending) = pending {
             let max = if pending.awaits_auth() { max_connect_size } else { max_packet_size };
             return codec::frame_len(input, max)
-                .map_err(|error| Stop::refused(error.reason_code(), pending.version()));
+                .map_err(|error| ReadStopReason::refused(error.reason_code(), pending.version()));
         }
         if !codec::may_be_connect(input) {
             self.report_other_protocol(input);
-            return Err(Stop::Lost); // [MQTT-3.1.0-1]; there is no need to wait for the rest.
+            return Err(ReadStopReason::Lost); // [MQTT-3.1.0-1]; there is no need to wait for the rest.
         }
         codec::frame_len(input, max_connect_size.min(max_packet_size))
             .map_err(|error| self.refuse_undecodable(input, error))
@@ -191,12 +203,12 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
     /// Returns how to end a connection whose first bytes cannot be decoded as a CONNECT. If they belong to a CONNECT,
     /// it is answered.
-    pub(super) fn refuse_undecodable(&self, input: &[u8], error: DecodeError) -> Stop {
+    pub(super) fn refuse_undecodable(&self, input: &[u8], error: DecodeError) -> ReadStopReason {
         let peer = self.transport.peer().map(tracing::field::display);
         tracing::info!(remote_address = peer, "client refused: its CONNECT is malformed: {error}");
         match codec::connect_version(input) {
-            Some(version) => Stop::refused(error.reason_code(), version),
-            None => Stop::Undecodable(error),
+            Some(version) => ReadStopReason::refused(error.reason_code(), version),
+            None => ReadStopReason::Undecodable(error),
         }
     }
 
@@ -220,65 +232,65 @@ impl<T: ClientTransport> ConnectionTask<T> {
         &mut self,
         frame: &[u8],
         backing: Option<&Bytes>,
-        batch: &mut TurnBatch,
-    ) -> Result<(), Stop> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<(), ReadStopReason> {
         let result = self.handle_packet(frame, backing, batch);
-        if !matches!(result, Err(Stop::Wait)) {
+        if !matches!(result, Err(ReadStopReason::Wait)) {
             batch.count_packet(frame[0]);
             self.note_whole_packet(batch);
         }
         result
     }
 
-    fn note_whole_packet(&mut self, batch: &TurnBatch) {
+    fn note_whole_packet(&mut self, batch: &FlushAndMetricsBatch) {
         self.last_read = batch.now;
-        self.progress = PacketProgress::default();
+        self.progress = IncomingPacketProgress::default();
     }
 
     fn handle_packet(
         &mut self,
         frame: &[u8],
         backing: Option<&Bytes>,
-        batch: &mut TurnBatch,
-    ) -> Result<(), Stop> {
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Result<(), ReadStopReason> {
         match &mut self.phase {
             ConnectionPhase::Open(open) => {
                 if batch.is_used_up() || open.pace.as_ref().is_some_and(|pace| pace.is_used_up(batch.now)) {
-                    return Err(Stop::Wait);
+                    return Err(ReadStopReason::Wait);
                 }
                 // The packet is large, so it is used where it was decoded.
                 let decoded = codec::decode(frame, open.version);
-                let packet = decoded.as_ref().map_err(|error| Stop::Undecodable(*error))?;
+                let packet = decoded.as_ref().map_err(|error| ReadStopReason::Undecodable(*error))?;
                 if self.broker.route_barrier.must_wait(packet) {
                     self.waits = true;
-                    return Err(Stop::Wait);
+                    return Err(ReadStopReason::Wait);
                 }
                 if open.client.awaits_authorization(&self.broker, packet, batch.now) {
-                    return Err(Stop::Wait);
+                    return Err(ReadStopReason::Wait);
                 }
                 if let Some(pace) = &mut open.pace {
                     pace.count(frame, batch.now);
                 }
                 self.sends_bulk = BULK_FRAMES.contains(&frame.len()) && open.pace.is_none();
-                open.client.handle_packet(&self.broker, packet, backing, batch).map_err(Stop::End)
+                open.client.handle_packet(&self.broker, packet, backing, batch).map_err(ReadStopReason::End)
             }
             ConnectionPhase::Pending(pending) if pending.awaits_auth() => {
                 let version = pending.version();
-                let refuse = |reason| Stop::refused(reason, version);
+                let refuse = |reason| ReadStopReason::refused(reason, version);
                 match codec::decode(frame, version).map_err(|error| refuse(error.reason_code()))? {
                     Packet::Auth(auth) => self
                         .broker
                         .connector
                         .handle_connect_auth(pending, &auth)
                         .map_err(|ConnectRefused(reason)| refuse(reason)),
-                    Packet::Disconnect(_) => Err(Stop::Lost),
+                    Packet::Disconnect(_) => Err(ReadStopReason::Lost),
                     _ => Err(refuse(ReasonCode::ProtocolError)), // [MQTT-3.1.2-30]
                 }
             }
-            ConnectionPhase::Pending(_) => Err(Stop::Wait), // [MQTT-3.1.4-5]
+            ConnectionPhase::Pending(_) => Err(ReadStopReason::Wait), // [MQTT-3.1.4-5]
             ConnectionPhase::Connecting => match codec::decode(frame, ProtocolVersion::V500) {
                 Ok(Packet::Connect(connect)) => self.handle_connect(&connect, frame, batch),
-                Ok(_) => Err(Stop::Lost), // [MQTT-3.1.0-1]
+                Ok(_) => Err(ReadStopReason::Lost), // [MQTT-3.1.0-1]
                 Err(error) => Err(self.refuse_undecodable(frame, error)),
             },
             ConnectionPhase::Closing { .. } => Ok(()),

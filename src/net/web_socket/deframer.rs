@@ -15,7 +15,7 @@ type ControlPayload = SmallVec<[u8; 16]>;
 
 /// The state between two reads.
 #[derive(Debug, Default)]
-pub(super) struct Deframer {
+pub(super) struct WebSocketDeframer {
     /// The beginning of an incomplete header.
     head: SmallVec<[u8; HEAD_MAX]>,
     frame: Option<WebSocketFrame>,
@@ -37,7 +37,7 @@ struct WebSocketFrame {
     mask: [u8; 4],
 }
 
-impl Deframer {
+impl WebSocketDeframer {
     /// Handles the bytes of a read. Moves the payload of binary frames, unmasked, to the front of `bytes`, and returns
     /// its length.
     pub(super) fn handle_bytes(&mut self, bytes: &mut [u8]) -> usize {

@@ -24,11 +24,11 @@ use tokio_tungstenite::tungstenite::protocol::frame::FrameHeader;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::{Control, Data, OpCode};
 
 pub use self::client::WebSocketClient;
-use self::deframer::Deframer;
-use super::opening_error::OpeningError;
-use super::origins::PageOrigins;
+use self::deframer::WebSocketDeframer;
+use super::opening_error::TransportHandshakeError;
+use super::origins::AllowedWebOrigins;
 use super::transport::ClientTransport;
-use crate::pki::revocation::ShownCertificate;
+use crate::pki::revocation::VerifiedClientCertificate;
 use crate::session::outbox::MAX_SLICES;
 
 /// Largest payload of a frame that is sent. Receivers may store a whole frame before they read it.
@@ -37,7 +37,7 @@ const FRAME_MAX: usize = 1 << 20;
 /// The server's side of a WebSocket over a stream.
 pub struct WebSocket<S> {
     stream: S,
-    deframer: Deframer,
+    deframer: WebSocketDeframer,
     /// Headers of frames, and whole control frames, that are written before the next byte of payload.
     own: SmallVec<[u8; 16]>,
     control_written: usize,
@@ -50,13 +50,16 @@ pub struct WebSocket<S> {
 
 impl<S: ClientTransport> WebSocket<S> {
     /// Accepts the client's request for a WebSocket.
-    pub(super) async fn accept(stream: S, origins: PageOrigins) -> Result<WebSocket<S>, OpeningError> {
+    pub(super) async fn accept(
+        stream: S,
+        origins: AllowedWebOrigins,
+    ) -> Result<WebSocket<S>, TransportHandshakeError> {
         let stream = opening::accept(stream, &origins)
             .await
-            .map_err(|error| OpeningError::WebSocket(Box::new(error)))?;
+            .map_err(|error| TransportHandshakeError::WebSocket(Box::new(error)))?;
         Ok(WebSocket {
             stream,
-            deframer: Deframer::default(),
+            deframer: WebSocketDeframer::default(),
             own: SmallVec::new(),
             control_written: 0,
             frame_left: 0,
@@ -121,7 +124,7 @@ impl<S: ClientTransport> ClientTransport for WebSocket<S> {
         self.stream.peer()
     }
 
-    fn certificate(&self) -> Option<&Arc<ShownCertificate>> {
+    fn certificate(&self) -> Option<&Arc<VerifiedClientCertificate>> {
         self.stream.certificate()
     }
 }
@@ -239,7 +242,7 @@ impl<S: ClientTransport> AsyncWrite for WebSocket<S> {
 pub(crate) fn fuzz(data: &[u8]) {
     let Some((length, data)) = data.split_first() else { return };
     let read = |length: usize| {
-        let (mut deframer, mut payload) = (Deframer::default(), Vec::new());
+        let (mut deframer, mut payload) = (WebSocketDeframer::default(), Vec::new());
         for piece in data.chunks(length) {
             let mut piece = piece.to_vec();
             let count = deframer.handle_bytes(&mut piece);

@@ -7,12 +7,12 @@ use tokio_tungstenite::tungstenite::http::header::{CONNECTION, CONTENT_TYPE, SEC
 use tokio_tungstenite::tungstenite::http::{HeaderMap, HeaderValue, StatusCode};
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 
-use crate::net::origins::PageOrigins;
+use crate::net::origins::AllowedWebOrigins;
 use crate::net::transport::ClientTransport;
 
 /// Reads and answers the request, and returns the stream. The path does not matter. The library limits the request to
 /// 64 KiB and 124 headers.
-pub(super) async fn accept<S: ClientTransport>(stream: S, origins: &PageOrigins) -> Result<S, Error> {
+pub(super) async fn accept<S: ClientTransport>(stream: S, origins: &AllowedWebOrigins) -> Result<S, Error> {
     // The library's reader and writer are not used, so they need no buffers.
     let config = WebSocketConfig::default().read_buffer_size(0).write_buffer_size(0);
     #[expect(clippy::result_large_err, reason = "the library's type")]
@@ -25,7 +25,7 @@ pub(super) async fn accept<S: ClientTransport>(stream: S, origins: &PageOrigins)
 fn answer(
     request: &Request,
     mut response: Response,
-    origins: &PageOrigins,
+    origins: &AllowedWebOrigins,
 ) -> Result<Response, ErrorResponse> {
     if !origins.admit(request.headers()) {
         return Err(refusal(StatusCode::FORBIDDEN, "pages from there may not connect: see ws_origins\n"));

@@ -6,12 +6,12 @@ use std::time::Duration;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-use crate::access::jwt::{JwtKeys, RemoteKeys};
+use crate::access::jwt::{JwtKeys, RemoteJwtKeys};
 use crate::backoff::Backoff;
-use crate::http_client::{HttpClient, RequestLimits, ServiceEndpoint};
+use crate::http_client::{HttpClient, HttpRequestLimits, ServiceEndpoint};
 use crate::machine::spawn;
 
-const LIMITS: RequestLimits = RequestLimits { time: Duration::from_secs(10), length: 1 << 20 };
+const LIMITS: HttpRequestLimits = HttpRequestLimits { time: Duration::from_secs(10), length: 1 << 20 };
 
 /// How long keys are kept if the issuer does not say it.
 const AGE: Duration = Duration::from_secs(300);
@@ -26,17 +26,17 @@ const RETRY: Backoff = Backoff::from_millis(1000, 60_000);
 const START_MAX: Duration = Duration::from_secs(5);
 
 /// The task that fetches the keys. It ends when this is dropped.
-pub(super) struct KeyFetcher {
-    pub keys: Arc<RemoteKeys>,
+pub(super) struct JwksFetcher {
+    pub keys: Arc<RemoteJwtKeys>,
     task: JoinHandle<()>,
 }
 
-impl KeyFetcher {
+impl JwksFetcher {
     /// Starts to fetch keys from this service.
-    pub fn start(issuer: ServiceEndpoint) -> KeyFetcher {
-        let keys = Arc::new(RemoteKeys::default());
+    pub fn start(issuer: ServiceEndpoint) -> JwksFetcher {
+        let keys = Arc::new(RemoteJwtKeys::default());
         let task = spawn(run(issuer, keys.clone()));
-        KeyFetcher { keys, task }
+        JwksFetcher { keys, task }
     }
 
     /// Fetches the keys with other headers. The former keys stay in use until then.
@@ -52,13 +52,13 @@ impl KeyFetcher {
     }
 }
 
-impl Drop for KeyFetcher {
+impl Drop for JwksFetcher {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteKeys>) {
+async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteJwtKeys>) {
     let (client, url) = (HttpClient::new(), &issuer.url);
     let mut failures = 0_u32;
     loop {

@@ -5,28 +5,28 @@ mod key_fetcher;
 
 use std::sync::Arc;
 
-use self::key_fetcher::KeyFetcher;
+use self::key_fetcher::JwksFetcher;
 use crate::access::AccessConfig;
-use crate::access::callout::Callout;
-use crate::access::callout::actions::ActionService;
+use crate::access::callout::AuthnCallout;
+use crate::access::callout::actions::AuthzCalloutService;
 use crate::access::jwt::{JwtCheck, JwtConfig};
 use crate::config::{ClientListener, Config};
 use crate::http_client::{ServiceEndpoint, ServiceHeaders, ServiceUrl};
-use crate::team::SignOn;
+use crate::team::SingleSignOnConfig;
 
 /// The connections to the services in the current configuration.
 pub(super) struct AuthenticationServices {
-    key_fetcher: Option<KeyFetcher>,
+    key_fetcher: Option<JwksFetcher>,
     /// Like `key_fetcher`, for the JWTs of operators.
-    operator_keys: Option<KeyFetcher>,
-    callout: Option<Arc<Callout>>,
-    actions: Option<Arc<ActionService>>,
+    operator_keys: Option<JwksFetcher>,
+    callout: Option<Arc<AuthnCallout>>,
+    actions: Option<Arc<AuthzCalloutService>>,
 }
 
 impl AuthenticationServices {
     /// Begins to use the services of a configuration.
     pub fn start(config: &Config) -> AuthenticationServices {
-        let key_fetcher = issuer(config).map(KeyFetcher::start);
+        let key_fetcher = issuer(config).map(JwksFetcher::start);
         AuthenticationServices {
             key_fetcher,
             operator_keys: operator_keys(config),
@@ -37,7 +37,7 @@ impl AuthenticationServices {
 
     /// Waits until the keys for tokens are there, but not for long.
     pub fn ready(&self) -> impl Future<Output = ()> + use<> {
-        let keys = self.key_fetcher.as_ref().map(KeyFetcher::ready);
+        let keys = self.key_fetcher.as_ref().map(JwksFetcher::ready);
         async move {
             if let Some(keys) = keys {
                 keys.await;
@@ -48,7 +48,7 @@ impl AuthenticationServices {
     /// Uses the services of another configuration. Those that are the same in both go on.
     pub fn replace(&mut self, former: &Config, next: &Config) {
         if next.jwt_key_url != former.jwt_key_url {
-            self.key_fetcher = issuer(next).map(KeyFetcher::start);
+            self.key_fetcher = issuer(next).map(JwksFetcher::start);
         } else if next.jwt_key_header_file != former.jwt_key_header_file
             && let (Some(fetcher), Some(issuer)) = (&mut self.key_fetcher, issuer(next))
         {
@@ -80,7 +80,7 @@ impl AuthenticationServices {
     }
 
     /// Returns the single sign-on of a configuration.
-    pub fn sign_on(&self, config: &Config) -> SignOn {
+    pub fn sign_on(&self, config: &Config) -> SingleSignOnConfig {
         let jwt = JwtConfig {
             keys: config.http_jwt_key_file.clone(),
             remote: self.operator_keys.as_ref().map(|fetcher| fetcher.keys.clone()),
@@ -88,7 +88,7 @@ impl AuthenticationServices {
             audience: config.http_jwt_audience.clone(),
             username_claim: config.http_jwt_name_claim.clone(),
         };
-        SignOn {
+        SingleSignOnConfig {
             proxies: config.http_trusted_proxies.clone(),
             operator_header: config.http_operator_header.clone(),
             role_header: config.http_role_header.clone(),
@@ -125,16 +125,20 @@ impl AuthenticationServices {
     }
 }
 
-fn operator_keys(config: &Config) -> Option<KeyFetcher> {
-    endpoint(&config.http_jwt_key_url, &None).map(KeyFetcher::start)
+fn operator_keys(config: &Config) -> Option<JwksFetcher> {
+    endpoint(&config.http_jwt_key_url, &None).map(JwksFetcher::start)
 }
 
-fn callout(config: &Config) -> Option<Arc<Callout>> {
-    Some(Arc::new(Callout::new(authenticator(config)?, config.auth_timeout)))
+fn callout(config: &Config) -> Option<Arc<AuthnCallout>> {
+    Some(Arc::new(AuthnCallout::new(authenticator(config)?, config.auth_timeout)))
 }
 
-fn actions(config: &Config) -> Option<Arc<ActionService>> {
-    Some(Arc::new(ActionService::new(decider(config)?, config.auth_timeout, config.deny_ignored_actions)))
+fn actions(config: &Config) -> Option<Arc<AuthzCalloutService>> {
+    Some(Arc::new(AuthzCalloutService::new(
+        decider(config)?,
+        config.auth_timeout,
+        config.deny_ignored_actions,
+    )))
 }
 
 fn issuer(config: &Config) -> Option<ServiceEndpoint> {

@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 
-use super::{Configuration, InForce};
-use crate::bridge::CommonBridges;
+use super::{ActiveConfig, ConfigApplier};
+use crate::bridge::ClusterConfigBridges;
 use crate::cluster::Cluster;
 use crate::machine::clock;
 
@@ -19,7 +19,7 @@ const TURN: Duration = Duration::from_secs(3);
 
 /// Starts and ends the cluster's bridges on this node.
 pub(in crate::node) struct BridgePlacement {
-    configuration: Arc<Configuration>,
+    configuration: Arc<ConfigApplier>,
     cluster: Arc<Cluster>,
     /// `None` when the node stops.
     placed: tokio::sync::Mutex<Option<BridgePlacementState>>,
@@ -27,7 +27,7 @@ pub(in crate::node) struct BridgePlacement {
 }
 
 struct BridgePlacementState {
-    bridges: CommonBridges,
+    bridges: ClusterConfigBridges,
     /// For each bridge whose node is away, since when that is so.
     orphaned: BTreeMap<String, Instant>,
     minority_since: Option<Instant>,
@@ -35,9 +35,9 @@ struct BridgePlacementState {
 
 impl BridgePlacement {
     pub fn new(
-        configuration: Arc<Configuration>,
+        configuration: Arc<ConfigApplier>,
         cluster: Arc<Cluster>,
-        bridges: CommonBridges,
+        bridges: ClusterConfigBridges,
     ) -> Arc<BridgePlacement> {
         let placed =
             Some(BridgePlacementState { bridges, orphaned: BTreeMap::new(), minority_since: None }).into();
@@ -116,7 +116,12 @@ impl BridgePlacement {
     }
 
     /// Returns the node with a bridge's session. A new bridge begins on the node that has made the revision.
-    fn home_of(&self, placed: &BridgePlacementState, bridge: &str, in_force: &InForce) -> Option<NodeName> {
+    fn home_of(
+        &self,
+        placed: &BridgePlacementState,
+        bridge: &str,
+        in_force: &ActiveConfig,
+    ) -> Option<NodeName> {
         let owner = self.cluster.sets.session_node(&placed.bridges.session_of(bridge));
         owner.or_else(|| NodeName::parse(&in_force.revision.as_ref()?.node).ok())
     }
@@ -126,7 +131,7 @@ impl BridgePlacement {
         &self,
         placed: &mut BridgePlacementState,
         bridge: &str,
-        in_force: &InForce,
+        in_force: &ActiveConfig,
         now: Instant,
     ) -> bool {
         let Some(home) = self.home_of(placed, bridge, in_force) else { return false };

@@ -3,23 +3,23 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::{COMMON, Configuration};
-use crate::backlog::{KeptBy, Retention};
+use super::{COMMON, ConfigApplier};
+use crate::backlog::{Retention, RetentionConfigTable};
 use crate::config::{CommonConfig, Config};
 use crate::machine::clock;
 use crate::unit::Unit;
 
-type RetentionLimits = BTreeMap<(KeptBy, String), Retention>;
+type RetentionLimits = BTreeMap<(RetentionConfigTable, String), Retention>;
 
-impl Configuration {
+impl ConfigApplier {
     /// Returns the data that this text of the cluster's configuration would delete, in words.
     pub fn deletions(&self, text: &str) -> Vec<String> {
         let (former, next) = (&self.in_force().config, &self.with_text(text));
         let (mut all, limits) = (Vec::new(), self.limits_of(next));
         for (key @ (table, name), present) in &self.present_limits() {
             let Some(next) = limits.get(key) else {
-                let is_removed =
-                    *table == KeptBy::History && former.history.iter().any(|it| it.name == *name);
+                let is_removed = *table == RetentionConfigTable::History
+                    && former.history.iter().any(|it| it.name == *name);
                 all.extend(is_removed.then(|| format!("{table} {name}, in 7 days")));
                 continue;
             };
@@ -82,27 +82,29 @@ impl Configuration {
     /// Returns the limits in force, with those of the tables that are no longer declared and still have data.
     fn present_limits(&self) -> RetentionLimits {
         let (broker, budget) = (&self.broker, self.broker.context.blocks.budget());
-        let histories =
-            broker.histories.sizes().into_keys().map(|name| ((KeptBy::History, name), Retention::ALL));
+        let histories = broker
+            .histories
+            .sizes()
+            .into_keys()
+            .map(|name| ((RetentionConfigTable::History, name), Retention::ALL));
         let queues = broker
             .tables
             .queues()
             .into_iter()
-            .map(|(name, (it, _))| ((KeptBy::Queue, name), it.limits.retention(budget)));
+            .map(|(name, (it, _))| ((RetentionConfigTable::Queue, name), it.limits.retention(budget)));
         histories.chain(queues).chain(self.limits_of(&self.in_force().config)).collect()
     }
 
     fn limits_of(&self, config: &Config) -> RetentionLimits {
         let budget = self.broker.context.blocks.budget();
-        let histories =
-            config.history.iter().map(|it| ((KeptBy::History, it.name.clone()), Retention::of_history(it)));
+        let histories = config
+            .history
+            .iter()
+            .map(|it| ((RetentionConfigTable::History, it.name.clone()), Retention::of_history(it)));
         histories
-            .chain(
-                config
-                    .queue
-                    .iter()
-                    .map(|it| ((KeptBy::Queue, it.name.clone()), it.terms.limits.retention(budget))),
-            )
+            .chain(config.queue.iter().map(|it| {
+                ((RetentionConfigTable::Queue, it.name.clone()), it.terms.limits.retention(budget))
+            }))
             .collect()
     }
 }

@@ -5,13 +5,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::broker::Revision;
+use crate::broker::ClusterConfigRevision;
 use crate::config::{TextChanges, joined};
 
 /// Returns a revision that joins the first of the `current` ones with another one, if there is any to join.
-pub(super) fn next(current: &[Arc<Revision>], kept: &[Arc<Revision>]) -> Option<Revision> {
+pub(super) fn next(
+    current: &[Arc<ClusterConfigRevision>],
+    kept: &[Arc<ClusterConfigRevision>],
+) -> Option<ClusterConfigRevision> {
     let (later, others) = current.split_first()?;
-    let kept: BTreeMap<String, &Revision> = kept.iter().map(|it| (it.id(), &**it)).collect();
+    let kept: BTreeMap<String, &ClusterConfigRevision> = kept.iter().map(|it| (it.id(), &**it)).collect();
     others.iter().find_map(|earlier| {
         let [ours, theirs] = [later, earlier].map(|it| ancestry(it, &kept));
         if ours.contains(&earlier.id()) {
@@ -22,7 +25,7 @@ pub(super) fn next(current: &[Arc<Revision>], kept: &[Arc<Revision>]) -> Option<
         let has_all = has_all && is_exact;
         // Two nodes that join different revisions must not make the same identifier.
         let spread = u64::from(crc32fast::hash(earlier.id().as_bytes()) % 1000);
-        (has_all || text != later.text).then(|| Revision {
+        (has_all || text != later.text).then(|| ClusterConfigRevision {
             at_ms: later.at_ms.saturating_add(1 + spread),
             by: "the cluster".to_owned(),
             changes: format!("joins revision {}: {}", earlier.id(), TextChanges::between(&later.text, &text)),
@@ -30,7 +33,7 @@ pub(super) fn next(current: &[Arc<Revision>], kept: &[Arc<Revision>]) -> Option<
             replaces: [later.id()].into_iter().chain(has_all.then(|| earlier.id())).collect(),
             overrides: Vec::from_iter((!has_all).then(|| earlier.id())),
             text,
-            ..Revision::default()
+            ..ClusterConfigRevision::default()
         })
     })
 }
@@ -38,7 +41,7 @@ pub(super) fn next(current: &[Arc<Revision>], kept: &[Arc<Revision>]) -> Option<
 /// Returns the text from which two sides have started, and whether that is certain. Returns `None` while revisions are on their way.
 fn base<'a>(
     mut sides: [&BTreeSet<String>; 2],
-    kept: &BTreeMap<String, &'a Revision>,
+    kept: &BTreeMap<String, &'a ClusterConfigRevision>,
 ) -> Option<(&'a str, bool)> {
     let last_missing = |side: &BTreeSet<String>| side.iter().rfind(|id| !kept.contains_key(*id)).cloned();
     sides.sort_by_key(|side| last_missing(side));
@@ -50,11 +53,14 @@ fn base<'a>(
     // One side has made more revisions than are kept. Only the other side's own changes count, or its old text would bring rights back.
     let mut known = behind.iter().filter(|id| kept.contains_key(*id));
     let id = known.clone().rfind(|id| **id < missing).or(known.next())?;
-    (ahead.len() > Revision::KEPT / 2).then(|| (kept[id].text.as_str(), false))
+    (ahead.len() > ClusterConfigRevision::KEPT / 2).then(|| (kept[id].text.as_str(), false))
 }
 
 /// Returns the identifiers of a revision and of all that it descends from.
-fn ancestry(revision: &Revision, kept: &BTreeMap<String, &Revision>) -> BTreeSet<String> {
+fn ancestry(
+    revision: &ClusterConfigRevision,
+    kept: &BTreeMap<String, &ClusterConfigRevision>,
+) -> BTreeSet<String> {
     let (mut all, mut next) = (BTreeSet::new(), vec![revision.id()]);
     while let Some(id) = next.pop() {
         if let Some(known) = kept.get(&id).filter(|_| !all.contains(&id)) {

@@ -15,12 +15,12 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 
 pub(super) use bridges::BridgePlacement;
-use secret_policy::SecretPolicy;
+use secret_policy::SecretSourcePolicy;
 
 use super::authentication::AuthenticationServices;
 use super::{listeners, preflight};
 use crate::admin::Guard;
-use crate::broker::{Broker, Revision};
+use crate::broker::{Broker, ClusterConfigRevision};
 use crate::config::{BridgeConfig, CommonConfig, Config, ConfigError, Origin};
 use crate::machine::spawn_blocking;
 use crate::sink::{SinkConfig, Sinks};
@@ -29,20 +29,20 @@ use crate::sink::{SinkConfig, Sinks};
 const COMMON: &str = "the cluster's configuration";
 
 /// Puts configurations into force.
-pub(super) struct Configuration {
+pub(super) struct ConfigApplier {
     broker: Arc<Broker>,
     /// They start when their backlogs are restored.
     sinks: OnceLock<Arc<Sinks>>,
     /// Held while a configuration is put into force. Taken before any other lock.
     authentication: Mutex<AuthenticationServices>,
-    in_force: watch::Sender<Arc<InForce>>,
+    in_force: watch::Sender<Arc<ActiveConfig>>,
 }
 
 /// A configuration with its sources.
-pub(super) struct InForce {
+pub(super) struct ActiveConfig {
     /// The result of the node's own flags, variables and files.
     pub own: Config,
-    pub revision: Option<Arc<Revision>>,
+    pub revision: Option<Arc<ClusterConfigRevision>>,
     pub common: CommonConfig,
     /// Both together.
     pub config: Config,
@@ -56,12 +56,12 @@ pub(super) struct InForce {
     pub agreed: BTreeMap<String, String>,
 }
 
-impl InForce {
+impl ActiveConfig {
     /// Joins the two sources. It reads files.
-    fn of(own: Config, revision: Option<Arc<Revision>>) -> InForce {
+    fn of(own: Config, revision: Option<Arc<ClusterConfigRevision>>) -> ActiveConfig {
         let (mut common, mut faults) =
             CommonConfig::parse(COMMON, revision.as_ref().map_or("", |revision| &revision.text));
-        let policy = Arc::new(SecretPolicy::of(&own));
+        let policy = Arc::new(SecretSourcePolicy::of(&own));
         common.confine(policy.clone());
         let config = common.over(&own);
         if revision.is_some() {
@@ -87,7 +87,7 @@ impl InForce {
             }
         }
         let agreed = config.agreed_values();
-        InForce { agreed, own, revision, common, config, faults, unfit_bridges, forbidden_bridges }
+        ActiveConfig { agreed, own, revision, common, config, faults, unfit_bridges, forbidden_bridges }
     }
 
     fn bridge(&self, name: &str) -> Option<&BridgeConfig> {
@@ -95,19 +95,19 @@ impl InForce {
     }
 }
 
-impl Configuration {
+impl ConfigApplier {
     /// Begins with the node's own configuration, which the broker has already.
     pub fn new(
         own: Config,
         authentication: AuthenticationServices,
         broker: Arc<Broker>,
-    ) -> Arc<Configuration> {
+    ) -> Arc<ConfigApplier> {
         warn_of_futile_rules(&own);
         broker.queues.declare(&own.queue);
         broker.histories.declare(&own.history);
         broker.tables.replace_grants(&own.grant);
-        let in_force = watch::Sender::new(Arc::new(InForce::of(own, None)));
-        Arc::new(Configuration {
+        let in_force = watch::Sender::new(Arc::new(ActiveConfig::of(own, None)));
+        Arc::new(ConfigApplier {
             broker,
             sinks: OnceLock::new(),
             authentication: Mutex::new(authentication),
@@ -121,7 +121,7 @@ impl Configuration {
         self.sinks.get_or_init(|| sinks).replace(&config.rule, &config.sink);
     }
 
-    pub fn in_force(&self) -> Arc<InForce> {
+    pub fn in_force(&self) -> Arc<ActiveConfig> {
         self.in_force.borrow().clone()
     }
 
@@ -135,9 +135,9 @@ impl Configuration {
 
     /// Returns the reasons why this node would not run with a text, on the cluster's site `site`. It reads files.
     pub fn check(&self, text: &str, site: &str) -> Vec<String> {
-        let revision = Revision { text: text.to_owned(), ..Revision::default() };
+        let revision = ClusterConfigRevision { text: text.to_owned(), ..ClusterConfigRevision::default() };
         let former = self.in_force();
-        let next = InForce::of(former.own.clone(), Some(Arc::new(revision)));
+        let next = ActiveConfig::of(former.own.clone(), Some(Arc::new(revision)));
         // A new bridge begins in the site that is asked. One that the cluster has already may run in any site.
         let begins_here = |name: &str| next.own.site == site && former.bridge(name).is_none();
         let has_other_files = |name: &str| {
@@ -154,9 +154,9 @@ impl Configuration {
     /// Returns the sink with this name as the node would run it with a text, or the faults of the text. The sink may
     /// read only what the cluster's configuration may name. It reads files.
     pub fn sink_with(&self, text: String, name: &str) -> Result<SinkConfig, String> {
-        let revision = Revision { text, ..Revision::default() };
-        let InForce { config, faults, .. } =
-            InForce::of(self.in_force().own.clone(), Some(Arc::new(revision)));
+        let revision = ClusterConfigRevision { text, ..ClusterConfigRevision::default() };
+        let ActiveConfig { config, faults, .. } =
+            ActiveConfig::of(self.in_force().own.clone(), Some(Arc::new(revision)));
         if !faults.is_empty() {
             return Err(faults.join("\n"));
         }
@@ -178,7 +178,7 @@ impl Configuration {
             return;
         }
         own.iter().for_each(warn_of_futile_rules);
-        let next = Arc::new(InForce::of(own.unwrap_or_else(|| former.own.clone()), revision));
+        let next = Arc::new(ActiveConfig::of(own.unwrap_or_else(|| former.own.clone()), revision));
         next.log();
         let config = &next.config;
         self.postpone_deletions(config);
@@ -214,14 +214,14 @@ impl Configuration {
         }
     }
 
-    fn next_to_join(&self) -> Option<Revision> {
+    fn next_to_join(&self) -> Option<ClusterConfigRevision> {
         let (tables, _) = (&self.broker.tables, self.sinks.get()?);
         let kept = tables.kept_revisions();
         joining::next(&tables.revisions(), &kept)
             .filter(|joined| kept.iter().all(|it| it.id() != joined.id()))
     }
 
-    /// Like [`Configuration::update`], on a thread that may block.
+    /// Like [`ConfigApplier::update`], on a thread that may block.
     pub async fn catch_up(self: &Arc<Self>) {
         let current = self.broker.tables.revisions();
         if current.len() > 1 || current.first() != self.in_force().revision.as_ref() {
@@ -256,7 +256,7 @@ impl Configuration {
     }
 }
 
-impl InForce {
+impl ActiveConfig {
     fn log(&self) {
         let Some(revision) = &self.revision else { return };
         tracing::info!(revision = revision.id(), by = ?revision.by, "the cluster's configuration is in force");

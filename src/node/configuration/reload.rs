@@ -63,8 +63,8 @@ impl Node {
             (self.cluster.context.name().to_owned(), self.name.clone(), next.clone());
         let present = (self.tls.clone(), self.cluster.transport.credentials().tls.clone());
         // Deriving keys is slow on purpose, and files may be slow.
-        let read = spawn_blocking(move || ReadFiles::of(&to_read, &cluster, &me, present));
-        let ReadFiles { keys, links, clients, revoked, files, mut faults } =
+        let read = spawn_blocking(move || LoadedConfigFiles::of(&to_read, &cluster, &me, present));
+        let LoadedConfigFiles { keys, links, clients, revoked, files, mut faults } =
             read.await.map_err(|_| ReloadError::Panicked)??;
         if !may_be_partial && !faults.is_empty() {
             return Err(faults.remove(0).into());
@@ -103,7 +103,7 @@ impl Node {
 }
 
 /// The content of the files that a configuration names by their paths.
-struct ReadFiles {
+struct LoadedConfigFiles {
     keys: Option<ClusterKeys>,
     /// `None` if the files for links have a fault.
     links: Option<Option<Arc<LinkTls>>>,
@@ -115,14 +115,14 @@ struct ReadFiles {
     faults: Vec<StartError>,
 }
 
-impl ReadFiles {
+impl LoadedConfigFiles {
     /// Reads the files that are to replace the present ones of the listeners and links. It blocks.
     fn of(
         config: &Config,
         cluster: &str,
         me: &NodeName,
         (listeners, links): (TlsByListener, Option<Arc<LinkTls>>),
-    ) -> Result<ReadFiles, StartError> {
+    ) -> Result<LoadedConfigFiles, StartError> {
         let mut faults = Vec::from_iter(preflight::check_sinks(config).err().map(StartError::from));
         let files = TlsFilesInUse::read(config);
         let links = config.cluster_tls_files()?.map(|files| {
@@ -136,6 +136,13 @@ impl ReadFiles {
         let revoked =
             lists.and_then(|path| pki::files::revocation_lists(path, "").ok()).map(|it| Arc::new(it.revoked));
         faults.extend(of_listeners.into_iter().chain(preflight::unusable_bridges(config)));
-        Ok(ReadFiles { keys: keys(cluster, &config.cookies)?, links, clients, revoked, files, faults })
+        Ok(LoadedConfigFiles {
+            keys: keys(cluster, &config.cookies)?,
+            links,
+            clients,
+            revoked,
+            files,
+            faults,
+        })
     }
 }

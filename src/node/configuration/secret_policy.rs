@@ -10,7 +10,7 @@ use std::path::{Component, Path, PathBuf};
 use zeroize::Zeroizing;
 
 use crate::config::{AdminToken, BridgeConfig, Config, Cookie, SETTINGS, SecretSource, Sources, unquoted};
-use crate::sink::{Secret, SecretGate};
+use crate::sink::{SecretAccessPolicy, SinkSecretSource};
 use crate::store::COOKIE_FILE;
 use crate::text_file::{self, TextFileKind};
 
@@ -20,7 +20,7 @@ const OF_DATA_DIR: &str = "it is in the node's data directory: keep secrets else
 const NOT_PLAIN: &str = "it is not a plain file";
 
 /// The node's own secrets, and the sources that its operator allows.
-pub(super) struct SecretPolicy {
+pub(super) struct SecretSourcePolicy {
     sources: Vec<SecretSource>,
     own_files: Vec<PathBuf>,
     /// The keys of its certificates. A sink or a bridge may use them for TLS, and for nothing else.
@@ -30,13 +30,13 @@ pub(super) struct SecretPolicy {
     tokens: Vec<AdminToken>,
 }
 
-impl SecretPolicy {
+impl SecretSourcePolicy {
     /// Returns the policy of a node whose own sources give this configuration.
-    pub fn of(own: &Config) -> SecretPolicy {
+    pub fn of(own: &Config) -> SecretSourcePolicy {
         let of_listeners =
             own.listener.iter().filter_map(|it| it.own_text("tls_key_file")).map(PathBuf::from);
         let keys = own.tls_key_file.iter().chain(&own.cluster_tls_key_file);
-        SecretPolicy {
+        SecretSourcePolicy {
             sources: own.secret_sources.clone(),
             own_files: own.secret_files.clone(),
             own_keys: keys.cloned().chain(of_listeners).collect(),
@@ -53,7 +53,7 @@ impl SecretPolicy {
         let mut others = bridge.tls.iter().map(|tls| &tls.ca_file).chain(&bridge.password_file);
         let checked = identity
             .try_for_each(|path| self.check_identity(path))
-            .and_then(|()| others.try_for_each(|path| self.check(&Secret::File(path.clone()))));
+            .and_then(|()| others.try_for_each(|path| self.check(&SinkSecretSource::File(path.clone()))));
         checked.map_err(|reason| format!("bridge {}: {reason}", bridge.name))
     }
 
@@ -134,21 +134,21 @@ impl SecretPolicy {
     }
 }
 
-impl SecretGate for SecretPolicy {
-    fn check(&self, secret: &Secret) -> Result<(), String> {
+impl SecretAccessPolicy for SecretSourcePolicy {
+    fn check(&self, secret: &SinkSecretSource) -> Result<(), String> {
         let checked = match secret {
-            Secret::File(path) => self.check_file(path, &self.own_keys),
-            Secret::Variable(name) => self.check_variable(name),
+            SinkSecretSource::File(path) => self.check_file(path, &self.own_keys),
+            SinkSecretSource::Variable(name) => self.check_variable(name),
         };
         checked.map_err(|reason| refusal(secret, reason))
     }
 
     fn check_identity(&self, path: &Path) -> Result<(), String> {
-        self.check_file(path, &[]).map_err(|reason| refusal(&Secret::File(path.to_owned()), reason))
+        self.check_file(path, &[]).map_err(|reason| refusal(&SinkSecretSource::File(path.to_owned()), reason))
     }
 }
 
-fn refusal(secret: &Secret, reason: &str) -> String {
+fn refusal(secret: &SinkSecretSource, reason: &str) -> String {
     format!("the cluster's configuration may not name {secret}, because {reason}")
 }
 

@@ -7,26 +7,28 @@ use bytes::Bytes;
 
 use super::pull::HistoryPull;
 use crate::broker::HistoryReader;
-use crate::history::{FoundSpan, HistoryPosition, HistoryRecord, LEAD_MAX, LOST, POSSIBLY_LOST, SpanContent};
+use crate::history::{
+    FoundHistorySpan, HistoryPosition, HistoryRecord, LEAD_MAX, LOST, POSSIBLY_LOST, SpanContent,
+};
 use crate::machine::{FastHasher, clock};
 
 /// The most kibibytes of the newest records of all topics, for one subscription, and what each record adds to its own bytes.
 pub(super) const LAST_MAX: (usize, usize) = (128 << 10, 100);
 
 /// The search for the newest records. It goes on until all nodes have answered.
-pub(super) struct LastSearch {
+pub(super) struct LastValueSearch {
     pub pull: HistoryPull,
     pub position: HistoryPosition,
 }
 
 /// The stamp of the newest record that a reader has got on each topic, by the hash of the topic.
 #[derive(Default)]
-pub(super) struct NewestStamps(HashMap<u64, u64>, FastHasher);
+pub(super) struct NewestStampByTopic(HashMap<u64, u64>, FastHasher);
 
-impl LastSearch {
+impl LastValueSearch {
     /// Returns the newest of the records that no call has found yet, the oldest first, and their bytes. Returns `None` if the
     /// reader has ended.
-    pub async fn next(&mut self, reader: &HistoryReader) -> Option<(Vec<FoundSpan>, usize)> {
+    pub async fn next(&mut self, reader: &HistoryReader) -> Option<(Vec<FoundHistorySpan>, usize)> {
         let (mut newest, mut bytes, mut gap, mut is_full) =
             (HashMap::<Vec<u8>, (u64, Bytes)>::new(), 0, None, false);
         // The caller has paused, and now holds memory that other readers wait for.
@@ -34,7 +36,7 @@ impl LastSearch {
         loop {
             reader.with_reading(|_| ())?;
             self.pull.fetch(self.position.clone()).await;
-            while let Some(FoundSpan { track, after, stamp, content }) = self.pull.merge.take() {
+            while let Some(FoundHistorySpan { track, after, stamp, content }) = self.pull.merge.take() {
                 self.position.add(track, after, stamp);
                 if let SpanContent::Gap(ended @ POSSIBLY_LOST..) = content {
                     gap = gap.max(Some((ended, stamp)));
@@ -70,15 +72,15 @@ impl LastSearch {
             .into_iter()
             .chain(records.into_iter().map(|(stamp, body)| (stamp, SpanContent::Record(body))));
         Some((
-            all.map(|(stamp, content)| FoundSpan { track: 0, after: stamp, stamp, content }).collect(),
+            all.map(|(stamp, content)| FoundHistorySpan { track: 0, after: stamp, stamp, content }).collect(),
             bytes,
         ))
     }
 }
 
-impl NewestStamps {
+impl NewestStampByTopic {
     /// Takes the record out of a span if the reader has got a newer one on its topic.
-    pub fn drop_outdated(&mut self, found: &mut FoundSpan) {
+    pub fn drop_outdated(&mut self, found: &mut FoundHistorySpan) {
         let SpanContent::Record(body) = &found.content else { return };
         let topic = self.1.hash_one(HistoryRecord::split(body).unwrap_or_default().0);
         let has_room = self.0.len() < (LAST_MAX.0 << 10) / LAST_MAX.1;

@@ -18,7 +18,7 @@ use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat};
 use crate::custody::NodePhase;
-use crate::history::{Query, ScanAnswer};
+use crate::history::{HistoryScanAnswer, HistoryScanQuery};
 pub(super) use views::{of_node, sum};
 
 /// The most rounds of questions at a time. Other readers wait for their turn.
@@ -29,7 +29,7 @@ const REQUESTS_MAX: usize = 16;
 const LAST_KIB_MAX: usize = 256 << 10;
 
 /// Reads histories, and answers the readers of other nodes.
-pub(super) struct HistoryReading {
+pub(super) struct HistoryReadService {
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
     rounds: Semaphore,
@@ -43,9 +43,9 @@ pub(super) struct HistoryReading {
 
 /// A query, and the name of the node that asks.
 #[derive(Serialize, Deserialize)]
-struct GetRecords(Query, String);
+struct GetHistoryRecords(HistoryScanQuery, String);
 
-impl InterNodeRequest for GetRecords {
+impl InterNodeRequest for GetHistoryRecords {
     type Response = HistoryReply;
     const FORMAT: RequestFormat = RequestFormat::Postcard(b"H\x01");
     const RESPONSE_FORMAT: RequestFormat = RequestFormat::Postcard(b"H");
@@ -56,14 +56,14 @@ impl InterNodeRequest for GetRecords {
 enum HistoryReply {
     /// Never sent. It keeps the numbers of the following variants.
     Reserved,
-    Records(ScanAnswer),
+    Records(HistoryScanAnswer),
     /// The node has not got back all its records yet.
     Starting,
 }
 
-impl HistoryReading {
-    pub fn new(broker: Arc<Broker>, cluster: Arc<Cluster>) -> Arc<HistoryReading> {
-        Arc::new(HistoryReading {
+impl HistoryReadService {
+    pub fn new(broker: Arc<Broker>, cluster: Arc<Cluster>) -> Arc<HistoryReadService> {
+        Arc::new(HistoryReadService {
             broker,
             cluster,
             rounds: Semaphore::new(ROUNDS_MAX),
@@ -78,7 +78,7 @@ impl HistoryReading {
     pub fn serve_requests(self: &Arc<Self>) {
         let dispatcher = &self.cluster.requests.dispatcher;
 
-        dispatcher.serve(self, |GetRecords(query, asker): &GetRecords, here| {
+        dispatcher.serve(self, |GetHistoryRecords(query, asker): &GetHistoryRecords, here| {
             let is_far = NodeName::parse(asker).ok().is_none_or(|name| here.cluster.context.is_far(&name));
             Some(here.records(query, is_far))
         });
@@ -92,7 +92,7 @@ impl HistoryReading {
         }
     }
 
-    fn records(&self, query: &Query, is_far: bool) -> HistoryReply {
+    fn records(&self, query: &HistoryScanQuery, is_far: bool) -> HistoryReply {
         match self.cluster.context.phase() < NodePhase::Serving {
             true => HistoryReply::Starting,
             false => HistoryReply::Records(self.broker.histories.answer(query, is_far)),

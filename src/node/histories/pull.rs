@@ -5,10 +5,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
-use super::{HistoryReading, HistoryReply};
+use super::{HistoryReadService, HistoryReply};
 use crate::admin::view::Missing;
-use crate::cluster::requests::Unanswered;
-use crate::history::{HistoryConfig, HistoryPosition, Merge, Query, RecordSelection, ScanAnswer};
+use crate::cluster::requests::NoResponseReason;
+use crate::history::{
+    HistoryAnswerMerge, HistoryConfig, HistoryPosition, HistoryScanAnswer, HistoryScanQuery, RecordSelection,
+};
 use crate::machine::{clock, spawn_blocking};
 use crate::topic::TopicFilter;
 
@@ -27,11 +29,11 @@ const QUESTIONS_A_PAUSE: usize = 200;
 
 /// The reading of one subscription or request.
 pub(super) struct HistoryPull {
-    reading: Arc<HistoryReading>,
-    query: Query,
-    pub merge: Merge,
+    reading: Arc<HistoryReadService>,
+    query: HistoryScanQuery,
+    pub merge: HistoryAnswerMerge,
     /// The nodes whose last question has failed.
-    failing: BTreeMap<String, PullFailure>,
+    failing: BTreeMap<String, HistoryPullRetryState>,
     /// The nodes that were left out at any time, each with the reason.
     missing: BTreeMap<String, String>,
     /// The number of nodes.
@@ -42,15 +44,15 @@ pub(super) struct HistoryPull {
     pub is_replay: bool,
 }
 
-struct PullFailure {
+struct HistoryPullRetryState {
     since: Instant,
     /// It is not asked before this.
     again: Instant,
 }
 
 /// The reason why a node gives no records.
-enum NoRecords {
-    Unanswered(Unanswered),
+enum HistoryFetchError {
+    Unanswered(NoResponseReason),
     Starting,
     /// It has still to get a block from another node.
     Fetching,
@@ -59,7 +61,7 @@ enum NoRecords {
 impl HistoryPull {
     /// Begins to read the records of a history up to the stamp `through`.
     pub fn new(
-        reading: &Arc<HistoryReading>,
+        reading: &Arc<HistoryReadService>,
         history: &HistoryConfig,
         filter: TopicFilter,
         (keep, through): (RecordSelection, u64),
@@ -67,7 +69,7 @@ impl HistoryPull {
         reading.pulls.fetch_add(1, Relaxed);
         let (name, max_age, position) =
             (history.name.clone(), reading.broker.histories.max_age_us(history), HistoryPosition::default());
-        let query = Query {
+        let query = HistoryScanQuery {
             history: name,
             filter,
             position,
@@ -138,7 +140,7 @@ impl HistoryPull {
             match self.complete(&node, answer).await {
                 Ok(answer)
                     if answer.is_partial
-                        && self.handle_failure(node.clone(), &NoRecords::Fetching, began) => {}
+                        && self.handle_failure(node.clone(), &HistoryFetchError::Fetching, began) => {}
                 Ok(answer) => {
                     reading.restarting.lock().remove(&node);
                     (has_more, has_found) = (has_more || answer.has_more(), has_found || !answer.is_empty());
@@ -148,7 +150,7 @@ impl HistoryPull {
                     self.merge.handle_answer(&node, answer);
                 }
                 Err(reason) => {
-                    is_late |= matches!(reason, NoRecords::Unanswered(Unanswered::Late));
+                    is_late |= matches!(reason, HistoryFetchError::Unanswered(NoResponseReason::Late));
                     self.handle_failure(node, &reason, began);
                 }
             }
@@ -172,8 +174,8 @@ impl HistoryPull {
     async fn complete(
         &self,
         node: &str,
-        answer: Result<ScanAnswer, NoRecords>,
-    ) -> Result<ScanAnswer, NoRecords> {
+        answer: Result<HistoryScanAnswer, HistoryFetchError>,
+    ) -> Result<HistoryScanAnswer, HistoryFetchError> {
         let (mut answer, reading) = (answer?, &self.reading);
         while let Some(query) = answer.question_for_rest(&self.query) {
             let rest = match node == reading.cluster.context.name_of_node().as_str() {
@@ -181,16 +183,19 @@ impl HistoryPull {
                 false => reading.ask_members(&query, |name| name == node).await.pop().map(|(_, rest)| rest),
             };
             if !rest.transpose()?.is_some_and(|rest| answer.add_rest(&rest)) {
-                return Err(NoRecords::Unanswered(Unanswered::Busy));
+                return Err(HistoryFetchError::Unanswered(NoResponseReason::Busy));
             }
         }
         Ok(answer)
     }
 
     /// Returns whether the node is waited for.
-    fn handle_failure(&mut self, node: String, reason: &NoRecords, asked: Instant) -> bool {
+    fn handle_failure(&mut self, node: String, reason: &HistoryFetchError, asked: Instant) -> bool {
         let mut restarting = self.reading.restarting.lock();
-        if matches!(reason, NoRecords::Unanswered(Unanswered::Stopped) | NoRecords::Starting) {
+        if matches!(
+            reason,
+            HistoryFetchError::Unanswered(NoResponseReason::Stopped) | HistoryFetchError::Starting
+        ) {
             restarting.entry(node.clone()).or_insert(asked);
         }
         let is_back_soon =
@@ -198,23 +203,29 @@ impl HistoryPull {
         drop(restarting);
         let is_away = matches!(
             reason,
-            NoRecords::Unanswered(Unanswered::Dead | Unanswered::Stopped | Unanswered::NoWay)
+            HistoryFetchError::Unanswered(
+                NoResponseReason::Dead | NoResponseReason::Stopped | NoResponseReason::NoWay
+            )
         );
-        let failure = self.failing.entry(node.clone()).or_insert(PullFailure { since: asked, again: asked });
+        let failure =
+            self.failing.entry(node.clone()).or_insert(HistoryPullRetryState { since: asked, again: asked });
         if is_back_soon || !is_away && clock::since(failure.since) < WAIT_MAX {
             self.merge.wait_for(&node);
             return true;
         }
-        self.is_replay &= !matches!(reason, NoRecords::Unanswered(Unanswered::Dead | Unanswered::Stopped));
+        self.is_replay &= !matches!(
+            reason,
+            HistoryFetchError::Unanswered(NoResponseReason::Dead | NoResponseReason::Stopped)
+        );
         // Each further question to a node that is silent would hold the reader up again.
-        if matches!(reason, NoRecords::Unanswered(Unanswered::Late)) {
+        if matches!(reason, HistoryFetchError::Unanswered(NoResponseReason::Late)) {
             failure.again = clock::now() + WAIT_MAX;
         }
         self.merge.leave_out(&node);
         let reason = match reason {
-            NoRecords::Unanswered(reason) => reason.to_string(),
-            NoRecords::Fetching => "it is still fetching some of its records".to_owned(),
-            NoRecords::Starting => "it is starting".to_owned(),
+            HistoryFetchError::Unanswered(reason) => reason.to_string(),
+            HistoryFetchError::Fetching => "it is still fetching some of its records".to_owned(),
+            HistoryFetchError::Starting => "it is starting".to_owned(),
         };
         self.missing.insert(node, reason);
         false
@@ -227,28 +238,32 @@ impl Drop for HistoryPull {
     }
 }
 
-impl HistoryReading {
-    async fn ask_self(self: &Arc<Self>, query: &Query) -> Result<ScanAnswer, NoRecords> {
+impl HistoryReadService {
+    async fn ask_self(
+        self: &Arc<Self>,
+        query: &HistoryScanQuery,
+    ) -> Result<HistoryScanAnswer, HistoryFetchError> {
         let (reading, query) = (self.clone(), query.clone());
         let reply = spawn_blocking(move || reading.records(&query, false)).await;
-        answer_in(reply.map_err(|_| Unanswered::Busy))
+        answer_in(reply.map_err(|_| NoResponseReason::Busy))
     }
 
     async fn ask_members(
         &self,
-        query: &Query,
+        query: &HistoryScanQuery,
         is_asked: impl Fn(&str) -> bool + Sync,
-    ) -> Vec<(String, Result<ScanAnswer, NoRecords>)> {
-        let request = super::GetRecords(query.clone(), self.cluster.context.name_of_node().to_string());
+    ) -> Vec<(String, Result<HistoryScanAnswer, HistoryFetchError>)> {
+        let request =
+            super::GetHistoryRecords(query.clone(), self.cluster.context.name_of_node().to_string());
         let replies = self.cluster.requests.ask(&request, &|name| is_asked(name.as_str())).await;
         replies.into_iter().map(|(node, reply)| (node.to_string(), answer_in(reply))).collect()
     }
 }
 
-fn answer_in(reply: Result<HistoryReply, Unanswered>) -> Result<ScanAnswer, NoRecords> {
-    match reply.map_err(NoRecords::Unanswered)? {
+fn answer_in(reply: Result<HistoryReply, NoResponseReason>) -> Result<HistoryScanAnswer, HistoryFetchError> {
+    match reply.map_err(HistoryFetchError::Unanswered)? {
         HistoryReply::Records(answer) => Ok(answer),
-        HistoryReply::Starting => Err(NoRecords::Starting),
-        HistoryReply::Reserved => Err(NoRecords::Unanswered(Unanswered::Malformed)),
+        HistoryReply::Starting => Err(HistoryFetchError::Starting),
+        HistoryReply::Reserved => Err(HistoryFetchError::Unanswered(NoResponseReason::Malformed)),
     }
 }

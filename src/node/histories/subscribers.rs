@@ -8,12 +8,12 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use super::HistoryReading;
-use super::last_values::{LAST_MAX, LastSearch, NewestStamps};
+use super::HistoryReadService;
+use super::last_values::{LAST_MAX, LastValueSearch, NewestStampByTopic};
 use super::pull::HistoryPull;
 use crate::broker::{HistoryReader, ReplayOutcome};
 use crate::history::ReplayStart;
-use crate::history::{FoundSpan, History, HistoryCounts, HistoryPosition, RecordSelection};
+use crate::history::{FoundHistorySpan, History, HistoryCounts, HistoryPosition, RecordSelection};
 use crate::machine::spawn_in;
 
 /// The time after which a reader that waits looks whether it has ended.
@@ -22,7 +22,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// Counts a reader of a history while it exists.
 struct ReaderCountGuard(Arc<HistoryCounts>);
 
-impl HistoryReading {
+impl HistoryReadService {
     /// Runs a task for each reader.
     pub async fn serve_subscribers(self: Arc<Self>) {
         let mut tasks = JoinSet::new();
@@ -47,7 +47,7 @@ impl HistoryReading {
         };
         // An earlier connection may have got records after the subscription.
         let through = began.max(self.broker.histories.now());
-        let mut last = awaits_last.then(|| LastSearch {
+        let mut last = awaits_last.then(|| LastValueSearch {
             pull: begin((RecordSelection::LastOfEachTopic, through), true),
             position: HistoryPosition::default(),
         });
@@ -55,7 +55,7 @@ impl HistoryReading {
             (RecordSelection::All, u64::MAX),
             !matches!(start, ReplayStart::Ago(0) | ReplayStart::Last),
         );
-        let (mut found, mut newest) = (Vec::<FoundSpan>::new(), NewestStamps::default());
+        let (mut found, mut newest) = (Vec::<FoundHistorySpan>::new(), NewestStampByTopic::default());
         loop {
             let history = self.history_of(&reader).await?;
             if let Some(search) = &mut last {
@@ -86,7 +86,7 @@ impl HistoryReading {
         &self,
         reader: &mut HistoryReader,
         history: &History,
-        mut records: Vec<FoundSpan>,
+        mut records: Vec<FoundHistorySpan>,
     ) -> Option<()> {
         for found in &mut records {
             while !self.broker.histories.screen(reader, history, found) {

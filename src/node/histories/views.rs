@@ -8,18 +8,19 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 
-use super::HistoryReading;
+use super::HistoryReadService;
 use super::pull::HistoryPull;
 use crate::admin::view::GapView;
 use crate::admin::view::{RecordView, RecordedHistoryView, RecordsPage};
 use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
 use crate::history::{
-    FoundSpan, HistoryConfig, HistoryPosition, HistoryRecord, LEAD_MAX, RecordSelection, SECOND, SpanContent,
+    FoundHistorySpan, HistoryConfig, HistoryPosition, HistoryRecord, LEAD_MAX, RecordSelection, SECOND,
+    SpanContent,
 };
 use crate::history::{LOST, POSSIBLY_LOST};
 use crate::machine::clock;
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time after which a page ends, and that after which a search for the newest records fails.
 const TIME_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(8));
@@ -74,7 +75,7 @@ pub(in crate::node) fn sum(parts: impl Iterator<Item = RecordedHistoryView>) -> 
     all.into_values().collect()
 }
 
-impl HistoryReading {
+impl HistoryReadService {
     /// Returns records of all nodes, the oldest first.
     pub async fn records_page(self: Arc<Self>, search: RecordsSearch) -> Result<RecordsPage, RecordsRefused> {
         let history = self.broker.router.history(&search.history).ok_or(RecordsRefused::Unknown)?;
@@ -243,7 +244,7 @@ impl HistoryReading {
 
 /// Returns the gap that a span is, unless its records have reached their age, or have come from another node.
 fn gap_in(
-    FoundSpan { track, after, stamp, content }: &FoundSpan,
+    FoundHistorySpan { track, after, stamp, content }: &FoundHistorySpan,
     position: &HistoryPosition,
     history: &HistoryConfig,
 ) -> Option<GapView> {
@@ -260,7 +261,7 @@ fn gap_in(
 
 /// Adds a span to a position. Returns its record, if that is new.
 fn view_of(
-    FoundSpan { track, after, stamp, content }: FoundSpan,
+    FoundHistorySpan { track, after, stamp, content }: FoundHistorySpan,
     position: &mut HistoryPosition,
     payload_max: usize,
 ) -> Option<RecordView> {

@@ -10,7 +10,7 @@ use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::Cluster;
 use crate::codec::packet::QoS;
-use crate::machine::clock::{self, Clocks};
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::message::{Message, QueuedMessage};
 use crate::node::clients::find;
 use crate::observation::trace::cut;
@@ -88,7 +88,7 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
             doubt: broker.routing.mistyped_filter_hint(&client, &filter).map(str::to_owned),
         });
     }
-    let (state, clocks) = (client.lock(), Clocks::read());
+    let (state, clocks) = (client.lock(), InstantWallConverter::read());
     let refusal = topic.and_then(|topic| {
         broker.permissions.check_read(&state.record, client.own_id(), Topic::new(topic).ok()?).err()
     });
@@ -101,7 +101,7 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
 /// Returns the oldest messages of a session. It may read from the disk.
 pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
     let Some(client) = broker.sessions.find(id) else { return Vec::new() };
-    let (state, clocks) = (client.lock(), Clocks::read());
+    let (state, clocks) = (client.lock(), InstantWallConverter::read());
     let backlog = state.session.backlog();
     let mut messages: Vec<QueuedMessage> =
         state.session.sent().chain(backlog.loaded_from(0)).take(MESSAGES_MAX).cloned().collect();

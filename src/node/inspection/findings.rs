@@ -10,16 +10,16 @@ use rumormq_gossip::NodeName;
 
 use super::overview::ComparedSettings;
 use super::queues;
-use super::troubleshooting::{self as guide, GuideEntry};
+use super::troubleshooting::{self as guide, TroubleshootingEntry};
 use crate::admin::view::{
     DeclinedView, Difference, Finding, LinkKind, MemberState, NodeOverview, NodeReport, OverviewView,
     TrafficView, WorkView,
 };
-use crate::broker::{KnownEdge, Revision};
-use crate::cluster::membership::Stall;
+use crate::broker::{ClusterConfigRevision, UnrevokedEdge};
+use crate::cluster::membership::ForwardStallReason;
 use crate::cluster::sites::SiteName;
 use crate::cluster::wire::TrafficPurpose;
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is offline, expiry, and denial.
 const INTENDED_DROPS: [&str; 3] = ["offline", "expired", "denied"];
@@ -46,12 +46,12 @@ pub(super) fn summary(view: &OverviewView) -> String {
 /// only through another one. `old` has the members of the previous release.
 pub(super) fn of(
     view: &OverviewView,
-    revisions: &[Arc<Revision>],
+    revisions: &[Arc<ClusterConfigRevision>],
     secrets: &[String],
     apart: &BTreeMap<SiteName, BTreeSet<NodeName>>,
     old: &BTreeSet<NodeName>,
 ) -> Vec<Finding> {
-    let mut found = Findings { view, all: Vec::new() };
+    let mut found = HealthFindings { view, all: Vec::new() };
     for (site, nodes) in apart {
         let nodes = names(nodes.iter().map(NodeName::as_str)).unwrap_or_default();
         let text = format!("{nodes} are in the site {site}, and reach each other only through another site.");
@@ -91,7 +91,7 @@ pub(super) fn of(
 }
 
 /// Adds a finding for each kind of fault that edges have, behind the other critical ones.
-pub(super) fn add_edges(findings: &mut Vec<Finding>, edges: &[KnownEdge]) {
+pub(super) fn add_edges(findings: &mut Vec<Finding>, edges: &[UnrevokedEdge]) {
     for fault in edges.iter().filter_map(|edge| edge.fault).collect_set() {
         let names = names(edges.iter().filter(|edge| edge.fault == Some(fault)).map(|edge| &*edge.name));
         let advice = "See `rumormq edges`. Each edge node needs its own enrolment token, and each edge needs a [[grant]].";
@@ -122,13 +122,13 @@ pub(super) fn differences<'a>(
     all.into_iter().filter(|(_, values)| values.len() > 1).map(difference).collect()
 }
 
-struct Findings<'a> {
+struct HealthFindings<'a> {
     view: &'a OverviewView,
     all: Vec<Finding>,
 }
 
-impl<'a> Findings<'a> {
-    fn add(&mut self, critical: bool, entry: GuideEntry, text: String, advice: &str) {
+impl<'a> HealthFindings<'a> {
+    fn add(&mut self, critical: bool, entry: TroubleshootingEntry, text: String, advice: &str) {
         self.all.push(entry.finding(critical, text, advice));
     }
 
@@ -160,30 +160,32 @@ impl<'a> Findings<'a> {
     }
 
     fn stalls(&mut self) {
-        for stall in [Stall::Blocked, Stall::Unconfirmed, Stall::LongMessage] {
+        for stall in
+            [ForwardStallReason::Blocked, ForwardStallReason::Unconfirmed, ForwardStallReason::LongMessage]
+        {
             let has_cause = |cause: &String| cause == stall.label();
             let Some((_, from)) = self.sum(|it| it.stalled.values().any(has_cause).into()) else { continue };
             let stalled = self.reports().flat_map(|it| &it.stalled).filter(|(_, cause)| has_cause(cause));
             let to = names(stalled.map(|(to, _)| &**to).collect_set().into_iter()).unwrap_or_default();
             let (entry, state, advice) = match stall {
-                Stall::Blocked => (
+                ForwardStallReason::Blocked => (
                     guide::STUCK,
                     "are stuck: the link opens, but large packets seem to be lost",
                     "The network must carry packets of 1,280 bytes: test it with `ping -M do -s 1252`, and check tunnels and firewalls.",
                 ),
-                Stall::Unconfirmed => (
+                ForwardStallReason::Unconfirmed => (
                     guide::STUCK,
                     "do not advance",
                     "`rumormq nodes` shows the path: check its links, and the log and the disk of the receiving node.",
                 ),
-                Stall::LongMessage => (
+                ForwardStallReason::LongMessage => (
                     guide::BOTTLENECK,
                     "wait behind a long message, which fills the link",
                     "Send large payloads in parts, or on a faster network.",
                 ),
             };
             self.add(
-                stall == Stall::Blocked,
+                stall == ForwardStallReason::Blocked,
                 entry,
                 format!("Messages from {from} to {to} {state}."),
                 advice,
@@ -498,7 +500,7 @@ impl<'a> Findings<'a> {
         }
     }
 
-    fn configuration(&mut self, revisions: &[Arc<Revision>]) {
+    fn configuration(&mut self, revisions: &[Arc<ClusterConfigRevision>]) {
         let faults: BTreeSet<&String> = self.reports().flat_map(|it| &it.faults).collect_set();
         for fault in faults {
             let nodes = self.sum(|it| it.faults.contains(fault).into()).unwrap_or_default().1;
@@ -628,9 +630,9 @@ mod tests {
     #[test]
     fn messages_that_do_not_advance_are_no_catching_up() {
         for (stall, cause) in [
-            (Stall::Blocked, "large packets"),
-            (Stall::Unconfirmed, "do not advance"),
-            (Stall::LongMessage, "fills the link"),
+            (ForwardStallReason::Blocked, "large packets"),
+            (ForwardStallReason::Unconfirmed, "do not advance"),
+            (ForwardStallReason::LongMessage, "fills the link"),
         ] {
             let found = findings_with(LinkKind::Relayed, |it| {
                 it.stalled = [("b@h".into(), stall.label().into())].into()

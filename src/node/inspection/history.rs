@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use super::Inspector;
+use super::ConsoleInspector;
 use crate::admin::view::{NodeStats, Sample, TrafficView};
 use crate::machine::clock;
 use crate::machine::spawn_blocking;
@@ -20,11 +20,11 @@ type Drops = BTreeMap<String, u64>;
 
 /// The samples, the oldest first, each with the counters at its beginning.
 #[derive(Default)]
-pub(super) struct SampleHistory(Mutex<VecDeque<(Sample, Totals)>>);
+pub(super) struct TrafficSampleHistory(Mutex<VecDeque<(Sample, TrafficCounterTotals)>>);
 
 /// The counters from whose differences a sample is made.
 #[derive(Clone, Default)]
-struct Totals {
+struct TrafficCounterTotals {
     denied: u64,
     received: u64,
     delivered: u64,
@@ -34,12 +34,12 @@ struct Totals {
     propagation: (u64, f64),
 }
 
-impl SampleHistory {
+impl TrafficSampleHistory {
     pub fn after(&self, seconds: u64) -> Vec<Sample> {
         self.0.lock().iter().map(|(sample, _)| *sample).filter(|sample| sample.0 > seconds).collect()
     }
 
-    fn push(&self, sample: Sample, before: Totals) {
+    fn push(&self, sample: Sample, before: TrafficCounterTotals) {
         let mut samples = self.0.lock();
         if samples.len() == SAMPLES {
             samples.pop_front();
@@ -48,10 +48,10 @@ impl SampleHistory {
     }
 }
 
-impl Inspector {
+impl ConsoleInspector {
     /// Takes samples for ever.
     pub async fn record(self: Arc<Self>) {
-        let mut before = Totals::default();
+        let mut before = TrafficCounterTotals::default();
         loop {
             tokio::time::sleep(Duration::from_millis(STEP_MS - clock::cluster_ms() % STEP_MS)).await;
             let inspector = self.clone();
@@ -84,7 +84,7 @@ impl Inspector {
         }
     }
 
-    fn sample(&self, before: Totals) -> Totals {
+    fn sample(&self, before: TrafficCounterTotals) -> TrafficCounterTotals {
         let (broker, cluster) = (&self.node.broker, &self.node.cluster);
         let at = (clock::cluster_ms() + STEP_MS / 2) / STEP_MS * STEP_MS / 1000;
         if self.history.0.lock().back().is_some_and(|(last, _)| last.0 == at) {
@@ -95,7 +95,7 @@ impl Inspector {
         let drops = Some(Arc::new(self.drops()))
             .filter(|drops| *drops != before.drops)
             .unwrap_or_else(|| before.drops.clone());
-        let now = Totals {
+        let now = TrafficCounterTotals {
             denied: broker.permissions.denials(),
             received: stats.received_total.iter().sum(),
             delivered: stats.delivered_total.iter().sum(),
@@ -105,7 +105,7 @@ impl Inspector {
         };
         let rows: usize = self.node.sinks.statuses().iter().map(|sink| sink.waiting.messages).sum();
         let waiting = stats.queued + stats.peers.iter().map(|peer| peer.unacked).sum::<u64>() + rows as u64;
-        let since = |total: fn(&Totals) -> u64| total(&now).saturating_sub(total(&before));
+        let since = |total: fn(&TrafficCounterTotals) -> u64| total(&now).saturating_sub(total(&before));
         let micros = ((now.propagation.1 - before.propagation.1) * 1e6) as u64;
         let sample = Sample(
             at,

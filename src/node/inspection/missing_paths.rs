@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use super::Inspector;
+use super::ConsoleInspector;
 use crate::cluster::wakeups;
 use crate::machine::clock;
 use crate::node::members::mesh::{self, MemberPaths};
@@ -29,7 +29,7 @@ impl MissingPaths {
     }
 }
 
-impl Inspector {
+impl ConsoleInspector {
     /// Looks for missing paths until the node stops, so that an operator's first request finds them.
     pub async fn watch_paths(self: Arc<Self>) {
         let cluster = &self.node.cluster;

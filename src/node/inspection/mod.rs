@@ -19,18 +19,18 @@ use parking_lot::Mutex;
 
 pub(crate) use self::audit::AUDIT_TARGET;
 pub(super) use self::audit::AuditWriter;
-use self::history::SampleHistory;
+use self::history::TrafficSampleHistory;
 use self::missing_paths::MissingPaths;
-pub(super) use self::overview::ReportAnswer;
-use self::overview::Reports;
-use super::configuration::{BridgePlacement, Configuration};
-use super::histories::{self, HistoryReading};
-use super::joining::{Cookies, Inviter, Rotation};
+use self::overview::NodeReportCache;
+pub(super) use self::overview::NodeReportResponse;
+use super::configuration::{BridgePlacement, ConfigApplier};
+use super::histories::{self, HistoryReadService};
+use super::joining::{CookieRotationCoordinator, Cookies, Inviter};
 use super::requests::PurgeHistory;
-use super::requests::{GetEdges, GetHistories, NodeRequest, split};
-use super::stats::Stats;
+use super::requests::{GetEdges, GetHistories, InspectorRequest, split};
+use super::stats::NodeStatsCache;
 use crate::access::Roles;
-use crate::access::explanation::{AccessAttempt, Explanation, RuleSource};
+use crate::access::explanation::{AccessAttempt, AccessExplanation, AccessRuleSource};
 use crate::admin::view::PurgedHistoryView;
 use crate::admin::view::{BackupPage, RestoredView};
 use crate::admin::view::{
@@ -41,50 +41,50 @@ use crate::admin::view::{
     UserDetailsView,
 };
 use crate::admin::{Inspection, Later, PageRange, RecordsRefused, RecordsSearch, RetainedTextSearch};
-use crate::bridge::BridgeStates;
-use crate::broker::{Broker, EdgeRefused, Revision, UserEdit, UsersRefused};
+use crate::bridge::BridgeHealthReader;
+use crate::broker::{AddEdgeError, Broker, ClusterConfigRevision, UserEdit, UserEditError};
 use crate::cluster::Cluster;
-use crate::cluster::requests::Unanswered;
+use crate::cluster::requests::NoResponseReason;
 use crate::config::{JsonTable, RuleConfig};
 use crate::machine::{clock, spawn_blocking};
-use crate::sensitive::Audience;
+use crate::sensitive::RedactionAudience;
 use crate::sink::{self, Sinks};
-use crate::team::{AuditEntry, Team, TeamEntry};
+use crate::team::{AuditEntry, OperatorsAndAuditLog, TeamEntry};
 use crate::topic::Topic;
 
 /// The parts of a node that the console looks into.
-pub(super) struct Inspected {
+pub(super) struct InspectedNodeParts {
     pub broker: Arc<Broker>,
     pub cluster: Arc<Cluster>,
     pub sinks: Arc<Sinks>,
-    pub configuration: Arc<Configuration>,
+    pub configuration: Arc<ConfigApplier>,
     pub placement: Arc<BridgePlacement>,
-    pub bridges: BridgeStates,
+    pub bridges: BridgeHealthReader,
     pub inviter: Arc<Inviter>,
     pub cookies: Arc<Cookies>,
-    pub rotation: Rotation,
+    pub rotation: CookieRotationCoordinator,
     /// The name and the address of each listener.
     pub listeners: Vec<(&'static str, std::net::SocketAddr)>,
     pub audit: Arc<AuditWriter>,
-    pub histories: Arc<HistoryReading>,
+    pub histories: Arc<HistoryReadService>,
 }
 
 /// Answers the console.
-pub(super) struct Inspector {
-    pub node: Inspected,
-    pub stats: Stats,
-    history: SampleHistory,
-    reports: Reports,
+pub(super) struct ConsoleInspector {
+    pub node: InspectedNodeParts,
+    pub stats: NodeStatsCache,
+    history: TrafficSampleHistory,
+    reports: NodeReportCache,
     missing_paths: Mutex<MissingPaths>,
 }
 
-impl Inspector {
-    pub fn new(node: Inspected) -> Arc<Inspector> {
-        Arc::new(Inspector {
+impl ConsoleInspector {
+    pub fn new(node: InspectedNodeParts) -> Arc<ConsoleInspector> {
+        Arc::new(ConsoleInspector {
             node,
-            stats: Stats::new(),
-            history: SampleHistory::default(),
-            reports: Reports::default(),
+            stats: NodeStatsCache::new(),
+            history: TrafficSampleHistory::default(),
+            reports: NodeReportCache::default(),
             missing_paths: Mutex::default(),
         })
     }
@@ -95,14 +95,17 @@ impl Inspector {
     }
 
     /// Asks this node and all others. Returns their answers by their names, and the nodes that give none.
-    async fn ask_all<R: NodeRequest>(
+    async fn ask_all<R: InspectorRequest>(
         self: &Arc<Self>,
         request: R,
     ) -> (Vec<(String, R::Response)>, Vec<Missing>) {
         let (inspector, own, cluster) = (self.clone(), request.clone(), &self.node.cluster);
         let own = spawn_blocking(move || own.answer(&inspector));
         let mut all = cluster.requests.ask(&request, &|_| true).await;
-        all.insert(0, (cluster.context.name_of_node().clone(), own.await.map_err(|_| Unanswered::Busy)));
+        all.insert(
+            0,
+            (cluster.context.name_of_node().clone(), own.await.map_err(|_| NoResponseReason::Busy)),
+        );
         split(all)
     }
 
@@ -111,8 +114,8 @@ impl Inspector {
     }
 }
 
-impl Inspection for Inspector {
-    fn overview(self: Arc<Self>, wait: Option<Duration>, audience: Audience) -> Later<OverviewView> {
+impl Inspection for ConsoleInspector {
+    fn overview(self: Arc<Self>, wait: Option<Duration>, audience: RedactionAudience) -> Later<OverviewView> {
         Box::pin(self.gather(wait, audience))
     }
 
@@ -167,12 +170,12 @@ impl Inspection for Inspector {
             let Some(acl) = &config.acl_file else {
                 let reason = format!(
                     "there are no access rules{}",
-                    if asks_service { RuleSource::BUT_SERVICE } else { "" }
+                    if asks_service { AccessRuleSource::BUT_SERVICE } else { "" }
                 );
                 return DecisionView { action, allowed: true, reason, rule: None };
             };
-            let Explanation { allowed, reason, line } =
-                RuleSource { acl, text: text.as_deref(), refuses_wide, asks_service }
+            let AccessExplanation { allowed, reason, line } =
+                AccessRuleSource { acl, text: text.as_deref(), refuses_wide, asks_service }
                     .explain(attempt, action);
             DecisionView {
                 action,
@@ -185,7 +188,7 @@ impl Inspection for Inspector {
     }
 
     fn config(&self) -> ConfigView {
-        let view = |revision: Arc<Revision>| RevisionView::of(&revision, revision.text.clone());
+        let view = |revision: Arc<ClusterConfigRevision>| RevisionView::of(&revision, revision.text.clone());
         let (mut revisions, in_force) =
             (self.node.broker.tables.revisions().into_iter().map(view), self.node.configuration.in_force());
         ConfigView {
@@ -237,7 +240,7 @@ impl Inspection for Inspector {
         self.node.configuration.deletions(text)
     }
 
-    fn revisions(&self) -> Vec<Arc<Revision>> {
+    fn revisions(&self) -> Vec<Arc<ClusterConfigRevision>> {
         self.node.broker.tables.kept_revisions()
     }
 
@@ -246,7 +249,7 @@ impl Inspection for Inspector {
             || self.node.broker.permissions.is_in_password_file(user)
     }
 
-    fn team(&self) -> &Team {
+    fn team(&self) -> &OperatorsAndAuditLog {
         self.node.broker.tables.team()
     }
 
@@ -288,7 +291,7 @@ impl Inspection for Inspector {
         users::find(&self.node.broker.tables, name)
     }
 
-    fn change_users(&self, changes: Vec<UserEdit>) -> Result<Vec<String>, UsersRefused> {
+    fn change_users(&self, changes: Vec<UserEdit>) -> Result<Vec<String>, UserEditError> {
         let broker = &self.node.broker;
         if changes.iter().any(|it| !it.verifiers.is_empty()) {
             broker.permissions.require_passwords()?;
@@ -339,7 +342,7 @@ impl Inspection for Inspector {
             .count()
     }
 
-    fn revise(self: Arc<Self>, draft: Revision) -> Later<()> {
+    fn revise(self: Arc<Self>, draft: ClusterConfigRevision) -> Later<()> {
         self.node.broker.tables.revise(draft);
         Box::pin(async move {
             self.node.configuration.catch_up().await;
@@ -359,7 +362,7 @@ impl Inspection for Inspector {
         })
     }
 
-    fn add_edge(&self, request: &EdgeRequest) -> Result<String, EdgeRefused> {
+    fn add_edge(&self, request: &EdgeRequest) -> Result<String, AddEdgeError> {
         edges::add(&self.node.broker, request)
     }
 

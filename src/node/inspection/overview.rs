@@ -10,17 +10,17 @@ use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-use super::{Inspector, findings, queues};
+use super::{ConsoleInspector, findings, queues};
 use crate::admin::view::{
     DeclinedView, LinkKind, MemberState, MeshView, Missing, NodeOverview, NodeReport, OverviewView,
     PeerStats, WorkView,
 };
-use crate::cluster::transport::Conflict;
+use crate::cluster::transport::LinkConfigConflict;
 use crate::machine::{self, clock, spawn, spawn_blocking};
 use crate::node::members::{mesh, sites, state_of};
 use crate::node::requests::GetReport;
-use crate::sensitive::{Audience, Sensitive};
-use crate::thin::{ThinCollect, ThinSort};
+use crate::sensitive::{RedactionAudience, Sensitive};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The age from which a report is not shown.
 const REPORT_HOLDS: Duration = Duration::from_secs(20);
@@ -34,17 +34,17 @@ pub(super) type ComparedSettings = BTreeMap<String, String>;
 
 /// The answer of a node. It has settings only if they differ from those of the asking node.
 #[derive(Clone, Serialize, Deserialize)]
-pub struct ReportAnswer {
+pub struct NodeReportResponse {
     report: NodeReport,
     settings: Option<ComparedSettings>,
 }
 
 /// An answer, or the reason why there is none, after its time.
-type TimedAnswer = (Instant, Result<ReportAnswer, String>);
+type TimedAnswer = (Instant, Result<NodeReportResponse, String>);
 
 /// The nodes that are asked together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum NodeGroup {
+enum ReportQueryGroup {
     Own,
     Site,
     OtherSites,
@@ -52,15 +52,23 @@ enum NodeGroup {
 
 /// The last answers, and the last round of questions for each group with its beginning. A round ends by closing its channel.
 #[derive(Default)]
-pub(super) struct Reports {
+pub(super) struct NodeReportCache {
     answers: Mutex<BTreeMap<String, TimedAnswer>>,
-    rounds: Mutex<BTreeMap<NodeGroup, (Instant, watch::Receiver<()>)>>,
+    rounds: Mutex<BTreeMap<ReportQueryGroup, (Instant, watch::Receiver<()>)>>,
 }
 
-impl Inspector {
-    pub(super) async fn gather(self: Arc<Self>, wait: Option<Duration>, audience: Audience) -> OverviewView {
+impl ConsoleInspector {
+    pub(super) async fn gather(
+        self: Arc<Self>,
+        wait: Option<Duration>,
+        audience: RedactionAudience,
+    ) -> OverviewView {
         // WAN links may be metered.
-        let pauses = [(NodeGroup::Own, 300), (NodeGroup::Site, 300), (NodeGroup::OtherSites, 5000)];
+        let pauses = [
+            (ReportQueryGroup::Own, 300),
+            (ReportQueryGroup::Site, 300),
+            (ReportQueryGroup::OtherSites, 5000),
+        ];
         let rounds = pauses.map(|(group, pause_ms)| {
             self.round(group, wait.map_or(Duration::ZERO, |_| Duration::from_millis(pause_ms)))
         });
@@ -74,7 +82,8 @@ impl Inspector {
     }
 
     pub(super) async fn gather_mesh(self: Arc<Self>) -> MeshView {
-        let (overview, cluster) = (self.clone().gather(None, Audience::Public).await, &self.node.cluster);
+        let (overview, cluster) =
+            (self.clone().gather(None, RedactionAudience::Public).await, &self.node.cluster);
         let paths = mesh::path_views(&mesh::paths(cluster, &cluster.sets.status(clock::now()))).collect();
         let mut view = MeshView { node: overview.node, paths, ..MeshView::default() };
         for NodeOverview { name: node, address, report, silent, .. } in overview.nodes {
@@ -91,7 +100,7 @@ impl Inspector {
     }
 
     /// Returns the round that runs or is younger than `pause`, or else begins one.
-    fn round(self: &Arc<Self>, group: NodeGroup, pause: Duration) -> watch::Receiver<()> {
+    fn round(self: &Arc<Self>, group: ReportQueryGroup, pause: Duration) -> watch::Receiver<()> {
         let mut rounds = self.reports.rounds.lock();
         if let Some((_, round)) = rounds
             .get(&group)
@@ -113,14 +122,18 @@ impl Inspector {
         round
     }
 
-    async fn ask(self: Arc<Self>, group: NodeGroup) -> Vec<(String, Result<ReportAnswer, String>)> {
-        if group == NodeGroup::Own {
+    async fn ask(
+        self: Arc<Self>,
+        group: ReportQueryGroup,
+    ) -> Vec<(String, Result<NodeReportResponse, String>)> {
+        if group == ReportQueryGroup::Own {
             let name = self.name();
             let report = spawn_blocking(move || self.report()).await.map_err(|error| error.to_string());
-            return vec![(name, report.map(|report| ReportAnswer { report, settings: None }))];
+            return vec![(name, report.map(|report| NodeReportResponse { report, settings: None }))];
         }
         let (cluster, settings) = (&self.node.cluster, checksum(&self.node.configuration.in_force().agreed));
-        let is_asked = |name: &NodeName| cluster.context.is_far(name) == (group == NodeGroup::OtherSites);
+        let is_asked =
+            |name: &NodeName| cluster.context.is_far(name) == (group == ReportQueryGroup::OtherSites);
         let answers = cluster.requests.ask(&GetReport { settings }, &is_asked).await;
         answers
             .into_iter()
@@ -129,9 +142,12 @@ impl Inspector {
     }
 
     /// Answers another node, whose settings have this checksum. It may take a while.
-    pub fn answer(&self, theirs: u32) -> ReportAnswer {
+    pub fn answer(&self, theirs: u32) -> NodeReportResponse {
         let agreed = &self.node.configuration.in_force().agreed;
-        ReportAnswer { report: self.report(), settings: (checksum(agreed) != theirs).then(|| agreed.clone()) }
+        NodeReportResponse {
+            report: self.report(),
+            settings: (checksum(agreed) != theirs).then(|| agreed.clone()),
+        }
     }
 
     fn report(&self) -> NodeReport {
@@ -183,9 +199,9 @@ impl Inspector {
             bottleneck: mesh::bottleneck(cluster, clock::now()),
             dropped: self.recent_traffic(super::history::SAMPLES, &stats).dropped,
             traffic: [3, 30].map(|samples| self.recent_traffic(samples, &stats)).into(),
-            other_cluster: cluster.transport.conflicts(Conflict::OtherCluster, clock::now()),
+            other_cluster: cluster.transport.conflicts(LinkConfigConflict::OtherCluster, clock::now()),
             same_name: [
-                cluster.transport.conflicts(Conflict::SameName, clock::now()),
+                cluster.transport.conflicts(LinkConfigConflict::SameName, clock::now()),
                 status.names_in_conflict(),
             ]
             .concat(),
@@ -231,7 +247,7 @@ impl Inspector {
         }
     }
 
-    fn assemble(&self, audience: Audience) -> OverviewView {
+    fn assemble(&self, audience: RedactionAudience) -> OverviewView {
         let (cluster, in_force) = (&self.node.cluster, self.node.configuration.in_force());
         let mut states: BTreeMap<NodeName, MemberState> =
             cluster.sets.missing_members().into_iter().map(|name| (name, MemberState::Dead)).collect_map();
@@ -298,7 +314,7 @@ impl Inspector {
 }
 
 /// Returns a report with as much of its errors as this reader may see. They may quote rows and the configuration.
-fn restricted(mut report: NodeReport, audience: Audience) -> NodeReport {
+fn restricted(mut report: NodeReport, audience: RedactionAudience) -> NodeReport {
     report.sinks.iter_mut().for_each(|sink| sink.restrict_to(audience));
     report.faults.iter_mut().for_each(|fault| *fault = Sensitive::new(&fault).error_for(audience));
     report

@@ -6,21 +6,21 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Inspector, clients};
+use super::{ConsoleInspector, clients};
 use crate::admin::view::{
     JobView, PurgedQueueView, QueueActedView, QueueAction, QueueStateView, QueueStatesView, QueueView,
 };
-use crate::broker::{Broker, QueueTerms, ShownJob};
+use crate::broker::{Broker, InspectedJob, QueueFilterAndLimits};
 use crate::machine::clock;
 use crate::node::requests::{ActOnQueue, GetQueues, PurgeQueue};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The most jobs that are shown.
 const SHOWN: usize = 20;
 
 /// The numbers of a queue on one node. Each job counts on its origin.
 #[derive(Serialize, Deserialize)]
-pub(in crate::node) struct QueuePart {
+pub(in crate::node) struct NodeQueueStats {
     #[serde(flatten)]
     pub state: QueueStateView,
     /// The jobs that wait on this node for a worker, while their origins count them as in flight.
@@ -29,8 +29,8 @@ pub(in crate::node) struct QueuePart {
 }
 
 /// Returns the queues with the numbers of this node.
-pub(in crate::node) fn of_node(broker: &Broker) -> Vec<QueuePart> {
-    let part = |(name, (terms, declared)): (String, (QueueTerms, bool))| {
+pub(in crate::node) fn of_node(broker: &Broker) -> Vec<NodeQueueStats> {
+    let part = |(name, (terms, declared)): (String, (QueueFilterAndLimits, bool))| {
         let numbers = broker.queues.numbers(&name);
         let queue = QueueView {
             name,
@@ -50,7 +50,7 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<QueuePart> {
             stuck_worker: numbers.stuck_worker,
             blocked_worker: numbers.blocked_worker,
         };
-        QueuePart { state, unsent: numbers.unsent as u64 }
+        NodeQueueStats { state, unsent: numbers.unsent as u64 }
     };
     broker.tables.queues().into_iter().map(part).collect()
 }
@@ -66,7 +66,7 @@ pub(super) fn in_trouble(broker: &Broker) -> Vec<QueueStateView> {
 }
 
 /// Returns the queues with the numbers of all nodes.
-pub(super) async fn list(inspector: Arc<Inspector>) -> QueueStatesView {
+pub(super) async fn list(inspector: Arc<ConsoleInspector>) -> QueueStatesView {
     let (nodes, missing) = inspector.ask_all(GetQueues).await;
     let parts = || nodes.iter().flat_map(|(_, parts)| parts);
     let mut all = sum(parts().map(|part| &part.state));
@@ -103,7 +103,7 @@ pub(super) fn sum<'a>(parts: impl Iterator<Item = &'a QueueStateView>) -> BTreeM
 
 /// Carries out an order on all nodes.
 pub(super) async fn act(
-    inspector: Arc<Inspector>,
+    inspector: Arc<ConsoleInspector>,
     name: String,
     action: QueueAction,
 ) -> Option<QueueActedView> {
@@ -117,7 +117,11 @@ pub(super) async fn act(
 }
 
 /// Carries out an order on this node. It blocks.
-pub(in crate::node) fn act_here(inspector: &Inspector, name: &str, action: QueueAction) -> QueueActedView {
+pub(in crate::node) fn act_here(
+    inspector: &ConsoleInspector,
+    name: &str,
+    action: QueueAction,
+) -> QueueActedView {
     let (broker, now) = (&inspector.node.broker, clock::now());
     let (queues, numbers) = (&broker.queues, broker.queues.numbers(name));
     let (count, shown) = match action {
@@ -126,7 +130,7 @@ pub(in crate::node) fn act_here(inspector: &Inspector, name: &str, action: Queue
         QueueAction::Retry => (queues.retry(name), Vec::new()),
         QueueAction::Discard => (queues.discard(name), Vec::new()),
     };
-    let view = |ShownJob { message, deliveries, reason }| JobView {
+    let view = |InspectedJob { message, deliveries, reason }| JobView {
         message: clients::kept_message(&message, message.qos, now),
         node: inspector.name(),
         deliveries,
@@ -136,7 +140,7 @@ pub(in crate::node) fn act_here(inspector: &Inspector, name: &str, action: Queue
 }
 
 /// Drops the jobs of a queue on all nodes. A queue that no node declares is forgotten, with its dead letters.
-pub(super) async fn purge(inspector: Arc<Inspector>, name: String) -> Option<PurgedQueueView> {
+pub(super) async fn purge(inspector: Arc<ConsoleInspector>, name: String) -> Option<PurgedQueueView> {
     let tables = &inspector.node.broker.tables;
     tables.queue(&name)?;
     let ask = || inspector.ask_all(PurgeQueue { name: name.clone() });

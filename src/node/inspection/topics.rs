@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use crate::admin::view::{ConsumerView, DeniedPublishView};
 use crate::broker::Broker;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The most denied publishes of an answer.

@@ -5,16 +5,16 @@ use crate::admin::view::Finding;
 /// The guide, as a path in the source tree.
 const GUIDE: &str = "docs/guides/troubleshooting.md";
 
-/// An entry of the guide. Every finding is made by [`GuideEntry::finding`], so every finding has an entry.
+/// An entry of the guide. Every finding is made by [`TroubleshootingEntry::finding`], so every finding has an entry.
 #[derive(Clone, Copy)]
-pub(super) struct GuideEntry {
+pub(super) struct TroubleshootingEntry {
     /// The value of [`Finding::subject`]. It is part of the HTTP API.
     subject: &'static str,
     /// The anchor of the entry's heading. With at most 34 characters, `rumormq status` fits the link into 80 columns.
     anchor: &'static str,
 }
 
-impl GuideEntry {
+impl TroubleshootingEntry {
     /// Creates a finding that links to this entry.
     pub(super) fn finding(self, critical: bool, text: String, advice: &str) -> Finding {
         Finding {
@@ -30,9 +30,9 @@ impl GuideEntry {
 /// Declares the entries, and lists all of them for the test.
 macro_rules! entries {
     ($($name:ident: $subject:literal, $anchor:literal;)*) => {
-        $(pub(super) const $name: GuideEntry = GuideEntry { subject: $subject, anchor: $anchor };)*
+        $(pub(super) const $name: TroubleshootingEntry = TroubleshootingEntry { subject: $subject, anchor: $anchor };)*
         #[cfg(test)]
-        const ALL: &[GuideEntry] = &[$($name),*];
+        const ALL: &[TroubleshootingEntry] = &[$($name),*];
     };
 }
 

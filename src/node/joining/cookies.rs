@@ -38,7 +38,7 @@ pub(in crate::node) struct CookieList {
 /// A step towards a new cookie. All nodes take one step before any takes the next. Each may be repeated.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(in crate::node) enum CookieStep {
+pub(in crate::node) enum CookieRotationStep {
     /// Changes nothing.
     Check,
     /// Accepts the new cookie beside those with these digests, which nodes use.
@@ -60,7 +60,7 @@ impl Cookies {
     /// Takes a step for a coordinator, and ends the links of all nodes but `keeps`. Returns the digest of the cookie in use.
     pub fn take_step(
         &self,
-        step: &CookieStep,
+        step: &CookieRotationStep,
         by: &str,
         keeps: Option<Vec<String>>,
     ) -> Result<String, String> {
@@ -176,22 +176,22 @@ impl CookieList {
     }
 
     /// Returns the list after a step.
-    fn after(&self, step: &CookieStep, by: &str, now: Instant) -> Result<CookieList, String> {
+    fn after(&self, step: &CookieRotationStep, by: &str, now: Instant) -> Result<CookieList, String> {
         let other = self.coordinator(now).filter(|it| *it != by);
         let mut lines = self.lines.clone();
         match step {
-            CookieStep::Check => return Ok(self.clone()),
+            CookieRotationStep::Check => return Ok(self.clone()),
             _ if let Some(other) = other => return Err(format!("{other} is changing the cookie, too")),
-            CookieStep::Accept { cookie, in_use } => {
+            CookieRotationStep::Accept { cookie, in_use } => {
                 lines.retain(|line| *line == self.lines[0] || in_use.contains(&digest(line.as_bytes())));
                 lines.push(cookie.clone());
             }
-            CookieStep::Use(new) | CookieStep::DropOthers(new) => {
+            CookieRotationStep::Use(new) | CookieRotationStep::DropOthers(new) => {
                 let at = lines.iter().position(|line| digest(line.as_bytes()) == *new);
                 lines.swap(0, at.ok_or("it does not have the new cookie")?);
             }
         }
-        if matches!(step, CookieStep::DropOthers(_)) {
+        if matches!(step, CookieRotationStep::DropOthers(_)) {
             lines.truncate(1);
             return CookieList::new(lines);
         }
@@ -207,7 +207,8 @@ mod tests {
     fn interrupted_changes_keep_the_cookies_in_use_and_exclude_other_coordinators() {
         let (cookie, now) = (|number: u8| format!("{number:016}"), Instant::now());
         let id = |number| digest(cookie(number).as_bytes());
-        let accept = |number| CookieStep::Accept { cookie: cookie(number), in_use: vec![id(0), id(1)] };
+        let accept =
+            |number| CookieRotationStep::Accept { cookie: cookie(number), in_use: vec![id(0), id(1)] };
         let mut list = CookieList::new(vec![cookie(0), cookie(1)]).unwrap();
         for number in [2, 3, 4, 5, 5] {
             list = list.after(&accept(number), "a", now).unwrap();
@@ -216,10 +217,10 @@ mod tests {
         assert!(
             list.after(&accept(6), "b", now).is_err() && list.after(&accept(6), "b", now + LEASE).is_ok()
         );
-        assert!(list.after(&CookieStep::Use(id(4)), "a", now).is_err());
-        list = list.after(&CookieStep::Use(id(5)), "a", now).unwrap();
+        assert!(list.after(&CookieRotationStep::Use(id(4)), "a", now).is_err());
+        list = list.after(&CookieRotationStep::Use(id(5)), "a", now).unwrap();
         assert_eq!(list.lines, [5, 1, 0].map(cookie));
-        list = list.after(&CookieStep::DropOthers(id(5)), "a", now).unwrap();
+        list = list.after(&CookieRotationStep::DropOthers(id(5)), "a", now).unwrap();
         assert_eq!((list.lines, list.coordinator), (vec![cookie(5)], None));
     }
 }

@@ -12,7 +12,7 @@ use rumormq_gossip::NodeName;
 use super::cookies::{CookieList, Cookies};
 use super::exchange::{JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
-use super::redemption::{RedemptionError, redeem};
+use super::redemption::{InvitationRedeemError, redeem};
 use crate::access::token_text::{digest, new_secret};
 use crate::cluster::addresses::MDNS_SEED;
 use crate::config::{Config, ConfigError, Origin};
@@ -23,19 +23,19 @@ use crate::text_file::{self, TextFileKind};
 
 /// The values that a node starts with beside its settings.
 #[derive(Default)]
-pub(in crate::node) struct Enrolled {
+pub(in crate::node) struct EnrolmentOutcome {
     /// The cookies of the data directory, unless the operator gives others.
     pub cookies: Option<CookieList>,
     /// The member to contact first.
     pub seed: Option<String>,
     /// A member's new invitation, if no other member has answered in time.
-    pub open: Option<OpenInvitation>,
+    pub open: Option<UnredeemedInvitation>,
 }
 
 /// An invitation that a running member has still to redeem. The cookie of its cluster may have changed.
-pub(in crate::node) struct OpenInvitation(Invitation, JoinRequest);
+pub(in crate::node) struct UnredeemedInvitation(Invitation, JoinRequest);
 
-impl OpenInvitation {
+impl UnredeemedInvitation {
     /// Asks until a member decides, and then takes the cookies.
     pub async fn redeem(self, cookies: Arc<Cookies>) {
         let taken = match redeem(&self.0, &self.1, Duration::MAX).await {
@@ -54,13 +54,13 @@ struct EnrolmentFiles {
     identity: Option<StoredIdentity>,
     membership: Option<StoredMembership>,
     cookies: Option<CookieList>,
-    open: Option<OpenInvitation>,
+    open: Option<UnredeemedInvitation>,
 }
 
 /// Makes or joins a cluster, if the settings ask for that and it is not done yet. Puts the stored names into `config`.
-pub(in crate::node) async fn enrol(config: &mut Config) -> Result<Enrolled, StartError> {
+pub(in crate::node) async fn enrol(config: &mut Config) -> Result<EnrolmentOutcome, StartError> {
     let Some(path) = config.data_dir.clone().filter(|_| config.stores_membership()) else {
-        return Ok(Enrolled::default());
+        return Ok(EnrolmentOutcome::default());
     };
     let mut found = blocking(move || EnrolmentFiles::open(&path)).await?;
     let has_joined = match config.invite_file.clone() {
@@ -72,7 +72,7 @@ pub(in crate::node) async fn enrol(config: &mut Config) -> Result<Enrolled, Star
     }
     found.membership.iter().for_each(|stored| config.take_names(stored));
     let needs_seed = has_joined || found.identity.is_none_or(|it| it.peers.is_empty() && !it.is_last);
-    Ok(Enrolled {
+    Ok(EnrolmentOutcome {
         cookies: found.cookies.filter(|_| config.cookies.is_empty()),
         seed: found.membership.and_then(|it| it.seed).filter(|_| needs_seed),
         open: found.open,
@@ -151,11 +151,11 @@ impl EnrolmentFiles {
         let welcome = match redeem(&invitation, &request, patience).await {
             Ok(welcome) => welcome,
             // The others may be waiting for this member in the same way.
-            Err(RedemptionError::Undecided(_)) => {
-                self.open = Some(OpenInvitation(invitation, request));
+            Err(InvitationRedeemError::Undecided(_)) => {
+                self.open = Some(UnredeemedInvitation(invitation, request));
                 return Ok(false);
             }
-            Err(error @ RedemptionError::Refused(JoinRefusal::OtherCluster)) => {
+            Err(error @ InvitationRedeemError::Refused(JoinRefusal::OtherCluster)) => {
                 return Err(mistake("--invite-file", error));
             }
             Err(error) => return failed(error.to_string()),

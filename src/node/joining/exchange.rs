@@ -10,7 +10,9 @@ use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use super::invitation::{ID_LEN, Invitation};
-use crate::cluster::link::{HANDSHAKE_LEN, Halves, Initiator, Preamble, SecureChannel, respond};
+use crate::cluster::link::{
+    HANDSHAKE_LEN, Halves, LinkSecurityPreamble, NoiseInitiator, SecureChannel, respond,
+};
 
 /// The most bytes of a message. Each is one record.
 const MESSAGE_MAX: usize = 16 << 10;
@@ -61,7 +63,7 @@ pub(super) enum JoinRefusal {
 }
 
 /// The first message of a new node, which has proved nothing yet.
-pub(super) struct JoinOpening {
+pub(super) struct JoinHello {
     pub id: String,
     proof: [u8; HANDSHAKE_LEN],
 }
@@ -75,16 +77,16 @@ pub(super) struct JoinChannel {
     keys: SecureChannel,
 }
 
-impl JoinOpening {
+impl JoinHello {
     /// Reads the message that follows the preambles.
-    pub async fn read(stream: &mut Halves) -> io::Result<JoinOpening> {
+    pub async fn read(stream: &mut Halves) -> io::Result<JoinHello> {
         let id = String::from_utf8_lossy(&read::<ID_LEN>(stream).await?).into_owned();
-        Ok(JoinOpening { id, proof: read(stream).await? })
+        Ok(JoinHello { id, proof: read(stream).await? })
     }
 
     /// Returns the reply, if the node has the invitation with this key.
     pub fn verify(&self, key: [u8; 32]) -> Option<Acceptance> {
-        respond(&Preamble::INVITATION, &[LinkPsk::from(key)], &self.proof).ok()
+        respond(&LinkSecurityPreamble::INVITATION, &[LinkPsk::from(key)], &self.proof).ok()
     }
 }
 
@@ -95,9 +97,12 @@ impl JoinChannel {
         invitation: &Invitation,
     ) -> io::Result<Result<JoinChannel, JoinRefusal>> {
         let (initiator, proof) =
-            Initiator::new(&Preamble::INVITATION, &invitation.key().into()).map_err(io::Error::other)?;
-        stream.write_all(&[&Preamble::INVITATION, invitation.id().as_bytes(), &proof].concat()).await?;
-        match read::<{ Preamble::LEN + 1 }>(&mut stream).await {
+            NoiseInitiator::new(&LinkSecurityPreamble::INVITATION, &invitation.key().into())
+                .map_err(io::Error::other)?;
+        stream
+            .write_all(&[&LinkSecurityPreamble::INVITATION, invitation.id().as_bytes(), &proof].concat())
+            .await?;
+        match read::<{ LinkSecurityPreamble::LEN + 1 }>(&mut stream).await {
             Ok([b'R', b'M', b'Q', .., ACCEPTED]) => {}
             Ok([b'R', b'M', b'Q', .., UNKNOWN]) => return Ok(Err(JoinRefusal::Unknown)),
             Ok([b'R', b'M', b'Q', .., BUSY]) => return Ok(Err(JoinRefusal::Busy)),

@@ -11,7 +11,7 @@ use rumormq_gossip::NodeName;
 
 use super::Cookies;
 use super::claims::InvitationClaims;
-use super::exchange::{Acceptance, JoinAnswer, JoinChannel, JoinOpening, JoinRefusal, JoinRequest};
+use super::exchange::{Acceptance, JoinAnswer, JoinChannel, JoinHello, JoinRefusal, JoinRequest};
 use super::invitation::{ADDRESSES_MAX, Invitation};
 use crate::access::network_of;
 use crate::access::token_text::digest;
@@ -19,14 +19,14 @@ use crate::admin::view::{InvitationRequest, InvitationState, InvitationView, New
 use crate::broker::{Broker, InvitationRecord};
 use crate::cluster::Cluster;
 use crate::cluster::link::Halves;
-use crate::cluster::requests::Unanswered;
+use crate::cluster::requests::NoResponseReason;
 use crate::cluster::transport::InvitationHandler;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::{SimulatedFuture, clock};
 use crate::node::blocking::blocking;
-use crate::node::configuration::Configuration;
+use crate::node::configuration::ConfigApplier;
 use crate::node::requests::GetClaims;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The most invitations that are remembered.
 const INVITATIONS_MAX: usize = 10_000;
@@ -42,7 +42,7 @@ const SETTLE_MAX: Duration = Duration::from_secs(1);
 pub(in crate::node) struct Inviter {
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
-    configuration: Arc<Configuration>,
+    configuration: Arc<ConfigApplier>,
     cookies: Arc<Cookies>,
     /// The invitation and the claim of each running decision. The limit of handshakes bounds them.
     pending: Mutex<Vec<Weak<(String, String)>>>,
@@ -54,7 +54,7 @@ impl Inviter {
     pub fn start(
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
-        configuration: Arc<Configuration>,
+        configuration: Arc<ConfigApplier>,
         cookies: Arc<Cookies>,
     ) -> Arc<Inviter> {
         let guesses = Mutex::new(ExpiringMap::new(GUESSERS_MAX, WhenFull::ReplaceEarliest));
@@ -153,7 +153,7 @@ impl Inviter {
     }
 
     /// Checks the first message of a new node, unless its address has to pause.
-    fn verify(&self, opening: &JoinOpening, remote: SocketAddr) -> Result<Acceptance, JoinRefusal> {
+    fn verify(&self, opening: &JoinHello, remote: SocketAddr) -> Result<Acceptance, JoinRefusal> {
         let (mut guesses, network, now) = (self.guesses.lock(), network_of(remote.ip()), clock::now());
         let count = guesses.get(&network, now).copied().unwrap_or(0);
         if count >= GUESSES_MAX || !self.cluster.transport.is_ready() {
@@ -213,11 +213,13 @@ impl Inviter {
         {
             match answer {
                 Ok(theirs) => claims.merge(theirs),
-                Err(Unanswered::Late | Unanswered::Busy | Unanswered::Malformed) => {
+                Err(NoResponseReason::Late | NoResponseReason::Busy | NoResponseReason::Malformed) => {
                     return Err(JoinRefusal::Busy);
                 }
-                Err(Unanswered::Dead | Unanswered::Stopped | Unanswered::NoWay) => silent.push(member),
-                Err(Unanswered::Unknown) => {}
+                Err(NoResponseReason::Dead | NoResponseReason::Stopped | NoResponseReason::NoWay) => {
+                    silent.push(member)
+                }
+                Err(NoResponseReason::Unknown) => {}
             }
         }
         Ok((claims, silent))
@@ -238,7 +240,7 @@ impl Inviter {
     }
 
     async fn answer_invited(self: Arc<Self>, mut stream: Halves, remote: SocketAddr) -> io::Result<()> {
-        let opening = JoinOpening::read(&mut stream).await?;
+        let opening = JoinHello::read(&mut stream).await?;
         let mut channel = JoinChannel::accept(stream, self.verify(&opening, remote)).await?;
         let request: JoinRequest = channel.receive().await?;
         let (id, node) = (&opening.id, &request.node);

@@ -31,9 +31,9 @@ mod redemption;
 mod rotation;
 
 pub(super) use claims::InvitationClaims;
-pub(super) use cookies::{CookieStep, Cookies};
+pub(super) use cookies::{CookieRotationStep, Cookies};
 pub(super) use enrolment::{check_invitation, enrol};
 #[cfg(any(test, fuzzing))]
 pub(crate) use invitation::fuzz;
 pub(super) use inviter::Inviter;
-pub(super) use rotation::Rotation;
+pub(super) use rotation::CookieRotationCoordinator;

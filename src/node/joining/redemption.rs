@@ -9,7 +9,7 @@ use futures_util::stream::FuturesUnordered;
 use super::exchange::{JoinAnswer, JoinChannel, JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
 use crate::backoff::Backoff;
-use crate::cluster::link::NodeConnection;
+use crate::cluster::link::UnauthenticatedConnection;
 use crate::log_throttle::LogThrottle;
 use crate::machine::{clock, socket};
 
@@ -23,14 +23,14 @@ const PAUSES: Backoff = Backoff::from_millis(200, 4000);
 const QUIET_ROUNDS: u32 = 2;
 
 /// The result of a redemption.
-pub(super) struct Welcome {
+pub(super) struct RedeemedInvitation {
     /// The address of the member.
     pub seed: String,
     pub cookies: Vec<String>,
 }
 
 #[derive(Debug, thiserror::Error)]
-pub(super) enum RedemptionError {
+pub(super) enum InvitationRedeemError {
     #[error(transparent)]
     Refused(JoinRefusal),
     /// The reason for each address.
@@ -43,11 +43,11 @@ pub(super) async fn redeem(
     invitation: &Invitation,
     request: &JoinRequest,
     patience: Duration,
-) -> Result<Welcome, RedemptionError> {
+) -> Result<RedeemedInvitation, InvitationRedeemError> {
     let (began, mut rounds, mut warnings) = (clock::now(), 0, LogThrottle::<60>::default());
     loop {
         let error = match ask_all(invitation, request, rounds < QUIET_ROUNDS).await {
-            Err(error @ RedemptionError::Undecided(_)) if clock::since(began) < patience => error,
+            Err(error @ InvitationRedeemError::Undecided(_)) if clock::since(began) < patience => error,
             result => return result,
         };
         rounds += 1;
@@ -68,7 +68,7 @@ async fn ask_all(
     invitation: &Invitation,
     request: &JoinRequest,
     awaits_silent: bool,
-) -> Result<Welcome, RedemptionError> {
+) -> Result<RedeemedInvitation, InvitationRedeemError> {
     let mut openings = FuturesUnordered::new();
     for address in &invitation.addresses {
         openings.push(async move { (address, in_time(open(address, invitation)).await) });
@@ -84,24 +84,24 @@ async fn ask_all(
             Err(error) => Err(error),
         };
         match answer {
-            Ok(Ok(cookies)) => return Ok(Welcome { seed: address.clone(), cookies }),
+            Ok(Ok(cookies)) => return Ok(RedeemedInvitation { seed: address.clone(), cookies }),
             // The address may belong to another cluster by now.
             Ok(Err(JoinRefusal::Unknown)) => is_unknown = true,
             Ok(Err(why @ (JoinRefusal::Busy | JoinRefusal::NoCookie | JoinRefusal::MayBeRevoked))) => {
                 reasons.push(format!("{address}: {why}"))
             }
-            Ok(Err(refusal)) => return Err(RedemptionError::Refused(refusal)),
+            Ok(Err(refusal)) => return Err(InvitationRedeemError::Refused(refusal)),
             Err(error) => reasons.push(format!("{address}: {error}")),
         }
     }
     match is_unknown && !may_be_known {
-        true => Err(RedemptionError::Refused(JoinRefusal::Unknown)),
-        false => Err(RedemptionError::Undecided(reasons)),
+        true => Err(InvitationRedeemError::Refused(JoinRefusal::Unknown)),
+        false => Err(InvitationRedeemError::Undecided(reasons)),
     }
 }
 
 async fn open(address: &str, invitation: &Invitation) -> io::Result<Result<JoinChannel, JoinRefusal>> {
-    let NodeConnection { stream, .. } =
+    let UnauthenticatedConnection { stream, .. } =
         tokio::time::timeout(CONNECT_MAX, socket::connect_by_name(address)).await??.into();
     JoinChannel::open(stream, invitation).await
 }

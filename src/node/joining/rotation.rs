@@ -1,11 +1,11 @@
-//! Takes all nodes through the [steps](CookieStep) to a new cookie. Wherever that ends, each node that takes part accepts
+//! Takes all nodes through the [steps](CookieRotationStep) to a new cookie. Wherever that ends, each node that takes part accepts
 //! the cookies that the others use.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{CookieStep, Cookies, Inviter};
+use super::{CookieRotationStep, Cookies, Inviter};
 use crate::access::token_text::{digest, new_secret};
 use crate::admin::view::{Missing, RotatedCookieView};
 use crate::cluster::Cluster;
@@ -18,21 +18,21 @@ const ATTEMPTS: usize = 3;
 pub(super) const IN_FLIGHT: Duration = Duration::from_millis(250);
 
 /// The coordinator of changes of the cookie.
-pub(in crate::node) struct Rotation {
+pub(in crate::node) struct CookieRotationCoordinator {
     cluster: Arc<Cluster>,
     cookies: Arc<Cookies>,
     running: tokio::sync::Mutex<()>,
 }
 
-impl Rotation {
-    pub fn new(cluster: Arc<Cluster>, cookies: Arc<Cookies>) -> Rotation {
-        Rotation { cluster, cookies, running: tokio::sync::Mutex::default() }
+impl CookieRotationCoordinator {
+    pub fn new(cluster: Arc<Cluster>, cookies: Arc<Cookies>) -> CookieRotationCoordinator {
+        CookieRotationCoordinator { cluster, cookies, running: tokio::sync::Mutex::default() }
     }
 
     /// Changes the cookie. With `force`, running nodes that cannot take part are locked out like those that are down.
     pub async fn run(&self, inviter: &Inviter, force: bool) -> Result<RotatedCookieView, String> {
         let _running = self.running.try_lock().map_err(|_| "the cookie is being changed already")?;
-        let (able, mut unable) = self.ask(&CookieStep::Check, &[], |_| true).await;
+        let (able, mut unable) = self.ask(&CookieRotationStep::Check, &[], |_| true).await;
         let live = self.cluster.sets.live_names();
         unable.retain(|node, _| live.iter().any(|it| it.as_str() == node));
         if unable.contains_key(&self.name()) || !unable.is_empty() && !force {
@@ -48,10 +48,10 @@ impl Rotation {
         let (new, mut in_use) = (digest(cookie.as_bytes()), Vec::from_iter(able.values().cloned()));
         in_use.dedup();
         let nodes = Vec::from_iter(able.into_keys());
-        self.complete(CookieStep::Accept { cookie, in_use }, &nodes).await?;
-        self.complete(CookieStep::Use(new.clone()), &nodes).await?;
+        self.complete(CookieRotationStep::Accept { cookie, in_use }, &nodes).await?;
+        self.complete(CookieRotationStep::Use(new.clone()), &nodes).await?;
         tokio::time::sleep(IN_FLIGHT).await;
-        self.complete(CookieStep::DropOthers(new), &nodes).await?;
+        self.complete(CookieRotationStep::DropOthers(new), &nodes).await?;
         // The nodes end their other links meanwhile. Until then, a node that is locked out can make invitations.
         tokio::time::sleep(2 * IN_FLIGHT).await;
         inviter.revoke_all().await;
@@ -65,7 +65,7 @@ impl Rotation {
     }
 
     /// Has all these nodes take a step.
-    async fn complete(&self, step: CookieStep, nodes: &[String]) -> Result<(), String> {
+    async fn complete(&self, step: CookieRotationStep, nodes: &[String]) -> Result<(), String> {
         let mut open = BTreeMap::from_iter(nodes.iter().map(|it| (it.clone(), "it has stopped".to_owned())));
         for _ in 0..ATTEMPTS {
             let (done, failed) = self.ask(&step, nodes, |node| open.contains_key(node)).await;
@@ -84,12 +84,12 @@ impl Rotation {
     /// Asks this node and some others. Returns the digests of those that have taken the step, and the reasons of the rest.
     async fn ask(
         &self,
-        step: &CookieStep,
+        step: &CookieRotationStep,
         nodes: &[String],
         is_asked: impl Fn(&str) -> bool + Sync,
     ) -> (BTreeMap<String, String>, BTreeMap<String, String>) {
         let (cookies, step, by) = (self.cookies.clone(), step.clone(), self.name());
-        let keeps = matches!(step, CookieStep::DropOthers(_)).then(|| nodes.to_vec());
+        let keeps = matches!(step, CookieRotationStep::DropOthers(_)).then(|| nodes.to_vec());
         let question = ChangeCookie { step: step.clone(), by: by.clone(), keeps: keeps.clone() };
         let own = blocking(move || cookies.take_step(&step, &by, keeps)).await;
         let others = self.cluster.requests.ask(&question, &|it| is_asked(it.as_str())).await;

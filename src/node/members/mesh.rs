@@ -9,7 +9,7 @@ use crate::admin::view::{BottleneckView, LinkView, PathView};
 use crate::cluster::link_state::PathStatus;
 use crate::cluster::wire::TrafficPurpose;
 use crate::cluster::{Cluster, ClusterStatus};
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The path to each other live member, or `None` if there is none.
 pub(in crate::node) type MemberPaths = BTreeMap<NodeName, Option<PathStatus>>;

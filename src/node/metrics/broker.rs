@@ -1,12 +1,12 @@
 //! Metrics of the clients' data on this node.
 
 use super::page::MetricsPage;
-use crate::backlog::Blocks;
-use crate::broker::Census;
+use crate::backlog::BlockStore;
+use crate::broker::BrokerGauges;
 use crate::observation::trace::Tracer;
 
 impl MetricsPage {
-    pub fn broker(&mut self, census: &Census) {
+    pub fn broker(&mut self, census: &BrokerGauges) {
         self.gauges(
             "sessions",
             "Sessions, by whether a connection is open.",
@@ -40,7 +40,7 @@ impl MetricsPage {
         }
     }
 
-    pub fn backlogs(&mut self, blocks: &Blocks, unseen_losses: u64) {
+    pub fn backlogs(&mut self, blocks: &BlockStore, unseen_losses: u64) {
         let (usage, budget) = (blocks.usage(), blocks.budget());
         let by_place = |memory: usize, disk: usize| {
             [(vec!["memory"], memory as f64)]

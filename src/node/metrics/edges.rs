@@ -2,7 +2,7 @@
 
 use super::page::MetricsPage;
 use crate::admin::view::{EdgeState, EdgeView, QueueStateView};
-use crate::node::inspection::queues::QueuePart;
+use crate::node::inspection::queues::NodeQueueStats;
 
 impl MetricsPage {
     pub fn edges(&mut self, all: &[EdgeView], now_ms: u64) {
@@ -47,7 +47,7 @@ impl MetricsPage {
         );
     }
 
-    pub fn queues(&mut self, queues: &[QueuePart]) {
+    pub fn queues(&mut self, queues: &[NodeQueueStats]) {
         let mut add = |name, help, value: fn(&QueueStateView) -> f64| {
             self.gauges(
                 name,

@@ -9,8 +9,8 @@ use serde_bytes::ByteBuf;
 
 use crate::admin::view::TargetGroup;
 use crate::cluster::Cluster;
-use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat, Unanswered};
-use crate::thin::ThinCollect;
+use crate::cluster::requests::{InterNodeRequest, NoResponseReason, RequestClass, RequestFormat};
+use crate::thin::CollectBTree;
 
 /// The most bytes of a page.
 const PAGE_MAX: u64 = 64 << 20;
@@ -40,7 +40,10 @@ pub(in crate::node) fn pack(page: &str) -> Option<ByteBuf> {
 }
 
 /// Fetches the page of another member. Returns `None` if there is no such member.
-pub(in crate::node) async fn fetch(cluster: &Cluster, member: &str) -> Option<Result<String, Unanswered>> {
+pub(in crate::node) async fn fetch(
+    cluster: &Cluster,
+    member: &str,
+) -> Option<Result<String, NoResponseReason>> {
     let unpack = |packed: &[u8]| {
         let length = zstd::zstd_safe::get_frame_content_size(packed).ok()?.filter(|it| *it <= PAGE_MAX)?;
         String::from_utf8(zstd::bulk::decompress(packed, length as usize).ok()?).ok()
@@ -50,7 +53,7 @@ pub(in crate::node) async fn fetch(cluster: &Cluster, member: &str) -> Option<Re
             .requests
             .ask_one(&GetMetrics, member)
             .await?
-            .and_then(|it| unpack(&it).ok_or(Unanswered::Malformed)),
+            .and_then(|it| unpack(&it).ok_or(NoResponseReason::Malformed)),
     )
 }
 

@@ -9,8 +9,8 @@ use super::super::{OwnAddresses, cluster_config};
 use super::render;
 use crate::broker::{Broker, Limits};
 use crate::cluster::Cluster;
-use crate::cluster::addresses::Addressing;
-use crate::cluster::link::Addresses;
+use crate::cluster::addresses::OwnAddressSettings;
+use crate::cluster::link::AdvertisedAddresses;
 use crate::config::Config;
 use crate::store::StoredIdentity;
 use crate::topic::Topic;
@@ -37,14 +37,14 @@ fn long_a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms()
     };
     let address = "127.0.0.1:7883".parse().expect("an address");
     let broker = Arc::new(Broker::new(Limits::default()));
-    let addressing = Addressing {
+    let addressing = OwnAddressSettings {
         bound: address,
         announces: false,
         advertises_first: [false; 3],
         discovers: false,
         mqtt_service: None,
     };
-    let own = OwnAddresses { advertise: Addresses::default(), socket: address, addressing };
+    let own = OwnAddresses { advertise: AdvertisedAddresses::default(), socket: address, addressing };
     let cluster = cluster_config(&config, &start, own, broker.context.blocks.clone()).expect("valid");
     let cluster = Cluster::new(cluster, broker.cluster_host());
     broker.join(cluster.clone());

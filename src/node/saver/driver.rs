@@ -7,16 +7,19 @@ use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot};
 
 use super::disk::{DiskJobResult, DiskWriter};
-use super::{CHECK_EVERY, SaverRequest};
+use super::{CHECK_EVERY, PersistenceRequest};
 use crate::broker::{
-    BatchCompletion, BatchWaiters, Broker, CollectedBatch, FullSync, write_blocks, write_changes,
+    AfterSaveActions, Broker, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters, write_blocks,
+    write_changes,
 };
-use crate::cluster::activity::{ActivityWatch, report_missed};
+use crate::cluster::activity::{PeriodicWorkWatch, report_missed};
 use crate::cluster::observe::LongWorkKind;
-use crate::cluster::replicas::{KeeperChoice, ReplicaAnswer, ReplicaScope, ReplicaTarget};
+use crate::cluster::replicas::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use crate::cluster::{Cluster, wakeups};
-use crate::custody::saver::{DiskState, ForKeeper, KeeperState, PendingByBatch, ReplicaWindow, SaveTracker};
-use crate::machine::clock::Clocks;
+use crate::custody::saver::{
+    BatchChangesForKeeper, DiskState, PendingByBatch, ReplicaSendWindow, ReplicaSyncState, SaveTracker,
+};
+use crate::machine::clock::InstantWallConverter;
 use crate::machine::{clock, spawn};
 use crate::store::StoreChanges;
 
@@ -29,55 +32,55 @@ const SWEEP_EVERY: Duration = Duration::from_secs(1);
 /// The largest step of the wall clock that stored times may be off by.
 const STEP_MAX: Duration = Duration::from_secs(30);
 
-pub(super) struct SaverDriver {
+pub(super) struct PersistenceDriver {
     saver: SaveTracker,
     disk: Option<DiskWriter>,
     /// The replica on the keeper, with the older state that it has still to get.
-    replica: Option<(ReplicaTarget, FullSync)>,
+    replica: Option<(ReplicaTarget, ReplicaFullSync)>,
     /// The part of the changes that the keeper gets.
     scope: ReplicaScope,
     /// Whether the keeper gets nothing more.
     has_ended: bool,
     /// The states that the broker and the cluster were last told.
-    shown: (Option<DiskState>, Option<KeeperState>),
+    shown: (Option<DiskState>, Option<ReplicaSyncState>),
     /// The work that waits until batches are written, safe, stored, and on the keeper.
-    origins: PendingByBatch<BatchWaiters>,
-    waiting: PendingByBatch<BatchWaiters>,
-    stored: PendingByBatch<BatchCompletion>,
+    origins: PendingByBatch<SaveBatchWaiters>,
+    waiting: PendingByBatch<SaveBatchWaiters>,
+    stored: PendingByBatch<AfterSaveActions>,
     flushes: PendingByBatch<Vec<oneshot::Sender<()>>>,
     tick_at: Instant,
     /// Whether the next tick is only a sweep.
     is_asleep: bool,
-    activity: ActivityWatch,
+    activity: PeriodicWorkWatch,
     /// When the last search for a keeper began.
     searched_at: Option<Instant>,
     /// The round trip to a keeper in this site. It is zero on a LAN.
     keeper_round_trip: Duration,
     /// The clocks at the last batch.
-    clocks: Clocks,
+    clocks: InstantWallConverter,
     broker: Arc<Broker>,
     cluster: Arc<Cluster>,
 }
 
-impl SaverDriver {
+impl PersistenceDriver {
     /// Creates the driver of a state whose times are by these `clocks`.
     pub fn new(
         disk: Option<DiskWriter>,
         scope: ReplicaScope,
-        clocks: Clocks,
+        clocks: InstantWallConverter,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
-    ) -> SaverDriver {
-        let mut driver = SaverDriver {
+    ) -> PersistenceDriver {
+        let mut driver = PersistenceDriver {
             saver: SaveTracker::new(disk.is_some()),
             disk,
             replica: None,
             scope,
             has_ended: false,
             shown: (None, None),
-            origins: PendingByBatch::new(BatchWaiters::append),
-            waiting: PendingByBatch::new(BatchWaiters::append),
-            stored: PendingByBatch::new(BatchCompletion::append),
+            origins: PendingByBatch::new(SaveBatchWaiters::append),
+            waiting: PendingByBatch::new(SaveBatchWaiters::append),
+            stored: PendingByBatch::new(AfterSaveActions::append),
             flushes: PendingByBatch::new(|all, later| all.extend(later)),
             tick_at: clocks.now,
             is_asleep: false,
@@ -94,7 +97,7 @@ impl SaverDriver {
     }
 
     /// Runs the task. If the sender of requests is dropped, the task ends without saving, like a crash.
-    pub async fn run(mut self, mut requests: mpsc::UnboundedReceiver<SaverRequest>) {
+    pub async fn run(mut self, mut requests: mpsc::UnboundedReceiver<PersistenceRequest>) {
         let mut timer = std::pin::pin!(tokio::time::sleep_until(self.tick_at.into()));
         loop {
             let due = self.step(clock::now()).await.into();
@@ -111,22 +114,22 @@ impl SaverDriver {
             tokio::select! {
                 biased;
                 request = requests.recv() => match request {
-                    Some(SaverRequest::Flush(done)) => {
+                    Some(PersistenceRequest::Flush(done)) => {
                         self.save_all().await;
                         self.flushes.push(self.saver.collected(), vec![done]);
                     }
-                    Some(SaverRequest::ReplicateAll(done)) => {
+                    Some(PersistenceRequest::ReplicateAll(done)) => {
                         if std::mem::replace(&mut self.scope, ReplicaScope::Sessions) != ReplicaScope::Sessions {
                             self.end_replicating();
                             self.cluster.replicas.begin_replica_anew();
                         }
                         let _ = done.send(());
                     }
-                    Some(SaverRequest::EndReplica(done)) => {
+                    Some(PersistenceRequest::EndReplica(done)) => {
                         self.stop_replicating();
                         let _ = done.send(());
                     }
-                    Some(SaverRequest::End { keeps_state }) => return self.end(keeps_state).await,
+                    Some(PersistenceRequest::End { keeps_state }) => return self.end(keeps_state).await,
                     None => return,
                 },
                 Some(done) = async { disk?.finished().await } => self.handle_done(done),
@@ -153,7 +156,7 @@ impl SaverDriver {
         }
         let is_wanted = (is_tick || self.saver.has_room())
             && (gate.take_wants_batch()
-                || self.saver.replica.as_ref().is_some_and(ReplicaWindow::wants_batch));
+                || self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::wants_batch));
         if is_tick || is_wanted {
             self.save().await;
         }
@@ -193,7 +196,7 @@ impl SaverDriver {
 
     /// Collects a batch.
     async fn save(&mut self) {
-        let (before, clocks) = (self.clocks, Clocks::read());
+        let (before, clocks) = (self.clocks, InstantWallConverter::read());
         self.clocks = clocks;
         let step = Duration::from_millis(before.to_wall_ms(clocks.now).abs_diff(clocks.wall_ms));
         if step > STEP_MAX && self.broker.storage.notes_unsaved() {
@@ -214,9 +217,9 @@ impl SaverDriver {
         if !self.broker.storage.notes_unsaved() {
             return; // There is neither a disk nor a keeper, nor was there ever one.
         }
-        let (mut nothing, mut changes) = (FullSync::default(), StoreChanges::default());
+        let (mut nothing, mut changes) = (ReplicaFullSync::default(), StoreChanges::default());
         self.broker.storage.bundle_sleepers(&mut changes).await;
-        let with_full_sync = self.saver.replica.as_ref().is_some_and(ReplicaWindow::may_fill);
+        let with_full_sync = self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::may_fill);
         let full_sync =
             self.replica.as_mut().filter(|_| with_full_sync).map_or(&mut nothing, |(_, full_sync)| full_sync);
         let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
@@ -239,8 +242,9 @@ impl SaverDriver {
         }
     }
 
-    fn handle_batch(&mut self, changes: StoreChanges, saving: CollectedBatch) {
-        let CollectedBatch { number, origins, waiting, stored, mut passed_on, is_passing, blocks } = saving;
+    fn handle_batch(&mut self, changes: StoreChanges, saving: CollectedSaveBatch) {
+        let CollectedSaveBatch { number, origins, waiting, stored, mut passed_on, is_passing, blocks } =
+            saving;
         let for_keeper = self.replica.as_ref().map(|(_, full_sync)| {
             let (mut bytes, has_sessions) =
                 (write_changes(&changes, self.scope), self.scope == ReplicaScope::Sessions);
@@ -248,7 +252,11 @@ impl SaverDriver {
                 bytes.append(&mut passed_on);
                 write_blocks(&mut bytes, &blocks);
             }
-            ForKeeper { bytes, is_filled: full_sync.is_complete(), is_passing: is_passing && has_sessions }
+            BatchChangesForKeeper {
+                bytes,
+                is_filled: full_sync.is_complete(),
+                is_passing: is_passing && has_sessions,
+            }
         });
         // The next batch may have more, such as the rest of a bundle.
         self.broker.context.activity.note_if(|| !changes.is_empty());
@@ -301,8 +309,9 @@ impl SaverDriver {
         if let Some(stored) = self.stored.take_through(progress.stored) {
             storage.handle_stored(stored);
         }
-        let answering = self.saver.replica.as_ref().filter(|replica| replica.state() != KeeperState::Silent);
-        let flushes = self.flushes.take_through(answering.map_or(u64::MAX, ReplicaWindow::replicated));
+        let answering =
+            self.saver.replica.as_ref().filter(|replica| replica.state() != ReplicaSyncState::Silent);
+        let flushes = self.flushes.take_through(answering.map_or(u64::MAX, ReplicaSendWindow::replicated));
         flushes.into_iter().flatten().for_each(|done| _ = done.send(()));
     }
 
@@ -315,16 +324,16 @@ impl SaverDriver {
             return;
         }
         self.searched_at = Some(now);
-        if self.saver.replica.as_ref().is_some_and(ReplicaWindow::is_overflown) {
+        if self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::is_overflown) {
             self.cluster.replicas.begin_replica_anew();
         }
         match self.cluster.replicas.keeper(self.scope) {
             None => self.end_replicating(),
-            Some(KeeperChoice::Working) if self.replica.is_some() => {}
-            Some(KeeperChoice::Silent) => {
-                self.saver.replica.iter_mut().for_each(ReplicaWindow::handle_silence)
+            Some(OwnKeeperState::Working) if self.replica.is_some() => {}
+            Some(OwnKeeperState::Silent) => {
+                self.saver.replica.iter_mut().for_each(ReplicaSendWindow::handle_silence)
             }
-            Some(KeeperChoice::New | KeeperChoice::Working) => {
+            Some(OwnKeeperState::New | OwnKeeperState::Working) => {
                 self.end_replicating();
                 if let Some(target) = self.cluster.replicas.target() {
                     self.replica = Some((target, self.broker.storage.begin_full_sync(self.scope)));
@@ -364,7 +373,7 @@ impl SaverDriver {
                 has_room = self.cluster.replicas.send_piece(target, piece);
             }
             due = match window.state() {
-                KeeperState::Silent => None,
+                ReplicaSyncState::Silent => None,
                 _ if window.has_piece() => Some(now + Duration::from_millis(1)),
                 _ => Some(wakeups::next(now, SYNC_EVERY)),
             };
@@ -389,34 +398,36 @@ impl SaverDriver {
     /// Tells the broker and the cluster what follows from the states of disk and keeper.
     fn show_states(&mut self) {
         let disk = self.saver.disk.as_ref().map(|disk| disk.state());
-        let keeper = self.saver.replica.as_ref().map(ReplicaWindow::state);
+        let keeper = self.saver.replica.as_ref().map(ReplicaSendWindow::state);
         let (former_disk, former) = std::mem::replace(&mut self.shown, (disk, keeper));
         if let Some(disk) = disk.filter(|disk| Some(disk.name()) != former_disk.map(DiskState::name)) {
             tracing::trace!(target: "rumormq::custody", machine = "saver", state = disk.name());
             self.broker.storage.note_disk(disk == DiskState::Working);
         }
-        let is_silent = keeper == Some(KeeperState::Silent);
+        let is_silent = keeper == Some(ReplicaSyncState::Silent);
         if let Some((target, _)) = self.replica.as_ref().filter(|_| is_silent || keeper != former) {
             self.cluster.replicas.note_silent(target, is_silent);
         }
         if keeper != former {
             self.broker.context.activity.note();
-            let state = keeper.map_or("no keeper", KeeperState::name);
+            let state = keeper.map_or("no keeper", ReplicaSyncState::name);
             tracing::trace!(target: "rumormq::custody", machine = "saver", state);
-            let is_awaited = keeper.is_some_and(KeeperState::is_awaited);
-            if former.is_some_and(KeeperState::is_awaited) && !is_awaited && !self.has_ended {
+            let is_awaited = keeper.is_some_and(ReplicaSyncState::is_awaited);
+            if former.is_some_and(ReplicaSyncState::is_awaited) && !is_awaited && !self.has_ended {
                 // The keeper may continue the sessions in its replica, so these are ready for a merge.
                 self.broker.sessions.expect_stale_sessions();
             }
             self.broker.storage.wait_for_replica(is_awaited);
-            if keeper.is_some_and(KeeperState::is_complete) {
+            if keeper.is_some_and(ReplicaSyncState::is_complete) {
                 self.cluster.replicas.name_keeper(self.scope);
             }
             if is_silent {
                 self.broker.storage.gate.wake_writer(); // The next batch looks for another keeper.
             }
         }
-        self.cluster.replicas.note_whole(self.saver.replica.as_ref().is_some_and(ReplicaWindow::is_whole));
+        self.cluster
+            .replicas
+            .note_whole(self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::is_whole));
     }
 
     /// Writes the last changes or deletes the state.

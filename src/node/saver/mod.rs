@@ -14,16 +14,16 @@ use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
 use super::budget::with_disk;
-use super::configuration::Configuration;
-use crate::backlog::{BacklogBudget, BacklogReceiver, Exit, LossReason, Publishes};
+use super::configuration::ConfigApplier;
+use crate::backlog::{BacklogBudget, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::replicas::ReplicaScope;
 use crate::custody::ProgressDeadline;
 use crate::machine::{clock, spawn};
-use crate::store::{DataDir, Fsync, StateFile, StoreError, Sync};
+use crate::store::{DataDir, Fsync, FsyncMode, StateFile, StoreError};
 use disk::DiskWriter;
-use driver::SaverDriver;
+use driver::PersistenceDriver;
 
 /// The time between two searches for a node that can have the replica.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
@@ -31,7 +31,7 @@ const CHECK_EVERY: Duration = Duration::from_millis(20);
 const STALL_MAX: Duration = Duration::from_secs(5);
 
 /// The data directory of a node.
-pub(super) struct SaverDirectory {
+pub(super) struct PersistenceDirectory {
     /// The directory itself.
     pub dir: Arc<DataDir>,
     /// When a write reaches the disk.
@@ -45,12 +45,12 @@ pub(super) struct SaverDirectory {
 }
 
 /// The task that collects changes.
-pub(super) struct SaverHandle {
-    requests: mpsc::UnboundedSender<SaverRequest>,
+pub(super) struct PersistenceHandle {
+    requests: mpsc::UnboundedSender<PersistenceRequest>,
     task: JoinHandle<()>,
 }
 
-enum SaverRequest {
+enum PersistenceRequest {
     /// Collects all changes now, and waits until the keeper has them or is silent.
     Flush(oneshot::Sender<()>),
     /// Sends the keeper all of the state from now on, and not only the wills.
@@ -61,20 +61,22 @@ enum SaverRequest {
     End { keeps_state: bool },
 }
 
-impl SaverHandle {
+impl PersistenceHandle {
     /// Restores the broker's state from the directory, and saves changes from then on. Another node gets the changes
     /// within `scope`, too.
     pub(super) async fn start(
-        directory: Option<SaverDirectory>,
+        directory: Option<PersistenceDirectory>,
         scope: ReplicaScope,
         budget: BacklogBudget,
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
-        configuration: Arc<Configuration>,
-    ) -> Result<SaverHandle, StoreError> {
+        configuration: Arc<ConfigApplier>,
+    ) -> Result<PersistenceHandle, StoreError> {
         let fsync = directory.as_ref().map(|directory| directory.fsync);
-        let stored_at =
-            clock::held_back(directory.as_ref().map_or(Duration::ZERO, |it| it.skipped), clock::Clocks::read);
+        let stored_at = clock::held_back(
+            directory.as_ref().map_or(Duration::ZERO, |it| it.skipped),
+            clock::InstantWallConverter::read,
+        );
         let disk = match directory {
             Some(directory) => {
                 if StateFile::exists(&directory.dir) {
@@ -91,9 +93,9 @@ impl SaverHandle {
             broker.storage.gate.wait_for_disk();
         }
         let (requests, asked) = mpsc::unbounded_channel();
-        Ok(SaverHandle {
+        Ok(PersistenceHandle {
             requests,
-            task: spawn(SaverDriver::new(disk, scope, stored_at, broker, cluster).run(asked)),
+            task: spawn(PersistenceDriver::new(disk, scope, stored_at, broker, cluster).run(asked)),
         })
     }
 
@@ -102,7 +104,7 @@ impl SaverHandle {
     pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
         let mut patience = ProgressDeadline::new(deadline, STALL_MAX);
         loop {
-            self.ask(SaverRequest::Flush).await;
+            self.ask(PersistenceRequest::Flush).await;
             if cluster.replicas.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
                 return;
             }
@@ -112,15 +114,15 @@ impl SaverHandle {
 
     /// Lets the keeper have all that the node answers for, and not only the wills.
     pub(super) async fn replicate_all(&self) {
-        self.ask(SaverRequest::ReplicateAll).await;
+        self.ask(PersistenceRequest::ReplicateAll).await;
     }
 
     /// Sends the keeper nothing more, because it takes over its replica.
     pub(super) async fn end_replica(&self) {
-        self.ask(SaverRequest::EndReplica).await;
+        self.ask(PersistenceRequest::EndReplica).await;
     }
 
-    async fn ask(&self, request: fn(oneshot::Sender<()>) -> SaverRequest) {
+    async fn ask(&self, request: fn(oneshot::Sender<()>) -> PersistenceRequest) {
         let (done, is_done) = oneshot::channel();
         let _ = self.requests.send(request(done));
         let _ = is_done.await;
@@ -137,19 +139,19 @@ impl SaverHandle {
     }
 
     async fn end(self, keeps_state: bool) {
-        let _ = self.requests.send(SaverRequest::End { keeps_state });
+        let _ = self.requests.send(PersistenceRequest::End { keeps_state });
         let _ = self.task.await;
     }
 }
 
 async fn load(
-    directory: SaverDirectory,
+    directory: PersistenceDirectory,
     budget: BacklogBudget,
     broker: Arc<Broker>,
-    configuration: Arc<Configuration>,
+    configuration: Arc<ConfigApplier>,
 ) -> Result<DiskWriter, StoreError> {
-    let SaverDirectory { dir, fsync, errors, skipped, last_budget } = directory;
-    let sync = if fsync == Fsync::Never { Sync::No } else { Sync::Yes };
+    let PersistenceDirectory { dir, fsync, errors, skipped, last_budget } = directory;
+    let sync = if fsync == Fsync::Never { FsyncMode::No } else { FsyncMode::Yes };
     let to = broker.clone();
     let state = blocking(move || {
         let state = Arc::new(StateFile::open(dir, sync)?);
@@ -158,9 +160,9 @@ async fn load(
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
             to.context.blocks.note_exit(
-                Exit::PossibleLoss(LossReason::Damage),
+                BacklogRemovalReason::PossibleLoss(LossReason::Damage),
                 BacklogReceiver::Unknown,
-                || Publishes::unnamed(1),
+                || CountedPublishIds::unnamed(1),
             );
         }
         if restored.unreadable > 0 {

@@ -12,7 +12,7 @@ pub(super) const BYTES_MAX: usize = 4 << 20;
 /// A bounded first-in first-out queue. Events that do not fit are counted, and an event in their place reports their
 /// number.
 #[derive(Debug)]
-pub(super) struct EventQueue {
+pub(super) struct TraceEventQueue {
     events: VecDeque<TraceEvent>,
     bytes: usize,
     /// The number of the next event.
@@ -21,10 +21,10 @@ pub(super) struct EventQueue {
     lost: u64,
 }
 
-impl EventQueue {
+impl TraceEventQueue {
     /// Creates an empty queue. `first` is the number of the first event.
-    pub fn new(first: u64) -> EventQueue {
-        EventQueue { events: VecDeque::new(), bytes: 0, next: first, lost: 0 }
+    pub fn new(first: u64) -> TraceEventQueue {
+        TraceEventQueue { events: VecDeque::new(), bytes: 0, next: first, lost: 0 }
     }
 
     /// Appends the event that `make` returns, if there is room. Returns whether there was.

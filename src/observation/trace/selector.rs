@@ -5,7 +5,7 @@ use crate::topic::{FilterError, Topic, TopicFilter};
 
 /// The subject of a trace.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Selector {
+pub enum TraceSelector {
     /// All events of clients whose identifiers match.
     Client(ClientPattern),
     /// All publishes to topics that the filter matches.
@@ -14,7 +14,7 @@ pub enum Selector {
 
 /// The reason why a selector is not valid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum SelectorError {
+pub enum TraceSelectorError {
     /// Neither a client nor a topic is given, or both are.
     #[error("give either a client or a topic to trace, and not both")]
     NotOne,
@@ -26,24 +26,24 @@ pub enum SelectorError {
     Topic(#[from] FilterError),
 }
 
-impl Selector {
+impl TraceSelector {
     /// Creates the selector for a client pattern or a topic filter.
-    pub fn new(client: Option<&str>, topic: Option<&str>) -> Result<Selector, SelectorError> {
+    pub fn new(client: Option<&str>, topic: Option<&str>) -> Result<TraceSelector, TraceSelectorError> {
         match (client, topic) {
-            (Some(pattern), None) => ClientPattern::new(pattern).map(Selector::Client),
-            (None, Some(filter)) => Ok(Selector::Topic(TopicFilter::parse(filter)?)),
-            (Some(_), Some(_)) | (None, None) => Err(SelectorError::NotOne),
+            (Some(pattern), None) => ClientPattern::new(pattern).map(TraceSelector::Client),
+            (None, Some(filter)) => Ok(TraceSelector::Topic(TopicFilter::parse(filter)?)),
+            (Some(_), Some(_)) | (None, None) => Err(TraceSelectorError::NotOne),
         }
     }
 
     /// Returns whether the trace includes this client.
     pub fn is_of_client(&self, id: &str) -> bool {
-        matches!(self, Selector::Client(pattern) if pattern.matches(id) || split_id(id).is_some_and(|(_, own_id)| pattern.matches(own_id)))
+        matches!(self, TraceSelector::Client(pattern) if pattern.matches(id) || split_id(id).is_some_and(|(_, own_id)| pattern.matches(own_id)))
     }
 
     /// Returns whether the trace includes publishes to this topic.
     pub fn is_of_topic(&self, topic: Topic<'_>) -> bool {
-        matches!(self, Selector::Topic(filter) if filter.matches(topic))
+        matches!(self, TraceSelector::Topic(filter) if filter.matches(topic))
     }
 }
 
@@ -56,10 +56,10 @@ impl ClientPattern {
     pub const LEN_MAX: usize = 65_535;
 
     /// Creates a pattern.
-    pub fn new(pattern: &str) -> Result<ClientPattern, SelectorError> {
+    pub fn new(pattern: &str) -> Result<ClientPattern, TraceSelectorError> {
         match pattern.len() {
             1..=ClientPattern::LEN_MAX => Ok(ClientPattern(pattern.into())),
-            _ => Err(SelectorError::Client),
+            _ => Err(TraceSelectorError::Client),
         }
     }
 

@@ -13,7 +13,7 @@ use crate::topic::Topic;
 /// The traces of one client. They decode the packets from the bytes that are written to the connection. So they show
 /// what was really sent, and the code that sends does not know of them.
 #[derive(Debug)]
-pub struct Tap {
+pub struct OutgoingPacketTraceTap {
     client: Box<str>,
     traces: Vec<Arc<Trace>>,
     /// The topics of the aliases that the node has set on this connection.
@@ -22,16 +22,16 @@ pub struct Tap {
     seen: usize,
 }
 
-impl Tap {
+impl OutgoingPacketTraceTap {
     /// Creates a tap for a new connection of this client.
-    pub fn new(client: &str, traces: Vec<Arc<Trace>>) -> Tap {
-        Tap { client: client.into(), traces, aliases: HashMap::new(), seen: 0 }
+    pub fn new(client: &str, traces: Vec<Arc<Trace>>) -> OutgoingPacketTraceTap {
+        OutgoingPacketTraceTap { client: client.into(), traces, aliases: HashMap::new(), seen: 0 }
     }
 
     /// Creates a tap for a connection that may be open already. `aliases` has the topics of its aliases, and `waiting`
     /// is the number of bytes in its output that were queued before the trace began.
-    pub fn midway(client: &str, aliases: HashMap<u16, Box<str>>, waiting: usize) -> Tap {
-        Tap { client: client.into(), traces: Vec::new(), aliases, seen: waiting }
+    pub fn midway(client: &str, aliases: HashMap<u16, Box<str>>, waiting: usize) -> OutgoingPacketTraceTap {
+        OutgoingPacketTraceTap { client: client.into(), traces: Vec::new(), aliases, seen: waiting }
     }
 
     /// Adds a trace.

@@ -16,7 +16,7 @@ use crate::topic::Topic;
 const V500: ProtocolVersion = ProtocolVersion::V500;
 
 fn order(id: &str, client: Option<&str>, topic: Option<&str>) -> Order {
-    let selector = Selector::new(client, topic).expect("a selector");
+    let selector = TraceSelector::new(client, topic).expect("a selector");
     Order { id: id.to_owned(), selector, payload_max: 0, time: Duration::from_secs(60) }
 }
 
@@ -91,7 +91,7 @@ proptest! {
     ) {
         let (tracer, now) = (Tracer::default(), Instant::now());
         let trace = begin(&tracer, "c", now);
-        let mut tap = Tap::new("c", vec![trace.clone()]);
+        let mut tap = OutgoingPacketTraceTap::new("c", vec![trace.clone()]);
         let mut wire = Vec::new();
         for (at, size) in sizes.iter().enumerate() {
             let payload = vec![b'x'; *size];
@@ -124,8 +124,8 @@ proptest! {
     #[test]
     fn bytes_that_are_no_packets_are_skipped(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         let trace = begin(&Tracer::default(), "c", Instant::now());
-        Tap::midway("c", HashMap::new(), 3).handle_written(&bytes, V500, 1);
-        Tap::new("c", vec![trace]).handle_written(&bytes, V500, 1);
+        OutgoingPacketTraceTap::midway("c", HashMap::new(), 3).handle_written(&bytes, V500, 1);
+        OutgoingPacketTraceTap::new("c", vec![trace]).handle_written(&bytes, V500, 1);
     }
 }
 
@@ -147,11 +147,11 @@ fn memory_is_bounded_in_bytes_too() {
 
 #[test]
 fn a_selector_is_either_a_client_or_a_topic() {
-    assert_eq!(Selector::new(None, None), Err(SelectorError::NotOne));
-    assert_eq!(Selector::new(Some("c"), Some("t")), Err(SelectorError::NotOne));
-    assert_eq!(Selector::new(Some(""), None), Err(SelectorError::Client));
-    assert!(matches!(Selector::new(None, Some("a/#/b")), Err(SelectorError::Topic(_))));
-    let topic = Selector::new(None, Some("a/+")).expect("a filter");
+    assert_eq!(TraceSelector::new(None, None), Err(TraceSelectorError::NotOne));
+    assert_eq!(TraceSelector::new(Some("c"), Some("t")), Err(TraceSelectorError::NotOne));
+    assert_eq!(TraceSelector::new(Some(""), None), Err(TraceSelectorError::Client));
+    assert!(matches!(TraceSelector::new(None, Some("a/#/b")), Err(TraceSelectorError::Topic(_))));
+    let topic = TraceSelector::new(None, Some("a/+")).expect("a filter");
     assert!(topic.is_of_topic(Topic::new("a/b").expect("a topic")) && !topic.is_of_client("a/+"));
 }
 

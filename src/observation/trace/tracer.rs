@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, RwLock};
 
 use super::event::{Happening, TraceEvent};
-use super::queue::EventQueue;
-use super::selector::Selector;
+use super::queue::TraceEventQueue;
+use super::selector::TraceSelector;
 use crate::topic::Topic;
 
 /// Most traces that run at a time.
@@ -34,7 +34,7 @@ pub struct Order {
     /// The name of the trace. The reader uses it to continue reading.
     pub id: String,
     /// The clients or topics to trace.
-    pub selector: Selector,
+    pub selector: TraceSelector,
     /// Most bytes of a payload in an event.
     pub payload_max: usize,
     /// The duration of the trace.
@@ -60,7 +60,7 @@ pub struct Trace {
 
 #[derive(Debug)]
 struct TraceState {
-    queue: EventQueue,
+    queue: TraceEventQueue,
     read_at: Instant,
 }
 
@@ -151,12 +151,12 @@ impl Tracer {
         self.lost.load(Ordering::Relaxed)
     }
 
-    fn find(&self, is_it: impl Fn(&Selector) -> bool) -> Vec<Arc<Trace>> {
+    fn find(&self, is_it: impl Fn(&TraceSelector) -> bool) -> Vec<Arc<Trace>> {
         self.traces.read().iter().filter(|trace| is_it(&trace.order.selector)).cloned().collect()
     }
 
     fn note(&self, traces: &[Arc<Trace>]) {
-        let of_clients = |trace: &Arc<Trace>| matches!(trace.order.selector, Selector::Client(_));
+        let of_clients = |trace: &Arc<Trace>| matches!(trace.order.selector, TraceSelector::Client(_));
         self.clients.store(traces.iter().any(of_clients), Ordering::Relaxed);
         self.topics.store(!traces.iter().all(of_clients), Ordering::Relaxed);
     }
@@ -166,14 +166,14 @@ impl Trace {
     fn new(order: Order, now: Instant, now_ms: u64, lost: Arc<AtomicU64>) -> Trace {
         // If a trace ends unread and begins again, its numbers continue above the old ones, as long as there are fewer
         // than a million events a second. All numbers are exact in JavaScript.
-        let queue = EventQueue::new(now_ms << 10);
+        let queue = TraceEventQueue::new(now_ms << 10);
         let ends_at = now + order.time;
         let state = Mutex::new(TraceState { queue, read_at: now });
         Trace { order, ends_at, over: AtomicBool::new(false), state, lost }
     }
 
     /// Returns the subject of the trace.
-    pub fn selector(&self) -> &Selector {
+    pub fn selector(&self) -> &TraceSelector {
         &self.order.selector
     }
 
@@ -199,7 +199,7 @@ impl Trace {
     /// Ends the trace and releases its queue. Clients without activity keep their reference to it for a while.
     fn end(&self) {
         self.over.store(true, Ordering::Relaxed);
-        self.state.lock().queue = EventQueue::new(0);
+        self.state.lock().queue = TraceEventQueue::new(0);
     }
 
     fn is_wanted(&self, now: Instant) -> bool {

@@ -14,14 +14,14 @@ use crate::topic::{Level, TopicFilter};
 #[derive(Debug, Default)]
 pub struct RetainedTreeSearch {
     /// The lists that are partly searched, the outermost first. `None` before the search begins.
-    rests: Option<Vec<UnsearchedList>>,
+    rests: Option<Vec<DescendantSearchCursor>>,
     /// Whether a leading wildcard also matches topics that begin with $.
     unhidden: bool,
 }
 
 /// A list of descendants of `node` that was searched up to `last`.
 #[derive(Debug)]
-struct UnsearchedList {
+struct DescendantSearchCursor {
     node: RetainedSlot,
     list: DescendantList,
     /// The last node that was visited. At the beginning this is the root, which is in no list and comes before all
@@ -39,10 +39,10 @@ enum DescendantList {
 }
 
 /// A search while it runs and the store does not change.
-struct Walk<'a, M> {
+struct RetainedTrieWalk<'a, M> {
     store: &'a RetainedTrie<M>,
     levels: SmallVec<[Level<'a>; 16]>,
-    lists: SmallVec<[(UnsearchedList, DescendantRange<'a>); 4]>,
+    lists: SmallVec<[(DescendantSearchCursor, DescendantRange<'a>); 4]>,
     unhidden: bool,
 }
 
@@ -79,7 +79,7 @@ impl<M> RetainedTrie<M> {
         mut steps: usize,
     ) -> usize {
         let (levels, unhidden) = (filter.levels().collect(), search.unhidden);
-        let mut walk = Walk { store: self, levels, lists: SmallVec::new(), unhidden };
+        let mut walk = RetainedTrieWalk { store: self, levels, lists: SmallVec::new(), unhidden };
         let first = match search.rests.take() {
             None => walk.visit(ROOT, 0),
             Some(rests) => {
@@ -101,7 +101,7 @@ impl<M> RetainedTrie<M> {
     }
 }
 
-impl<'a, M> Walk<'a, M> {
+impl<'a, M> RetainedTrieWalk<'a, M> {
     /// Visits the next node of the innermost list.
     fn step(&mut self) -> Option<RetainedSlot> {
         let (rest, members) = self.lists.last_mut()?;
@@ -164,12 +164,12 @@ impl<'a, M> Walk<'a, M> {
 
     fn enter(&mut self, node: NodeId, list: DescendantList, depth: usize) {
         if self.store.tree.has_edges(node) {
-            self.go_on(UnsearchedList { node: self.store.place_of(node), list, last: ROOT, depth });
+            self.go_on(DescendantSearchCursor { node: self.store.place_of(node), list, last: ROOT, depth });
         }
     }
 
     /// Continues in a list, unless its node was removed, and all of its descendants with it.
-    fn go_on(&mut self, rest: UnsearchedList) {
+    fn go_on(&mut self, rest: DescendantSearchCursor) {
         if !self.store.is_there(rest.node) {
             return;
         }

@@ -151,7 +151,7 @@ fn match_that_a_change_overtook_is_not_current() {
 
         // The control: a stamp that was taken after the match would have been accepted.
         let stamp = router.stamps.stamp(&Prefixes::of_topic(&router.hasher, topic("a/b")));
-        assert!(router.is_current(&Match { stamp, ..overtaken }));
+        assert!(router.is_current(&MatchedReceivers { stamp, ..overtaken }));
     }
 }
 

@@ -18,14 +18,14 @@ struct Model {
     routes: BTreeSet<(TopicFilter, PeerIndex)>,
     /// The subscription of each member, and whether its connection is open.
     members: BTreeMap<(TopicFilter, ShareName, u8), (MatchOptions, bool)>,
-    peer_members: BTreeMap<(TopicFilter, ShareName, PeerIndex), MemberCount>,
+    peer_members: BTreeMap<(TopicFilter, ShareName, PeerIndex), GroupMemberCount>,
 }
 
 /// The result of a match, in an order that can be compared.
 type Outcome = (BTreeMap<u8, (QoS, bool, Vec<NonZeroU32>)>, Vec<PeerIndex>, BTreeMap<String, Group>);
 
 /// The members of a group, on this node and on others.
-type Group = (BTreeMap<u8, (MatchOptions, bool)>, BTreeMap<PeerIndex, MemberCount>);
+type Group = (BTreeMap<u8, (MatchOptions, bool)>, BTreeMap<PeerIndex, GroupMemberCount>);
 
 #[derive(Clone, Debug)]
 enum Step {
@@ -36,7 +36,7 @@ enum Step {
     Join(TopicFilter, ShareName, u8, MatchOptions, bool),
     Leave(TopicFilter, ShareName, u8),
     SetConnected(TopicFilter, ShareName, u8, bool),
-    SetPeer(TopicFilter, ShareName, PeerIndex, MemberCount),
+    SetPeer(TopicFilter, ShareName, PeerIndex, GroupMemberCount),
     RemovePeer(TopicFilter, ShareName, PeerIndex),
 }
 
@@ -168,11 +168,11 @@ fn take(router: &Router<u8>, step: &Step) -> bool {
     }
 }
 
-fn peer_members(peer: PeerIndex, members: MemberCount) -> PeerMembers {
-    PeerMembers { peer, identity: peer.index() as u64, members }
+fn peer_members(peer: PeerIndex, members: GroupMemberCount) -> PeerGroupMembers {
+    PeerGroupMembers { peer, identity: peer.index() as u64, members }
 }
 
-fn outcome(matched: &Match<u8>) -> Outcome {
+fn outcome(matched: &MatchedReceivers<u8>) -> Outcome {
     let mut locals = BTreeMap::new();
     for local in &matched.locals {
         let mut identifiers = local.identifiers.to_vec();
@@ -269,7 +269,7 @@ fn any_step() -> impl Strategy<Value = Step> {
 
 fn any_group_step() -> impl Strategy<Value = Step> {
     let name = prop_oneof![Just("g"), Just("h")].prop_map(|name| ShareName::parse(name).unwrap());
-    let members = (0u32..3, 0u32..3).prop_map(|(connected, offline)| MemberCount {
+    let members = (0u32..3, 0u32..3).prop_map(|(connected, offline)| GroupMemberCount {
         connected,
         offline,
         since_ms: 1,
@@ -315,7 +315,7 @@ fn any_steps() -> impl Strategy<Value = Vec<Step>> {
 fn check_cached(
     steps: &[Step],
     topics: &[String],
-    mut look_up: impl FnMut(&Router<u8>, Topic<'_>, Option<u8>) -> Arc<Match<u8>>,
+    mut look_up: impl FnMut(&Router<u8>, Topic<'_>, Option<u8>) -> Arc<MatchedReceivers<u8>>,
 ) -> Result<(), String> {
     let (router, mut model) = (Router::new(), Model::default());
     for step in steps {

@@ -3,12 +3,12 @@
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD, URL_SAFE, URL_SAFE_NO_PAD};
 
-use super::{Call, FunctionResult};
+use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::{ROW_BYTES_MAX, RuleInput};
 use crate::rules::{RuleFailure, Value};
 use crate::sparkplug;
 
-pub fn base64_encode(call: &Call<'_>) -> FunctionResult {
+pub fn base64_encode(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let engine = match (has_option(call, "urlsafe")?, has_option(call, "no_padding")?) {
         (false, false) => STANDARD,
         (false, true) => STANDARD_NO_PAD,
@@ -18,7 +18,7 @@ pub fn base64_encode(call: &Call<'_>) -> FunctionResult {
     Value::of_parts([engine.encode(call.bytes(0)?).as_bytes()])
 }
 
-pub fn base64_decode(call: &Call<'_>) -> FunctionResult {
+pub fn base64_decode(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let engine = if has_option(call, "urlsafe")? { URL_SAFE_NO_PAD } else { STANDARD_NO_PAD };
     let digits: String = call.text(0)?.split_whitespace().collect();
     engine
@@ -27,28 +27,28 @@ pub fn base64_decode(call: &Call<'_>) -> FunctionResult {
         .map_err(|_| "it is no Base64".into())
 }
 
-fn has_option(call: &Call<'_>, option: &str) -> Result<bool, RuleFailure> {
+fn has_option(call: &SqlFunctionCall<'_>, option: &str) -> Result<bool, RuleFailure> {
     let given = |index| call.word(index, &["", "urlsafe", "no_padding"]);
     Ok([given(1)?, given(2)?].contains(&option))
 }
 
-pub fn bin2hexstr(call: &Call<'_>) -> FunctionResult {
+pub fn bin2hexstr(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let prefix = if call.has(1) { call.bytes(1)? } else { Default::default() };
     Value::of_parts([&*prefix, hex::encode_upper(call.bytes(0)?).as_bytes()])
 }
 
-pub fn sqlserver_bin2hexstr(call: &Call<'_>) -> FunctionResult {
+pub fn sqlserver_bin2hexstr(call: &SqlFunctionCall<'_>) -> FunctionResult {
     Value::of_parts([b"0x", hex::encode_upper(call.bytes(0)?).as_bytes()])
 }
 
-pub fn hexstr2bin(call: &Call<'_>) -> FunctionResult {
+pub fn hexstr2bin(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (digits, prefix) = (call.bytes(0)?, if call.has(1) { call.bytes(1)? } else { Default::default() });
     let bytes = digits.strip_prefix(&*prefix).and_then(|digits| hex::decode(digits).ok());
     bytes.map(|bytes| Value::of_bytes(&bytes)).ok_or_else(|| "it is not pairs of hexadecimal digits".into())
 }
 
 /// Takes `(bytes, length)`, or `(bytes, start, length, type, signedness, order)` with bits counted from 1.
-pub fn subbits(call: &Call<'_>) -> FunctionResult {
+pub fn subbits(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let bytes = call.bytes(0)?;
     let (start, length) = if call.has(2) { (call.count(1)?, call.count(2)?) } else { (1, call.count(1)?) };
     let start = start.checked_sub(1).ok_or("bits count from 1, and the start is 0")?;
@@ -93,7 +93,7 @@ fn half(bits: u64) -> f64 {
     }
 }
 
-pub(super) fn spb_decode(call: &Call<'_>) -> FunctionResult {
+pub(super) fn spb_decode(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let birth = call.input.and_then(RuleInput::birth);
     let json = sparkplug::to_json(&call.bytes(0)?, birth.as_deref(), ROW_BYTES_MAX).map_err(RuleFailure)?;
     let json = call.expanded(json.into())?;

@@ -6,8 +6,8 @@ use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, SHA256};
 
 use super::collections::{self, dotted_path, element, listed_path, object};
 use super::{
-    Call, FunctionResult, SqlFunction, binary, compression, date_parsing, hashes, numbers, sprintf, text,
-    time,
+    FunctionResult, SqlFunction, SqlFunctionCall, binary, compression, date_parsing, hashes, numbers,
+    sprintf, text, time,
 };
 use crate::rules::{ObjectFields, Value};
 
@@ -163,7 +163,7 @@ const IS_NOT_NULL: SqlFunction =
 const fn strict(
     name: &'static str,
     arguments: RangeInclusive<usize>,
-    run: fn(&Call<'_>) -> FunctionResult,
+    run: fn(&SqlFunctionCall<'_>) -> FunctionResult,
 ) -> SqlFunction {
     SqlFunction { name, arguments, takes_null: false, may_give_truth: false, varies: false, run }
 }
@@ -171,7 +171,7 @@ const fn strict(
 const fn lenient(
     name: &'static str,
     arguments: RangeInclusive<usize>,
-    run: fn(&Call<'_>) -> FunctionResult,
+    run: fn(&SqlFunctionCall<'_>) -> FunctionResult,
 ) -> SqlFunction {
     SqlFunction { takes_null: true, ..strict(name, arguments, run) }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
-use super::{Call, FunctionResult};
+use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::evaluation::put;
 use crate::rules::operators::are_equal;
 use crate::rules::syntax::DEPTH_MAX;
@@ -28,12 +28,12 @@ pub fn element(elements: &[Value], index: i128) -> FunctionResult {
     Ok(usize::try_from(at).ok().and_then(|at| elements.get(at)).cloned().unwrap_or_default())
 }
 
-pub fn json_decode(call: &Call<'_>) -> FunctionResult {
+pub fn json_decode(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let Some(json) = call.value(0).as_bytes() else { return Ok(call.value(0).clone()) };
     Value::parse_json(json).map_err(|error| RuleFailure(format!("it is no JSON: {error}")))
 }
 
-pub fn length(call: &Call<'_>) -> FunctionResult {
+pub fn length(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let length = match call.value(0) {
         Value::Array(elements) => elements.len(),
         Value::Object(fields) => fields.len(),
@@ -44,11 +44,11 @@ pub fn length(call: &Call<'_>) -> FunctionResult {
     Ok((length as u64).into())
 }
 
-pub fn contains(call: &Call<'_>) -> FunctionResult {
+pub fn contains(call: &SqlFunctionCall<'_>) -> FunctionResult {
     Ok(call.array(1)?.iter().any(|element| are_equal(element, call.value(0))).into())
 }
 
-pub fn is_empty(call: &Call<'_>) -> FunctionResult {
+pub fn is_empty(call: &SqlFunctionCall<'_>) -> FunctionResult {
     match entered(call.value(0)) {
         Value::Array(elements) => Ok(elements.is_empty().into()),
         Value::Object(fields) => Ok(fields.is_empty().into()),
@@ -57,19 +57,19 @@ pub fn is_empty(call: &Call<'_>) -> FunctionResult {
 }
 
 /// Takes `([start,] length, array)` with elements counted from 1.
-pub fn sublist(call: &Call<'_>) -> FunctionResult {
+pub fn sublist(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (start, length) = if call.has(2) { (call.count(0)?, 1) } else { (1, 0) };
     let skipped = start.checked_sub(1).ok_or("arrays count from 1, and the start is 0")?;
     Ok(call.array(length + 1)?.iter().skip(skipped).take(call.count(length)?).cloned().collect())
 }
 
 /// Returns the first argument that is not missing.
-pub fn coalesce(call: &Call<'_>, is_missing: fn(&Value) -> bool) -> FunctionResult {
+pub fn coalesce(call: &SqlFunctionCall<'_>, is_missing: fn(&Value) -> bool) -> FunctionResult {
     let candidates = if let [Value::Array(elements)] = call.arguments { elements } else { call.arguments };
     Ok(candidates.iter().find(|value| !is_missing(value)).cloned().unwrap_or_default())
 }
 
-pub fn get_at(call: &Call<'_>, path: &[SmolStr]) -> FunctionResult {
+pub fn get_at(call: &SqlFunctionCall<'_>, path: &[SmolStr]) -> FunctionResult {
     let step = |value: Value, key: &SmolStr| match entered(&value) {
         Value::Object(fields) => fields.get(key).cloned(),
         _ => None,
@@ -78,13 +78,13 @@ pub fn get_at(call: &Call<'_>, path: &[SmolStr]) -> FunctionResult {
     Ok(found.filter(|found| !found.is_null()).unwrap_or_else(|| call.value(2).clone()))
 }
 
-pub fn put_at(call: &Call<'_>, path: &[SmolStr]) -> FunctionResult {
+pub fn put_at(call: &SqlFunctionCall<'_>, path: &[SmolStr]) -> FunctionResult {
     let mut fields = Arc::unwrap_or_clone(object(call.value(2))?);
     put(&mut fields, path, call.value(1).clone());
     Ok(fields.into())
 }
 
-pub fn map_to_entries(call: &Call<'_>) -> FunctionResult {
+pub fn map_to_entries(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let entry = |(key, value): (&SmolStr, &Value)| {
         Value::object([("key", Value::Text(key.clone())), ("value", value.clone())])
     };
@@ -100,12 +100,12 @@ pub fn object(value: &Value) -> Result<Arc<ObjectFields>, RuleFailure> {
 }
 
 /// Returns the names between the dots of the first argument.
-pub fn dotted_path(call: &Call<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
+pub fn dotted_path(call: &SqlFunctionCall<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
     Ok(call.text(0)?.splitn(DEPTH_MAX, '.').map(SmolStr::from).collect())
 }
 
 /// Returns the names in the first argument, which is one name or an array of them.
-pub fn listed_path(call: &Call<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
+pub fn listed_path(call: &SqlFunctionCall<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
     let names = if let Value::Array(names) = call.value(0) { names } else { &call.arguments[..1] };
     if !(1..=DEPTH_MAX).contains(&names.len()) {
         return Err(RuleFailure(format!("a path has 1 to {DEPTH_MAX} names")));

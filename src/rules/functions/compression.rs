@@ -6,41 +6,41 @@ use flate2::Compression;
 use flate2::bufread::{DeflateDecoder, DeflateEncoder, GzEncoder, MultiGzDecoder, ZlibDecoder, ZlibEncoder};
 use lz4_flex::frame::{FrameDecoder, FrameEncoder};
 
-use super::{Call, FunctionResult};
+use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::value::BoundedBuffer;
 use crate::rules::{RuleFailure, Value};
 
-pub fn gzip(call: &Call<'_>) -> FunctionResult {
+pub fn gzip(call: &SqlFunctionCall<'_>) -> FunctionResult {
     read(call, GzEncoder::new(&*call.bytes(0)?, Compression::default()))
 }
 
-pub fn gunzip(call: &Call<'_>) -> FunctionResult {
+pub fn gunzip(call: &SqlFunctionCall<'_>) -> FunctionResult {
     read(call, MultiGzDecoder::new(&*call.bytes(0)?))
 }
 
-pub fn zip(call: &Call<'_>) -> FunctionResult {
+pub fn zip(call: &SqlFunctionCall<'_>) -> FunctionResult {
     read(call, DeflateEncoder::new(&*call.bytes(0)?, Compression::default()))
 }
 
-pub fn unzip(call: &Call<'_>) -> FunctionResult {
+pub fn unzip(call: &SqlFunctionCall<'_>) -> FunctionResult {
     read(call, DeflateDecoder::new(&*call.bytes(0)?))
 }
 
-pub fn zip_compress(call: &Call<'_>) -> FunctionResult {
+pub fn zip_compress(call: &SqlFunctionCall<'_>) -> FunctionResult {
     read(call, ZlibEncoder::new(&*call.bytes(0)?, Compression::default()))
 }
 
-pub fn zip_uncompress(call: &Call<'_>) -> FunctionResult {
+pub fn zip_uncompress(call: &SqlFunctionCall<'_>) -> FunctionResult {
     read(call, ZlibDecoder::new(&*call.bytes(0)?))
 }
 
-pub fn lz4_compress(call: &Call<'_>) -> FunctionResult {
+pub fn lz4_compress(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let mut encoder = FrameEncoder::new(BoundedBuffer::default());
     encoder.write_all(&call.bytes(0)?).map_err(failure)?;
     Ok(Value::of_bytes(&encoder.finish().map_err(|_| RuleFailure::too_long())?.0))
 }
 
-pub fn lz4_uncompress(call: &Call<'_>) -> FunctionResult {
+pub fn lz4_uncompress(call: &SqlFunctionCall<'_>) -> FunctionResult {
     // The decoder takes the end of its input for the end of a frame. With these bytes behind it, a frame that is cut
     // off has an invalid block instead.
     const GUARD: [u8; 4] = [0xff; 4];
@@ -56,7 +56,7 @@ pub fn lz4_uncompress(call: &Call<'_>) -> FunctionResult {
     }
 }
 
-fn read(call: &Call<'_>, mut reader: impl Read) -> FunctionResult {
+fn read(call: &SqlFunctionCall<'_>, mut reader: impl Read) -> FunctionResult {
     let mut bytes = BoundedBuffer::default();
     io::copy(&mut reader, &mut bytes).map_err(failure)?;
     call.expanded(Value::of_bytes(&bytes.0))

@@ -3,7 +3,7 @@
 use ::time::{Date, Month};
 
 use super::time::{offset_argument, offset_of, unit};
-use super::{Call, FunctionResult};
+use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::Value;
 
 /// The codes of numbers, each with its digits and its highest value.
@@ -22,7 +22,7 @@ const NUMBERS: [(&str, usize, u32); 9] = [
 const OFFSETS: [(&str, usize); 3] = [("%z", 5), ("%:z", 6), ("%::z", 9)];
 
 /// Takes `(unit, [offset,] pattern, text)`. The offset counts if the text has none.
-pub fn date_to_unix_ts(call: &Call<'_>) -> FunctionResult {
+pub fn date_to_unix_ts(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (offset, pattern) = if call.has(3) { (offset_argument(call, 1)?.whole_seconds(), 2) } else { (0, 1) };
     let time = parse(&call.text(pattern)?, &call.text(pattern + 1)?, offset);
     Ok(Value::Int(time.ok_or("the string is not a date of this pattern")?.div_euclid(unit(call, 0)?.0)))

@@ -40,11 +40,11 @@ pub(super) struct SqlFunction {
     pub may_give_truth: bool,
     /// Whether its result depends on the time or the row. Whether it fails does not.
     pub varies: bool,
-    run: fn(&Call<'_>) -> FunctionResult,
+    run: fn(&SqlFunctionCall<'_>) -> FunctionResult,
 }
 
 /// The arguments of one call.
-pub(super) struct Call<'a> {
+pub(super) struct SqlFunctionCall<'a> {
     pub arguments: &'a [Value],
     pub regex: Option<&'a Regex>,
     pub now_ns: u64,
@@ -81,7 +81,7 @@ impl SqlFunction {
         self.name.starts_with("regex_")
     }
 
-    pub fn call(&self, call: &Call<'_>) -> FunctionResult {
+    pub fn call(&self, call: &SqlFunctionCall<'_>) -> FunctionResult {
         if !self.takes_null && call.arguments.iter().any(Value::is_null) {
             return Ok(Value::Null);
         }
@@ -95,7 +95,7 @@ impl fmt::Debug for SqlFunction {
     }
 }
 
-impl Call<'_> {
+impl SqlFunctionCall<'_> {
     /// Returns an argument, or null if the call has fewer.
     fn value(&self, index: usize) -> &Value {
         self.arguments.get(index).unwrap_or(&Value::Null)

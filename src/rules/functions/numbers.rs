@@ -1,6 +1,6 @@
 //! Functions that convert, round and shift.
 
-use super::{Call, FunctionResult};
+use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::operators::{number, whole};
 use crate::rules::{RuleFailure, Value};
 
@@ -12,16 +12,16 @@ pub fn str(value: &Value) -> FunctionResult {
     Ok(compact(&format!("{number:.10}")))
 }
 
-pub fn str_utf8(call: &Call<'_>) -> FunctionResult {
+pub fn str_utf8(call: &SqlFunctionCall<'_>) -> FunctionResult {
     Ok((*str(call.value(0))?.to_text()?).into())
 }
 
-pub fn str_utf16_le(call: &Call<'_>) -> FunctionResult {
+pub fn str_utf16_le(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let bytes: Vec<u8> = str(call.value(0))?.to_text()?.encode_utf16().flat_map(u16::to_le_bytes).collect();
     Value::of_parts([&*bytes])
 }
 
-pub fn float2str(call: &Call<'_>) -> FunctionResult {
+pub fn float2str(call: &SqlFunctionCall<'_>) -> FunctionResult {
     Ok(compact(&fixed(call.float(0)?, call.count(1)?.min(DECIMALS_MAX))))
 }
 
@@ -50,7 +50,7 @@ fn compact(number: &str) -> Value {
     if text.ends_with('.') { format!("{text}0").into() } else { text.into() }
 }
 
-pub fn bool(call: &Call<'_>) -> FunctionResult {
+pub fn bool(call: &SqlFunctionCall<'_>) -> FunctionResult {
     match call.value(0) {
         Value::Bool(truth) => Some(*truth),
         Value::Text(text) => text.parse().ok(),
@@ -61,7 +61,7 @@ pub fn bool(call: &Call<'_>) -> FunctionResult {
 }
 
 /// Applies a function of mathematics.
-pub fn real(call: &Call<'_>, function: fn(f64) -> f64) -> FunctionResult {
+pub fn real(call: &SqlFunctionCall<'_>, function: fn(f64) -> f64) -> FunctionResult {
     Value::finite(function(call.float(0)?))
 }
 
@@ -75,14 +75,14 @@ pub fn shifted(number: i128, bits: i128) -> FunctionResult {
     result.map(Value::Int).ok_or_else(|| RuleFailure::from("the result is too large"))
 }
 
-pub fn rounded(call: &Call<'_>, round: fn(f64) -> f64) -> FunctionResult {
+pub fn rounded(call: &SqlFunctionCall<'_>, round: fn(f64) -> f64) -> FunctionResult {
     match number_of(call.value(0))? {
         Value::Float(number) => whole(round(number)),
         other => Ok(other),
     }
 }
 
-pub fn abs(call: &Call<'_>) -> FunctionResult {
+pub fn abs(call: &SqlFunctionCall<'_>) -> FunctionResult {
     Ok(match number_of(call.value(0))? {
         Value::Float(number) => Value::Float(number.abs()),
         Value::Int(number) => Value::Int(number.saturating_abs()),
@@ -90,7 +90,7 @@ pub fn abs(call: &Call<'_>) -> FunctionResult {
     })
 }
 
-pub fn float(call: &Call<'_>) -> FunctionResult {
+pub fn float(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let number = number_of(call.value(0))?.as_float().unwrap_or_default();
     if !call.has(1) {
         return Value::finite(number);

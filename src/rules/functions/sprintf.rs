@@ -5,15 +5,15 @@ use std::iter::Peekable;
 use std::str::Chars;
 
 use super::numbers::{DECIMALS_MAX, fixed};
-use super::{Call, FunctionResult};
+use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::value::BoundedBuffer;
 use crate::rules::{ROW_BYTES_MAX, RuleFailure, Value};
 
 type Formatted = Result<String, RuleFailure>;
 
-pub fn sprintf(call: &Call<'_>) -> FunctionResult {
+pub fn sprintf(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let format = call.text(0)?;
-    let mut reader = FormatReader { call, format: format.chars().peekable(), used: 0 };
+    let mut reader = SprintfReader { call, format: format.chars().peekable(), used: 0 };
     let mut result = BoundedBuffer::default();
     while let Some(character) = reader.format.next() {
         let written = match character {
@@ -28,8 +28,8 @@ pub fn sprintf(call: &Call<'_>) -> FunctionResult {
     call.expanded(Value::of_bytes(&result.0))
 }
 
-struct FormatReader<'a> {
-    call: &'a Call<'a>,
+struct SprintfReader<'a> {
+    call: &'a SqlFunctionCall<'a>,
     format: Peekable<Chars<'a>>,
     /// The index of the last argument that is used.
     used: usize,
@@ -44,7 +44,7 @@ struct FormatSpec {
     fill: Option<char>,
 }
 
-impl FormatReader<'_> {
+impl SprintfReader<'_> {
     /// Reads a control sequence after its `~`, and returns its text.
     fn sequence(&mut self) -> Formatted {
         let (call, layout) = (self.call, self.layout()?);

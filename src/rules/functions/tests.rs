@@ -2,9 +2,9 @@ use std::cell::Cell;
 
 use serde_json::json;
 
-use super::{Call, EXPANDED_BYTES_MAX, FUNCTIONS};
+use super::{EXPANDED_BYTES_MAX, FUNCTIONS, SqlFunctionCall};
 use crate::rules::tests::{all_give, run};
-use crate::rules::{RowId, RowIds, RuleEvent, RuleInput, Statement, Value};
+use crate::rules::{RowId, RowIdGenerator, RuleEvent, RuleInput, Statement, Value};
 
 #[track_caller]
 fn all_fail(cases: &[(&str, &str)]) {
@@ -260,7 +260,7 @@ fn random_values_differ_by_row_and_call_and_repeat_with_the_identifier() {
         statement.run(&input, &mut || ids.next().unwrap(), &mut take).unwrap();
         rows
     };
-    let [letter, other] = [1, 2].map(|node| RowIds::new(node).next(5));
+    let [letter, other] = [1, 2].map(|node| RowIdGenerator::new(node).next(5));
     assert_eq!(rows_of(letter), rows_of(letter));
     let rows = [rows_of(letter), rows_of(other)].concat();
     let form =
@@ -290,8 +290,9 @@ fn no_function_panics_and_each_is_what_the_catalog_says() {
                 let pick = |place| values[combination / values.len().pow(place) % values.len()].clone();
                 let arguments: Vec<_> = (0..count as u32).map(pick).collect();
                 let [one, other] = [0, u64::MAX / 2].map(|now_ns| {
-                    let (row, expansion_left) = (RowIds::new(1).next(now_ns), &Cell::new(EXPANDED_BYTES_MAX));
-                    function.call(&Call {
+                    let (row, expansion_left) =
+                        (RowIdGenerator::new(1).next(now_ns), &Cell::new(EXPANDED_BYTES_MAX));
+                    function.call(&SqlFunctionCall {
                         arguments: &arguments,
                         regex: Some(&regex),
                         now_ns,

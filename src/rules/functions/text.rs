@@ -2,11 +2,11 @@
 
 use std::io::Write;
 
-use super::{Call, FunctionResult, numbers};
+use super::{FunctionResult, SqlFunctionCall, numbers};
 use crate::rules::value::BoundedBuffer;
 use crate::rules::{ROW_BYTES_MAX, RuleFailure, Value};
 
-pub fn split(call: &Call<'_>) -> FunctionResult {
+pub fn split(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (text, separator) = (call.text(0)?, if call.has(1) { call.text(1)? } else { " ".into() });
     let option = call.word(2, &["", "notrim", "leading", "leading_notrim", "trailing", "trailing_notrim"])?;
     let two = |parts: Option<(_, _)>| parts.map_or(vec![&*text], |(before, after)| vec![before, after]);
@@ -23,7 +23,7 @@ pub fn split(call: &Call<'_>) -> FunctionResult {
         .collect())
 }
 
-pub fn tokens(call: &Call<'_>) -> FunctionResult {
+pub fn tokens(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let line_ends = if call.word(2, &["", "nocrlf"])?.is_empty() { "" } else { "\r\n" };
     let separators = characters(&(call.text(1)? + line_ends));
     let text = call.text(0)?;
@@ -34,13 +34,13 @@ pub fn tokens(call: &Call<'_>) -> FunctionResult {
         .collect())
 }
 
-pub fn concat(call: &Call<'_>) -> FunctionResult {
+pub fn concat(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let values = if let [Value::Array(elements)] = call.arguments { elements } else { call.arguments };
     let parts = values.iter().map(Value::to_bytes).collect::<Result<Vec<_>, _>>()?;
     Value::of_parts(parts.iter().map(AsRef::as_ref))
 }
 
-pub fn join_to_string(call: &Call<'_>) -> FunctionResult {
+pub fn join_to_string(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (separator, elements) =
         if call.has(1) { (call.bytes(0)?, call.array(1)?) } else { (b", "[..].into(), call.array(0)?) };
     let mut joined = BoundedBuffer::default();
@@ -53,7 +53,7 @@ pub fn join_to_string(call: &Call<'_>) -> FunctionResult {
 }
 
 /// Removes white space, or the characters of the second argument, at the given ends.
-pub fn trim(call: &Call<'_>, at_start: bool, at_end: bool) -> FunctionResult {
+pub fn trim(call: &SqlFunctionCall<'_>, at_start: bool, at_end: bool) -> FunctionResult {
     let given = call.has(1).then(|| call.text(1).map(|text| characters(&text))).transpose()?;
     let is_unwanted =
         |c: char| given.as_ref().map_or(c.is_whitespace(), |given| given.binary_search(&c).is_ok());
@@ -63,7 +63,7 @@ pub fn trim(call: &Call<'_>, at_start: bool, at_end: bool) -> FunctionResult {
 }
 
 /// The filling counts as one character, however many it has.
-pub fn pad(call: &Call<'_>) -> FunctionResult {
+pub fn pad(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (text, filling) = (call.text(0)?, if call.has(3) { call.text(3)? } else { " ".into() });
     let length = usize::try_from(call.int(1)?.max(0)).unwrap_or(usize::MAX);
     let missing = length.saturating_sub(text.chars().count());
@@ -79,24 +79,24 @@ pub fn pad(call: &Call<'_>) -> FunctionResult {
 }
 
 /// Returns the text from the first or the last place of a part on.
-pub fn find(call: &Call<'_>) -> FunctionResult {
+pub fn find(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (text, part) = (call.text(0)?, call.text(1)?);
     let is_leading = call.word(2, &["leading", "trailing"])? == "leading" || part.is_empty();
     let at = if is_leading { text.find(&*part) } else { text.rfind(&*part) };
     Ok(at.map_or("", |at| &text[at..]).into())
 }
 
-pub fn rm_prefix(call: &Call<'_>) -> FunctionResult {
+pub fn rm_prefix(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let bytes = call.bytes(0)?;
     Ok(Value::of_bytes(bytes.strip_prefix(&*call.bytes(1)?).unwrap_or(&bytes)))
 }
 
-pub fn ascii(call: &Call<'_>) -> FunctionResult {
+pub fn ascii(call: &SqlFunctionCall<'_>) -> FunctionResult {
     Ok(u64::from(*call.bytes(0)?.first().ok_or("the string is empty")?).into())
 }
 
 /// Replaces the escape sequences of C.
-pub fn unescape(call: &Call<'_>) -> FunctionResult {
+pub fn unescape(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let text = call.text(0)?;
     let (mut result, mut rest) = (String::new(), &*text);
     while let Some((before, after)) = rest.split_once('\\') {
@@ -129,12 +129,12 @@ fn escaped(text: &str) -> Option<(char, usize)> {
     Some((character, 1))
 }
 
-pub fn substr(call: &Call<'_>) -> FunctionResult {
+pub fn substr(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let length = if call.has(2) { call.count(2)? } else { usize::MAX };
     Ok(call.text(0)?.chars().skip(call.count(1)?).take(length).collect::<String>().into())
 }
 
-pub fn replace(call: &Call<'_>) -> FunctionResult {
+pub fn replace(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (text, pattern, replacement) = (call.text(0)?, call.text(1)?, call.text(2)?);
     let parts: Vec<&str> = match call.word(3, &["all", "leading", "trailing"])? {
         _ if pattern.is_empty() => vec![&text],
@@ -145,13 +145,13 @@ pub fn replace(call: &Call<'_>) -> FunctionResult {
     Value::of_parts(parts.iter().flat_map(|part| [replacement.as_bytes(), part.as_bytes()]).skip(1))
 }
 
-pub fn regex_match(call: &Call<'_>) -> FunctionResult {
+pub fn regex_match(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let text = call.text(0)?;
     Ok(call.regex.is_some_and(|regex| regex.is_match(&text)).into())
 }
 
 /// Returns the groups of the first match, up to the last one that takes part in it.
-pub fn regex_extract(call: &Call<'_>) -> FunctionResult {
+pub fn regex_extract(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let text = call.text(0)?;
     let captures = call.regex.and_then(|regex| regex.captures(&text));
     let groups: Vec<_> = captures.iter().flat_map(|captures| captures.iter().skip(1)).collect();
@@ -160,7 +160,7 @@ pub fn regex_extract(call: &Call<'_>) -> FunctionResult {
 }
 
 /// In the replacement, `&` is the match and `\1` to `\9` are its groups.
-pub fn regex_replace(call: &Call<'_>) -> FunctionResult {
+pub fn regex_replace(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (text, replacement) = (call.text(0)?, call.text(2)?);
     let (mut result, mut copied) = (String::new(), 0);
     for captures in call.regex.into_iter().flat_map(|regex| regex.captures_iter(&text)) {

@@ -3,7 +3,7 @@
 use ::time::format_description::well_known::Rfc3339;
 use ::time::{OffsetDateTime, UtcOffset};
 
-use super::{Call, FunctionResult};
+use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::{RuleFailure, Value};
 
 /// The units, each with its nanoseconds and the digits of its fraction.
@@ -24,49 +24,49 @@ pub fn parse_rfc3339(text: &str) -> Option<i128> {
     OffsetDateTime::parse(text, &Rfc3339).ok().map(OffsetDateTime::unix_timestamp_nanos)
 }
 
-pub(super) fn now_timestamp(call: &Call<'_>) -> FunctionResult {
+pub(super) fn now_timestamp(call: &SqlFunctionCall<'_>) -> FunctionResult {
     Ok(Value::Int(i128::from(call.now_ns) / unit(call, 0)?.0))
 }
 
-pub(super) fn now_rfc3339(call: &Call<'_>) -> FunctionResult {
+pub(super) fn now_rfc3339(call: &SqlFunctionCall<'_>) -> FunctionResult {
     in_rfc3339(call.now_ns.into(), unit(call, 0)?.1)
 }
 
-pub(super) fn unix_ts_to_rfc3339(call: &Call<'_>) -> FunctionResult {
+pub(super) fn unix_ts_to_rfc3339(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (factor, fraction) = unit(call, 1)?;
     in_rfc3339(nanoseconds(call, 0, factor)?, fraction)
 }
 
-pub(super) fn rfc3339_to_unix_ts(call: &Call<'_>) -> FunctionResult {
+pub(super) fn rfc3339_to_unix_ts(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let time = OffsetDateTime::parse(&call.text(0)?, &Rfc3339);
     let time = time.map_err(|_| "it is no time such as 2026-01-31T12:00:00Z")?;
     Ok(Value::Int(time.unix_timestamp_nanos().div_euclid(unit(call, 1)?.0)))
 }
 
-pub(super) fn format_date(call: &Call<'_>) -> FunctionResult {
+pub(super) fn format_date(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let factor = unit(call, 0)?.0;
     let time = if call.has(3) { nanoseconds(call, 3, factor)? } else { call.now_ns.into() };
     format(time, offset_argument(call, 1)?, &call.text(2)?)
 }
 
-pub(super) fn timezone_to_offset_seconds(call: &Call<'_>) -> FunctionResult {
+pub(super) fn timezone_to_offset_seconds(call: &SqlFunctionCall<'_>) -> FunctionResult {
     Ok(Value::Int(offset_argument(call, 0)?.whole_seconds().into()))
 }
 
 /// Returns the nanoseconds of a unit, and the pattern of its fraction.
-pub(super) fn unit(call: &Call<'_>, index: usize) -> Result<(i128, &'static str), RuleFailure> {
+pub(super) fn unit(call: &SqlFunctionCall<'_>, index: usize) -> Result<(i128, &'static str), RuleFailure> {
     let name = call.word(index, &UNITS.map(|(name, ..)| name))?;
     Ok(UNITS.iter().find(|unit| unit.0 == name).map_or((1, ""), |unit| (unit.1, unit.2)))
 }
 
-fn nanoseconds(call: &Call<'_>, index: usize, factor: i128) -> Result<i128, RuleFailure> {
+fn nanoseconds(call: &SqlFunctionCall<'_>, index: usize, factor: i128) -> Result<i128, RuleFailure> {
     match call.value(index) {
         Value::Float(time) => Ok((time * factor as f64) as i128),
         _ => Ok(call.int(index)?.saturating_mul(factor)),
     }
 }
 
-pub(super) fn offset_argument(call: &Call<'_>, index: usize) -> Result<UtcOffset, RuleFailure> {
+pub(super) fn offset_argument(call: &SqlFunctionCall<'_>, index: usize) -> Result<UtcOffset, RuleFailure> {
     offset_of(call.value(index)).ok_or("the offset is not 'Z', such as '+01:00', or seconds".into())
 }
 

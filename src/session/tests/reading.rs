@@ -8,10 +8,12 @@ use proptest::prelude::*;
 
 use super::script::moved;
 use crate::codec::packet::QoS;
-use crate::custody::{OwnStream, Read, ReadEntry, SessionPart, SessionStreamPosition};
+use crate::custody::{
+    CatchUpReplyEntry, CatchUpRequest, SessionCatchUpRange, SessionStreamPosition, StreamToCurrentOwner,
+};
 use crate::message::{ApplicationMessage, PublishId};
-use crate::session::frames::Frames;
-use crate::session::{Delivered, DeliveryOptions, MessageSource, Session};
+use crate::session::frames::PublishFrames;
+use crate::session::{DeliveryOptions, MessageSource, Session, SessionDeliveryOutcome};
 use crate::topic::{Topic, TopicFilter};
 
 const ORIGIN: u64 = 7;
@@ -31,7 +33,7 @@ enum Step {
 }
 
 /// A reply on its way: the read, the owner's position then, the entries, the next number, and whether that is the end.
-type Answer = (Read, u64, Vec<ReadEntry<()>>, u64, bool);
+type Answer = (CatchUpRequest, u64, Vec<CatchUpReplyEntry<()>>, u64, bool);
 
 struct World {
     session: Session,
@@ -68,9 +70,9 @@ impl World {
         self.session.backlog().loose().iter().filter_map(|it| Some(it.message.publish?.number)).collect()
     }
 
-    fn deliver(&mut self, source: MessageSource, number: u64) -> Delivered {
+    fn deliver(&mut self, source: MessageSource, number: u64) -> SessionDeliveryOutcome {
         let application = ApplicationMessage::plain(topic(), b"", QoS::AtLeastOnce);
-        let mut frames = Frames::new(&application, Instant::now());
+        let mut frames = PublishFrames::new(&application, Instant::now());
         frames.set_publish(PublishId { origin: ORIGIN, number });
         let delivery =
             DeliveryOptions { qos: QoS::AtLeastOnce, retain: false, identifiers: &[], token: None };
@@ -87,23 +89,33 @@ impl World {
             Step::Arrive(at) => {
                 let Some(&number) = self.streams[at].0.get(self.streams[at].1) else { return };
                 self.streams[at].1 += 1;
-                if at == self.owner && self.deliver(MessageSource::Route, number) == Delivered::PassedOver {
-                    let (own, publish) =
-                        (OwnStream { node, sequence: received + 1 }, PublishId { origin: ORIGIN, number });
+                if at == self.owner
+                    && self.deliver(MessageSource::Route, number) == SessionDeliveryOutcome::PassedOver
+                {
+                    let (own, publish) = (
+                        StreamToCurrentOwner { node, sequence: received + 1 },
+                        PublishId { origin: ORIGIN, number },
+                    );
                     self.session.with_positions(|it| it.note_passed(own, publish, topic(), filters));
                 }
             }
             Step::Move(to) => {
                 let from = self.streams[self.owner].0[..received as usize].last().map_or(0, |last| last + 1);
                 let after = BTreeMap::from([(ORIGIN, SessionStreamPosition { sequence: received, from })]);
-                let mut own =
-                    SessionPart { former: node.to_owned(), claim: self.claim, filters: filters(), after };
+                let mut own = SessionCatchUpRange {
+                    former: node.to_owned(),
+                    claim: self.claim,
+                    filters: filters(),
+                    after,
+                };
                 self.session = moved(&self.session, &mut own, &[], Instant::now());
                 (self.owner, self.claim, self.answer) = (to, self.claim + 1, None);
             }
             Step::Ask(count) => {
-                let (own, mut read) =
-                    (OwnStream { node, sequence: received }, Read { origin: ORIGIN, ..Read::default() });
+                let (own, mut read) = (
+                    StreamToCurrentOwner { node, sequence: received },
+                    CatchUpRequest { origin: ORIGIN, ..CatchUpRequest::default() },
+                );
                 assert!(read.add(
                     self.session.positions().map(|it| it.wants(ORIGIN, own, filters())).unwrap_or_default(),
                     &mut 0
@@ -121,7 +133,7 @@ impl World {
                     });
                 }
                 let next = found.keys().nth(count).copied();
-                let entries = found.into_iter().take(count).map(|(number, places)| ReadEntry {
+                let entries = found.into_iter().take(count).map(|(number, places)| CatchUpReplyEntry {
                     number,
                     places,
                     message: (),
@@ -131,7 +143,7 @@ impl World {
             }
             Step::Reply => {
                 let Some((read, sequence, entries, next, is_end)) = self.answer.take() else { return };
-                let own = OwnStream { node, sequence };
+                let own = StreamToCurrentOwner { node, sequence };
                 if self.session.with_positions(|it| it.begin(&read, own, filters())) != Some(true) {
                     return;
                 }

@@ -7,21 +7,21 @@ use std::time::{Duration, Instant};
 use proptest::prelude::*;
 
 use super::super::ack_ring::OwedAck;
-use super::super::frames::Frames;
-use super::super::image::{MessageImage, MessageProgress};
-use super::super::saved::{SavedQueued, SavedSessionState, SessionDiff};
-use super::super::{DeliveryOptions, Incoming, Negotiated, Session, SessionLimits};
+use super::super::frames::PublishFrames;
+use super::super::image::{SessionDeliveryProgress, SessionProtocolSnapshot};
+use super::super::saved::{SavedQueueEntry, SavedSessionState, SessionDiff};
+use super::super::{DeliveryOptions, IncomingPublishAction, NegotiatedParameters, Session, SessionLimits};
 use super::script::take_bytes;
 use crate::codec::packet::{Ack, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::custody::SessionPart;
+use crate::custody::SessionCatchUpRange;
 use crate::message::{ApplicationMessage, DeliveryToken, Message};
 use crate::topic::{SubscriptionFilter, Topic};
 
 /// The entries of one session on a disk.
 #[derive(Default)]
 struct Disk {
-    progress: Option<MessageProgress>,
-    messages: BTreeMap<u64, (SavedQueued, Arc<Message>)>,
+    progress: Option<SessionDeliveryProgress>,
+    messages: BTreeMap<u64, (SavedQueueEntry, Arc<Message>)>,
 }
 
 impl Disk {
@@ -30,7 +30,7 @@ impl Disk {
             self.messages.remove(&number);
         }
         for (number, queued) in difference.added {
-            let former = self.messages.insert(number, (SavedQueued::of(&queued), queued.message));
+            let former = self.messages.insert(number, (SavedQueueEntry::of(&queued), queued.message));
             assert!(former.is_none(), "{number} is used twice");
         }
         self.progress = difference.progress.or(self.progress.take());
@@ -41,7 +41,7 @@ impl Disk {
             (*number, how.clone().into_queued(*number, message.clone()).expect("as it was"))
         });
         let progress = self.progress.clone().expect("written");
-        let image = MessageImage::new(progress, messages.collect());
+        let image = SessionProtocolSnapshot::new(progress, messages.collect());
         let saved = SavedSessionState::of(&image);
         let mut session = Session::from_image(image, limits(), now).expect("a session");
         session.doubt_unreleased();
@@ -112,7 +112,7 @@ fn deliver(session: &mut Session, number: usize, step: &Step, share: &Arc<Subscr
     };
     let token = shared.then(|| Arc::new(DeliveryToken::local(share.clone())));
     let delivery = DeliveryOptions { qos, retain: false, identifiers: &[], token: token.as_ref() };
-    session.deliver(&mut Frames::new(&application, now), delivery);
+    session.deliver(&mut PublishFrames::new(&application, now), delivery);
 }
 
 proptest! {
@@ -139,12 +139,12 @@ proptest! {
                         qos: QoS::ExactlyOnce,
                         reason: ReasonCode::Success,
                     };
-                    if session.handle_publish(owed.qos, owed.packet_id, false) == Incoming::New {
+                    if session.handle_publish(owed.qos, owed.packet_id, false) == IncomingPublishAction::New {
                         session.acknowledge(owed, 0);
                     }
                 }
                 Step::Connect { receive_maximum } => {
-                    session.handle_connected(Negotiated {
+                    session.handle_connected(NegotiatedParameters {
                         version: ProtocolVersion::V500,
                         max_packet_size: u32::MAX,
                         receive_maximum,
@@ -160,7 +160,7 @@ proptest! {
                 Step::Save => {
                     disk.apply(session.save(&mut saved));
                     let (restored, _) = disk.restore(now);
-                    let export = |it: &Session| it.export(&mut SessionPart::default(), &[]).into_portable(now);
+                    let export = |it: &Session| it.export(&mut SessionCatchUpRange::default(), &[]).into_portable(now);
                     prop_assert_eq!(export(&restored), export(&session));
                     let kept = session.inflight() + session.queued();
                     prop_assert!(disk.messages.len() <= kept, "{} of {kept} messages", disk.messages.len());
@@ -185,7 +185,7 @@ fn a_client_that_keeps_up_costs_no_writes() {
     let mut session = Session::new(limits());
     let share = Arc::new(SubscriptionFilter::parse("$share/g/t").expect("a filter"));
     session.save(&mut saved);
-    session.handle_connected(Negotiated {
+    session.handle_connected(NegotiatedParameters {
         version: ProtocolVersion::V311,
         max_packet_size: u32::MAX,
         receive_maximum: 10,

@@ -16,21 +16,28 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::super::ack_ring::{AckSlot, OwedAck};
-use super::super::frames::Frames;
-use super::super::image::{AcceptLocal, MessageImage, PortableQueued};
+use super::super::frames::PublishFrames;
+use super::super::image::{LocalMessageAcceptor, PortableQueuedMessage, SessionProtocolSnapshot};
 use super::super::outbox::MAX_SLICES;
-use super::super::{DeliveryOptions, Incoming, Negotiated, Session, SessionLimits};
+use super::super::{DeliveryOptions, IncomingPublishAction, NegotiatedParameters, Session, SessionLimits};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode};
-use crate::custody::SessionPart;
+use crate::custody::SessionCatchUpRange;
 use crate::message::{ApplicationMessage, PublishId};
 use crate::topic::Topic;
 
 /// Returns the session as its next owner has it.
-pub fn moved(session: &Session, own: &mut SessionPart, reached: &[(u64, u64)], now: Instant) -> Session {
+pub fn moved(
+    session: &Session,
+    own: &mut SessionCatchUpRange,
+    reached: &[(u64, u64)],
+    now: Instant,
+) -> Session {
     let bytes = postcard::to_stdvec(&session.export(own, reached).into_portable(now)).expect("bytes");
-    let image: MessageImage<PortableQueued> = postcard::from_bytes(&bytes).expect("an image");
-    Session::from_image(image.accept(&AcceptLocal, now), session.limits.clone(), now).expect("a session")
+    let image: SessionProtocolSnapshot<PortableQueuedMessage> =
+        postcard::from_bytes(&bytes).expect("an image");
+    Session::from_image(image.accept(&LocalMessageAcceptor, now), session.limits.clone(), now)
+        .expect("a session")
 }
 
 /// Runs a script against a session with default limits.
@@ -103,7 +110,7 @@ impl Script {
     fn publish(&mut self, packet_id: PacketId, options: &[&str]) {
         let qos = qos(options[0]);
         let incoming = self.session.handle_publish(qos, packet_id, options.contains(&"dup"));
-        if incoming != Incoming::New {
+        if incoming != IncomingPublishAction::New {
             return self.actual.push(format!("= {incoming:?}"));
         }
         let refused = options.contains(&"refused");
@@ -186,7 +193,7 @@ impl Script {
 
     fn move_away(&mut self) {
         self.session.handle_disconnected();
-        self.session = moved(&self.session, &mut SessionPart::default(), &[], self.now);
+        self.session = moved(&self.session, &mut SessionCatchUpRange::default(), &[], self.now);
     }
 
     fn absorb(&mut self, words: &[&str]) {
@@ -209,7 +216,7 @@ impl Script {
         let old = words.contains(&"v3.1.1");
         let limits = self.session.limits.clone();
         let asked: NonZeroU16 = option(words, "receive=").unwrap_or(NonZeroU16::MAX);
-        self.session.handle_connected(Negotiated {
+        self.session.handle_connected(NegotiatedParameters {
             version: if old { ProtocolVersion::V311 } else { ProtocolVersion::V500 },
             max_packet_size: option(words, "size=").unwrap_or(u32::MAX),
             receive_maximum: asked.min(limits.max_inflight).get(),
@@ -246,7 +253,7 @@ impl Script {
         for _ in 0..option(words, "times=").unwrap_or(1) {
             self.published += 1;
             let publish = PublishId { origin: 1, number: self.published };
-            let mut frames = Frames::new(&application, self.now);
+            let mut frames = PublishFrames::new(&application, self.now);
             frames.set_publish(publish);
             let delivered = self.session.deliver(&mut frames, delivery);
             self.actual.push(format!("= {delivered:?}"));

@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use super::super::frames::Frames;
+use super::super::frames::PublishFrames;
 use super::super::outbox::MAX_SLICES;
-use super::super::{Delivered, DeliveryOptions, Negotiated, Session};
+use super::super::{DeliveryOptions, NegotiatedParameters, Session, SessionDeliveryOutcome};
 use super::script::{run, take_bytes};
 use crate::codec::packet::{PacketId, PropertySet, ProtocolVersion, QoS};
 use crate::message::{ApplicationMessage, Message, SHARED_PAYLOAD_MIN};
@@ -345,11 +345,11 @@ fn a_large_payload_is_shared_by_all_outboxes() {
         properties: &properties,
         expires_at: None,
     };
-    let mut frames = Frames::new(&application, Instant::now());
+    let mut frames = PublishFrames::new(&application, Instant::now());
     let versions = [ProtocolVersion::V500, ProtocolVersion::V500, ProtocolVersion::V311];
     let mut sessions = versions.map(|version| {
         let mut session = Session::new(Default::default());
-        session.handle_connected(Negotiated {
+        session.handle_connected(NegotiatedParameters {
             version,
             max_packet_size: u32::MAX,
             receive_maximum: 1,
@@ -358,7 +358,7 @@ fn a_large_payload_is_shared_by_all_outboxes() {
             problem_information: true,
         });
         let delivery = DeliveryOptions { qos: QoS::AtMostOnce, retain: false, identifiers: &[], token: None };
-        assert_eq!(session.deliver(&mut frames, delivery), Delivered::Sent);
+        assert_eq!(session.deliver(&mut frames, delivery), SessionDeliveryOutcome::Sent);
         session
     });
     let payload_addresses = sessions.each_mut().map(|session| {
@@ -374,7 +374,7 @@ fn a_large_payload_is_shared_by_all_outboxes() {
 #[test]
 fn a_transient_session_knows_topic_and_time_of_each_message_in_flight() {
     let mut session = Session::new(Default::default());
-    session.handle_connected(Negotiated {
+    session.handle_connected(NegotiatedParameters {
         version: ProtocolVersion::V311,
         max_packet_size: u32::MAX,
         receive_maximum: 10,
@@ -389,7 +389,10 @@ fn a_transient_session_knows_topic_and_time_of_each_message_in_flight() {
         Message::new(Topic::new(topic).expect("a topic"), "payload").with_application(|application| {
             let delivery =
                 DeliveryOptions { qos: QoS::AtLeastOnce, retain: false, identifiers: &[], token: None };
-            assert_eq!(session.deliver(&mut Frames::new(application, now), delivery), Delivered::Sent);
+            assert_eq!(
+                session.deliver(&mut PublishFrames::new(application, now), delivery),
+                SessionDeliveryOutcome::Sent
+            );
         });
         assert!(take_bytes(&mut session).ends_with(b"payload"));
     }

@@ -5,7 +5,7 @@
 
 use percent_encoding::percent_decode_str;
 
-use super::reference::{TextPart, parts};
+use super::reference::{LiteralOrSecretReference, parts};
 use crate::sink::keys::SinkTable;
 
 /// The ends of words that name a credential, as in `apikey`.
@@ -71,7 +71,9 @@ pub fn literal_secrets(table: &SinkTable) -> Vec<String> {
 
 /// Returns a text with a space in place of each reference and field.
 fn literal(text: &str) -> String {
-    parts(text).map(|part| if let TextPart::Literal(text) = part { text } else { " " }).collect()
+    parts(text)
+        .map(|part| if let LiteralOrSecretReference::Literal(text) = part { text } else { " " })
+        .collect()
 }
 
 fn decoded(text: &str) -> String {

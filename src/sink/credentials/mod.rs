@@ -16,8 +16,8 @@ use tokio_rustls::rustls::ClientConfig;
 use zeroize::Zeroizing;
 
 pub(super) use self::literal::literal_secrets;
-pub(super) use self::redaction::Redaction;
-pub(super) use self::reference::{RESERVED, References, references_in, replace_references};
+pub(super) use self::redaction::SecretRedactor;
+pub(super) use self::reference::{RESERVED, ResolvedSecretReferences, references_in, replace_references};
 use crate::http_client::ServiceHeaders;
 use crate::pki;
 use crate::text_file::{self, TextFileKind};
@@ -26,34 +26,34 @@ use crate::text_file::{self, TextFileKind};
 #[derive(Clone)]
 pub(super) struct SinkCredentials {
     pub username: Option<String>,
-    pub password: Option<Secret>,
-    pub token: Option<Secret>,
+    pub password: Option<SinkSecretSource>,
+    pub token: Option<SinkSecretSource>,
     pub header_file: Option<PathBuf>,
     pub ca_file: Option<PathBuf>,
     /// The certificate and its key.
     pub identity: Option<(PathBuf, PathBuf)>,
     /// The secrets to which the address and the headers refer.
-    pub references: Vec<Secret>,
+    pub references: Vec<SinkSecretSource>,
     /// The gate for all of these, if the sink is one of the cluster's configuration.
-    pub gate: Option<Arc<dyn SecretGate>>,
+    pub gate: Option<Arc<dyn SecretAccessPolicy>>,
 }
 
 /// The place of a secret.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Secret {
+pub(crate) enum SinkSecretSource {
     /// A file. A password or a token is its first line.
     File(PathBuf),
     Variable(String),
 }
 
 /// A limit on the files and variables that a sink may read.
-pub(crate) trait SecretGate: Send + Sync {
+pub(crate) trait SecretAccessPolicy: Send + Sync {
     /// Returns the reason why a secret must not be read, if there is one. It blocks.
-    fn check(&self, secret: &Secret) -> Result<(), String>;
+    fn check(&self, secret: &SinkSecretSource) -> Result<(), String>;
 
-    /// Like [`SecretGate::check`], for the certificate or the key of a TLS client. A handshake does not send the key.
+    /// Like [`SecretAccessPolicy::check`], for the certificate or the key of a TLS client. A handshake does not send the key.
     fn check_identity(&self, path: &Path) -> Result<(), String> {
-        self.check(&Secret::File(path.to_owned()))
+        self.check(&SinkSecretSource::File(path.to_owned()))
     }
 }
 
@@ -64,7 +64,7 @@ pub(super) struct SinkSecrets {
     pub token: Option<Zeroizing<String>>,
     pub headers: ServiceHeaders,
     pub tls: ClientConfig,
-    pub references: References,
+    pub references: ResolvedSecretReferences,
 }
 
 impl SinkCredentials {
@@ -72,7 +72,7 @@ impl SinkCredentials {
     pub fn read(&self) -> Result<SinkSecrets, String> {
         if let Some(gate) = &self.gate {
             self.all().try_for_each(|(secret, is_identity)| match &secret {
-                Secret::File(path) if is_identity => gate.check_identity(path),
+                SinkSecretSource::File(path) if is_identity => gate.check_identity(path),
                 _ => gate.check(&secret),
             })?;
         }
@@ -84,17 +84,17 @@ impl SinkCredentials {
         });
         Ok(SinkSecrets {
             username: self.username.clone(),
-            password: self.password.as_ref().map(Secret::read).transpose()?,
-            token: self.token.as_ref().map(Secret::read).transpose()?,
+            password: self.password.as_ref().map(SinkSecretSource::read).transpose()?,
+            token: self.token.as_ref().map(SinkSecretSource::read).transpose()?,
             headers: headers.transpose()?.unwrap_or_default(),
             tls: pki::client_config(self.ca_file.as_deref(), self.identity.as_ref())
                 .map_err(|error| error.to_string())?,
-            references: References::read(&self.references)?,
+            references: ResolvedSecretReferences::read(&self.references)?,
         })
     }
 
     /// Returns all files and variables that are read, each with whether it is the certificate or its key.
-    fn all(&self) -> impl Iterator<Item = (Secret, bool)> {
+    fn all(&self) -> impl Iterator<Item = (SinkSecretSource, bool)> {
         // A new field does not compile until it is listed here.
         let SinkCredentials {
             username: _,
@@ -106,48 +106,53 @@ impl SinkCredentials {
             references,
             gate: _,
         } = self;
-        let files = header_file.iter().chain(ca_file).cloned().map(Secret::File);
+        let files = header_file.iter().chain(ca_file).cloned().map(SinkSecretSource::File);
         let others = password.iter().chain(token).chain(references).cloned().chain(files);
         let identity = identity.iter().flat_map(|(certificate, key)| [certificate, key]);
-        others.map(|secret| (secret, false)).chain(identity.map(|path| (Secret::File(path.clone()), true)))
+        others
+            .map(|secret| (secret, false))
+            .chain(identity.map(|path| (SinkSecretSource::File(path.clone()), true)))
     }
 }
 
 impl SinkSecrets {
     /// Returns what hides these secrets in the answers of a target.
-    pub fn redaction(&self) -> Redaction {
+    pub fn redaction(&self) -> SecretRedactor {
         let login = self.username.as_ref().zip(self.password.as_deref());
         let basic = login.map(|(user, password)| BASE64_STANDARD.encode(format!("{user}:{password}")));
         let headers = HeaderMap::from(self.headers.clone());
         // The secret of a header may follow a scheme.
         let of_headers = headers.values().filter_map(|value| value.to_str().ok()?.rsplit(' ').next());
         let own = self.password.iter().chain(&self.token).map(|secret| secret.trim());
-        Redaction::of(own.chain(basic.as_deref()).chain(of_headers).chain(self.references.values()))
+        SecretRedactor::of(own.chain(basic.as_deref()).chain(of_headers).chain(self.references.values()))
     }
 }
 
-impl Secret {
+impl SinkSecretSource {
     /// Returns the secret that the keys `NAME_file` and `NAME_env` give.
     pub(super) fn of(
         name: &str,
         file: &Option<PathBuf>,
         variable: &Option<String>,
-    ) -> Result<Option<Secret>, String> {
+    ) -> Result<Option<SinkSecretSource>, String> {
         match (file, variable) {
             (Some(_), Some(_)) => Err(format!("give {name}_file or {name}_env, and not both")),
-            _ => Ok(file.clone().map(Secret::File).or(variable.clone().map(Secret::Variable))),
+            _ => Ok(file
+                .clone()
+                .map(SinkSecretSource::File)
+                .or(variable.clone().map(SinkSecretSource::Variable))),
         }
     }
 
     fn read(&self) -> Result<Zeroizing<String>, String> {
         let secret = match self {
-            Secret::File(path) => {
+            SinkSecretSource::File(path) => {
                 let line = text_file::read_first_line(path).map_err(|error| error.to_string());
                 let line =
                     line.and_then(|line| String::from_utf8(line).map_err(|_| "it is not UTF-8".to_owned()));
                 line.map_err(|reason| format!("cannot read {}: {reason}", self.shown_name()))
             }
-            Secret::Variable(name) => std::env::var(name)
+            SinkSecretSource::Variable(name) => std::env::var(name)
                 .map_err(|_| format!("the environment has no variable {}", self.shown_name())),
         };
         secret.map(Zeroizing::new)
@@ -160,15 +165,17 @@ impl Secret {
                 .all(|it| it.is_ascii_uppercase() || it == b'_' || it.is_ascii_digit() && name.contains('_'))
         };
         match self {
-            Secret::File(path)
+            SinkSecretSource::File(path)
                 if path.exists() || path.parent().is_some_and(|it| it != Path::new("/") && it.is_dir()) =>
             {
                 path.display().to_string()
             }
-            Secret::File(path) if path.is_absolute() && path.components().count() > 2 => {
+            SinkSecretSource::File(path) if path.is_absolute() && path.components().count() > 2 => {
                 path.display().to_string()
             }
-            Secret::Variable(name) if is_usual(name) || std::env::var_os(name).is_some() => name.clone(),
+            SinkSecretSource::Variable(name) if is_usual(name) || std::env::var_os(name).is_some() => {
+                name.clone()
+            }
             _ => {
                 "*** (not shown, because it may be the secret itself: give the name of its file or variable)"
                     .to_owned()
@@ -177,11 +184,11 @@ impl Secret {
     }
 }
 
-impl fmt::Display for Secret {
+impl fmt::Display for SinkSecretSource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Secret::File(_) => write!(f, "the file {}", self.shown_name()),
-            Secret::Variable(_) => write!(f, "the variable {}", self.shown_name()),
+            SinkSecretSource::File(_) => write!(f, "the file {}", self.shown_name()),
+            SinkSecretSource::Variable(_) => write!(f, "the variable {}", self.shown_name()),
         }
     }
 }

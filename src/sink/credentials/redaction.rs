@@ -7,7 +7,7 @@ use percent_encoding::utf8_percent_encode;
 use zeroize::Zeroizing;
 
 use super::RESERVED;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// The fewest bytes of a secret that is hidden. A shorter one would be found in any text, and be given away by that.
 const LENGTH_MIN: usize = 4;
@@ -17,10 +17,10 @@ const KEY_MIN: usize = 12;
 
 /// The secrets of a connection in the forms in which an answer may have them, the longest first.
 #[derive(Clone, Default)]
-pub struct Redaction(Arc<[Zeroizing<String>]>);
+pub struct SecretRedactor(Arc<[Zeroizing<String>]>);
 
-impl Redaction {
-    pub(super) fn of<'a>(secrets: impl Iterator<Item = &'a str>) -> Redaction {
+impl SecretRedactor {
+    pub(super) fn of<'a>(secrets: impl Iterator<Item = &'a str>) -> SecretRedactor {
         let forms = |secret: &str| {
             let json = secret.replace('\\', "\\\\").replace('"', "\\\"");
             let html = secret.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
@@ -30,18 +30,18 @@ impl Redaction {
         let mut all: Vec<_> = secrets.filter(|secret| secret.len() >= LENGTH_MIN).flat_map(forms).collect();
         all.thin_sort_by_key(|form| Reverse(form.len()));
         all.dedup();
-        Redaction(all.into())
+        SecretRedactor(all.into())
     }
 
     /// Adds the path of an address, and the long parts of its path and query. A webhook may have its key there, and the reason in a dead letter
     /// is not only for admins.
-    pub fn with_address(&self, url: &str) -> Redaction {
+    pub fn with_address(&self, url: &str) -> SecretRedactor {
         let rest = url.match_indices('/').nth(2).map_or("", |(at, _)| &url[at..]);
         let parts = rest
             .split('?')
             .take(1)
             .chain(rest.split(['/', '?', '&', '=']).filter(|part| part.len() >= KEY_MIN));
-        Redaction::of(self.0.iter().map(|it| it.as_str()).chain(parts))
+        SecretRedactor::of(self.0.iter().map(|it| it.as_str()).chain(parts))
     }
 
     /// Returns a text with `***` in place of each secret.

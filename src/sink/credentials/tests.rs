@@ -110,6 +110,6 @@ fn every_file_and_variable_passes_the_gate() {
 
 #[test]
 fn an_answer_shows_no_form_of_a_secret() {
-    let redaction = Redaction::of(["a+b/c&d", "1"].into_iter());
+    let redaction = SecretRedactor::of(["a+b/c&d", "1"].into_iter());
     assert_eq!(redaction.apply(r"1 a+b/c&d a%2Bb%2Fc%26d a+b\/c&d a+b/c&amp;d"), "1 *** *** *** ***");
 }

@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
-use crate::sink::writing::{Blame, WriteFailure};
+use crate::sink::writing::{WriteFailure, WriteFailureBlame};
 
 /// A failure after this time may be the timeout of a gateway or of the server, which a smaller batch would meet.
 pub(super) const SLOW_FAILURE: Duration = Duration::from_millis(900);
 
 /// The most rows of the next batch.
-pub(super) struct BatchSize(pub usize);
+pub(super) struct SinkBatchRowLimit(pub usize);
 
-impl BatchSize {
-    pub const UNLIMITED: BatchSize = BatchSize(usize::MAX);
+impl SinkBatchRowLimit {
+    pub const UNLIMITED: SinkBatchRowLimit = SinkBatchRowLimit(usize::MAX);
 
     /// Handles the end of an attempt with so many rows, which had `timeout` for each request.
     pub fn handle_attempt(
@@ -22,8 +22,10 @@ impl BatchSize {
         failure: Option<&WriteFailure>,
     ) {
         self.0 = match failure {
-            Some(failure) if failure.blame == Blame::Target || failure.among == 1 => self.0,
-            Some(failure) if failure.blame <= Blame::Unclear && took >= SLOW_FAILURE => rows.div_ceil(4),
+            Some(failure) if failure.blame == WriteFailureBlame::Target || failure.among == 1 => self.0,
+            Some(failure) if failure.blame <= WriteFailureBlame::Unclear && took >= SLOW_FAILURE => {
+                rows.div_ceil(4)
+            }
             Some(_) => rows.div_ceil(2),
             None if took >= timeout / 2 => rows.div_ceil(4),
             None if took < timeout / 8 => self.0.saturating_mul(2),

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use super::RowSelection;
-use crate::sink::writing::{Blame, WriteFailure};
+use crate::sink::writing::{WriteFailure, WriteFailureBlame};
 
 /// The rows of a short search, and the most that a search tries in their order. Beyond them it asks the newest row.
 const SEARCH_ROWS: (usize, usize) = (4, 1024);
@@ -37,7 +37,7 @@ pub(super) struct FailedRow {
 }
 
 /// One pass over the rows behind that of a [`FailedRow`], one row at a time.
-pub(super) struct RowSearch {
+pub(super) struct GoodRowSearch {
     /// The next row is the first behind this place.
     after: u64,
     /// The number of rows that were tried, and the most.
@@ -79,7 +79,7 @@ impl FailedRow {
     }
 
     /// Begins a search after a request that took this time. Bad rows come in runs: `last_run` is the length of the last.
-    pub fn begin_search(&mut self, last_run: usize, took: Duration) -> RowSearch {
+    pub fn begin_search(&mut self, last_run: usize, took: Duration) -> GoodRowSearch {
         let affordable = WAIT_MAX.as_nanos() / (self.pace.as_nanos() * u128::from(SEARCH_SHARE)).max(1);
         let affordable = usize::try_from(affordable).unwrap_or(usize::MAX);
         let grown = (2 * self.reach.max(last_run)).clamp(SEARCH_ROWS.0, SEARCH_ROWS.1);
@@ -92,11 +92,11 @@ impl FailedRow {
             SEARCH_ROWS.1.min(affordable.clamp(1, SEARCH_ROWS.0) << doublings)
         };
         self.pace = took;
-        RowSearch { after: self.place, tried: 0, rows, suspects: [self.place].into() }
+        GoodRowSearch { after: self.place, tried: 0, rows, suspects: [self.place].into() }
     }
 
     /// Ends a search in which no row has passed.
-    pub fn end_search(&mut self, search: &RowSearch, now: Instant) {
+    pub fn end_search(&mut self, search: &GoodRowSearch, now: Instant) {
         let requests = if self.is_eager() { 0 } else { search.tried as u32 };
         self.wait = (now, requests * SEARCH_SHARE);
         self.has_tried_all |= search.tried > SEARCH_ROWS.0 && search.tried != search.rows;
@@ -110,11 +110,11 @@ impl FailedRow {
 
     /// Returns whether a search tries all rows and needs no wait. It does once, if the answer calls the row bad.
     fn is_eager(&self) -> bool {
-        self.failure.blame >= Blame::Request && !self.has_tried_all
+        self.failure.blame >= WriteFailureBlame::Request && !self.has_tried_all
     }
 }
 
-impl RowSearch {
+impl GoodRowSearch {
     pub fn poll_request(&self) -> RowSelection {
         if self.tried < SEARCH_ROWS.1 { RowSelection::After(self.after) } else { RowSelection::Newest }
     }

@@ -2,7 +2,7 @@
 //! for that, for all targets. This module is pure.
 //!
 //! **A row is at fault if it fails alone both before and after another row passes.** If all rows fail alike, they wait.
-//! The [`Blame`] of an answer only says how much evidence is needed.
+//! The [`WriteFailureBlame`] of an answer only says how much evidence is needed.
 //!
 //! | phase | sends | until |
 //! |---|---|---|
@@ -23,11 +23,11 @@ mod tests;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use self::batch_size::{BatchSize, SLOW_FAILURE};
-use self::case::{FailedRow, RowSearch};
-use super::writing::{Blame, TargetUnavailable, WriteAttempt, WriteFailure, WritePurpose};
+use self::batch_size::{SLOW_FAILURE, SinkBatchRowLimit};
+use self::case::{FailedRow, GoodRowSearch};
+use super::writing::{TargetUnavailable, WriteAttemptOutcome, WriteFailure, WriteFailureBlame, WritePurpose};
 use crate::sensitive::Sensitive;
-use crate::suspicion::{SHORT_PAUSES, Suspicion};
+use crate::suspicion::{ItemFailureCount, SHORT_PAUSES};
 
 /// The longest pause that a target may ask for.
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
@@ -37,21 +37,21 @@ const PATIENCE: (u32, u32, u32) = (1, 3, 12);
 const LONE_SEARCHES: u32 = 5;
 
 /// The state of a sink's attempts. `poll_request` says what to send, and `handle_*` take the result.
-pub(super) struct Inquiry {
-    phase: InquiryPhase,
-    size: BatchSize,
+pub(super) struct SinkRetryState {
+    phase: SinkRetryPhase,
+    size: SinkBatchRowLimit,
     /// The failures since a row has last left the backlog, after each of which the sink has paused.
-    suspicion: Suspicion,
+    suspicion: ItemFailureCount,
     /// It grows when a row passes that has failed alone, and shrinks with each dead letter.
     patience: u32,
     /// The number of rows that the last witness has convicted. Bad rows come in runs.
     last_run: usize,
-    credit: TargetTrust,
+    credit: RowRejectionTrust,
     /// The place of a witness that the target has kept.
     written: Option<u64>,
 }
 
-enum InquiryPhase {
+enum SinkRetryPhase {
     Flowing,
     /// So many of the oldest rows have failed together.
     Halving {
@@ -59,7 +59,7 @@ enum InquiryPhase {
         have_others_passed: bool,
     },
     Repeating(FailedRow),
-    Searching(FailedRow, RowSearch),
+    Searching(FailedRow, GoodRowSearch),
     /// The places of the suspects, and the failures of the first since the witness.
     Confirming {
         suspects: VecDeque<u64>,
@@ -68,7 +68,7 @@ enum InquiryPhase {
 }
 
 /// The weight of the target's word about a row that has no other row to be compared with.
-enum TargetTrust {
+enum RowRejectionTrust {
     Untried,
     /// The target has taken a row.
     Proven,
@@ -89,7 +89,7 @@ pub(super) enum RowSelection {
 
 /// The effects of an attempt.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct AttemptEffects {
+pub(super) struct WriteAttemptEffects {
     /// The number of rows at the beginning of the attempt that leave the backlog.
     pub done: usize,
     /// The indexes of those that become dead letters, with the reasons.
@@ -104,7 +104,7 @@ pub(super) struct AttemptEffects {
 
 /// The times of an attempt.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Timing {
+pub(super) struct WriteAttemptTiming {
     pub took: Duration,
     /// The longest time for one request.
     pub timeout: Duration,
@@ -117,13 +117,14 @@ impl RowSelection {
     }
 }
 
-impl Default for Inquiry {
-    fn default() -> Inquiry {
-        let (phase, size, credit) = (InquiryPhase::Flowing, BatchSize::UNLIMITED, TargetTrust::Untried);
-        Inquiry {
+impl Default for SinkRetryState {
+    fn default() -> SinkRetryState {
+        let (phase, size, credit) =
+            (SinkRetryPhase::Flowing, SinkBatchRowLimit::UNLIMITED, RowRejectionTrust::Untried);
+        SinkRetryState {
             phase,
             size,
-            suspicion: Suspicion::default(),
+            suspicion: ItemFailureCount::default(),
             patience: PATIENCE.1,
             last_run: 0,
             credit,
@@ -132,41 +133,41 @@ impl Default for Inquiry {
     }
 }
 
-impl Inquiry {
+impl SinkRetryState {
     pub fn poll_request(&self) -> RowSelection {
         match &self.phase {
-            InquiryPhase::Flowing if self.written.is_none() => RowSelection::Oldest(self.size.0),
-            InquiryPhase::Halving { rows, .. } => RowSelection::Oldest((rows / 2).max(1)),
-            InquiryPhase::Searching(_, search) => search.poll_request(),
-            InquiryPhase::Flowing | InquiryPhase::Repeating(_) | InquiryPhase::Confirming { .. } => {
+            SinkRetryPhase::Flowing if self.written.is_none() => RowSelection::Oldest(self.size.0),
+            SinkRetryPhase::Halving { rows, .. } => RowSelection::Oldest((rows / 2).max(1)),
+            SinkRetryPhase::Searching(_, search) => search.poll_request(),
+            SinkRetryPhase::Flowing | SinkRetryPhase::Repeating(_) | SinkRetryPhase::Confirming { .. } => {
                 RowSelection::Oldest(1)
             }
         }
     }
 
     /// Handles the place of the oldest row before it is sent. Returns a ruling if the target has that row already.
-    pub fn handle_oldest(&mut self, place: u64) -> Option<AttemptEffects> {
+    pub fn handle_oldest(&mut self, place: u64) -> Option<WriteAttemptEffects> {
         let witness = self.written.take_if(|witness| *witness <= place)?;
-        (witness == place).then(|| AttemptEffects { done: 1, ..AttemptEffects::default() })
+        (witness == place).then(|| WriteAttemptEffects { done: 1, ..WriteAttemptEffects::default() })
     }
 
     /// Handles the attempt for the last request, whose rows are at these places.
     pub fn handle_attempt(
         &mut self,
         places: &[u64],
-        attempt: WriteAttempt,
-        timing: Timing,
-    ) -> AttemptEffects {
+        attempt: WriteAttemptOutcome,
+        timing: WriteAttemptTiming,
+    ) -> WriteAttemptEffects {
         if attempt.has_passed() {
-            self.credit = TargetTrust::Proven;
+            self.credit = RowRejectionTrust::Proven;
         }
-        match std::mem::replace(&mut self.phase, InquiryPhase::Flowing) {
-            InquiryPhase::Searching(mut case, search) => {
+        match std::mem::replace(&mut self.phase, SinkRetryPhase::Flowing) {
+            SinkRetryPhase::Searching(mut case, search) => {
                 case.handle_request(timing.took);
                 self.handle_evidence(case, search, places[0], attempt, timing.now)
             }
             phase => {
-                if matches!(phase, InquiryPhase::Flowing) {
+                if matches!(phase, SinkRetryPhase::Flowing) {
                     self.size.handle_attempt(
                         places.len(),
                         timing.took,
@@ -176,8 +177,8 @@ impl Inquiry {
                 }
                 self.phase =
                     if attempt.done > 0 { self.after_progress(phase, places[0], &attempt) } else { phase };
-                let WriteAttempt { done, refused, skipped, failure, .. } = attempt;
-                let ruling = AttemptEffects { done, refused, skipped, ..AttemptEffects::default() };
+                let WriteAttemptOutcome { done, refused, skipped, failure, .. } = attempt;
+                let ruling = WriteAttemptEffects { done, refused, skipped, ..WriteAttemptEffects::default() };
                 match failure {
                     Some(failure) => self.handle_failure(places[done], failure, ruling, timing),
                     None => ruling,
@@ -187,48 +188,56 @@ impl Inquiry {
     }
 
     /// Handles a request for evidence that has found no row. `waiting` is the number of rows in the backlog.
-    pub fn handle_no_row(&mut self, waiting: usize, now: Instant) -> AttemptEffects {
-        let InquiryPhase::Searching(case, search) = std::mem::replace(&mut self.phase, InquiryPhase::Flowing)
+    pub fn handle_no_row(&mut self, waiting: usize, now: Instant) -> WriteAttemptEffects {
+        let SinkRetryPhase::Searching(case, search) =
+            std::mem::replace(&mut self.phase, SinkRetryPhase::Flowing)
         else {
-            return AttemptEffects::default();
+            return WriteAttemptEffects::default();
         };
         let WriteFailure { blame, away, .. } = &case.failure;
         let is_credible = match &self.credit {
-            TargetTrust::Untried => *blame >= Blame::Data,
-            TargetTrust::Proven => *blame >= Blame::Request,
-            TargetTrust::Spent(reason) => *blame >= Blame::Request && !case.failure.is_like(reason.reveal()),
+            RowRejectionTrust::Untried => *blame >= WriteFailureBlame::Data,
+            RowRejectionTrust::Proven => *blame >= WriteFailureBlame::Request,
+            RowRejectionTrust::Spent(reason) => {
+                *blame >= WriteFailureBlame::Request && !case.failure.is_like(reason.reveal())
+            }
         };
         // An outage may have begun after the earlier rows, so they only support an answer that calls the row bad.
-        let is_settled = case.has_outlasted_others && *blame >= Blame::Request;
+        let is_settled = case.has_outlasted_others && *blame >= WriteFailureBlame::Request;
         if waiting == 1 && (is_settled || is_credible && case.searches >= LONE_SEARCHES) {
-            self.credit = TargetTrust::Spent(away.reason.clone());
+            self.credit = RowRejectionTrust::Spent(away.reason.clone());
             return self.confirm([case.place].into());
         }
         self.end_search(case, &search, now)
     }
 
     /// Returns the phase that follows when rows from this place on are done.
-    fn after_progress(&mut self, phase: InquiryPhase, place: u64, attempt: &WriteAttempt) -> InquiryPhase {
-        self.suspicion = Suspicion::default();
+    fn after_progress(
+        &mut self,
+        phase: SinkRetryPhase,
+        place: u64,
+        attempt: &WriteAttemptOutcome,
+    ) -> SinkRetryPhase {
+        self.suspicion = ItemFailureCount::default();
         match phase {
-            InquiryPhase::Halving { rows, have_others_passed } if rows > attempt.done => {
-                InquiryPhase::Halving {
+            SinkRetryPhase::Halving { rows, have_others_passed } if rows > attempt.done => {
+                SinkRetryPhase::Halving {
                     rows: rows - attempt.done,
                     have_others_passed: have_others_passed || attempt.has_passed(),
                 }
             }
-            InquiryPhase::Confirming { ref suspects, .. }
+            SinkRetryPhase::Confirming { ref suspects, .. }
                 if suspects.front().is_some_and(|first| place < *first) =>
             {
                 phase
             }
             // The failures of this row were the target's, and so may all others have been.
-            InquiryPhase::Repeating(_) | InquiryPhase::Confirming { .. } => {
+            SinkRetryPhase::Repeating(_) | SinkRetryPhase::Confirming { .. } => {
                 (self.patience, self.last_run) = (PATIENCE.2.min(self.patience + PATIENCE.1), 0);
                 self.written = None;
-                InquiryPhase::Flowing
+                SinkRetryPhase::Flowing
             }
-            _ => InquiryPhase::Flowing,
+            _ => SinkRetryPhase::Flowing,
         }
     }
 
@@ -237,38 +246,39 @@ impl Inquiry {
         &mut self,
         place: u64,
         failure: WriteFailure,
-        mut ruling: AttemptEffects,
-        timing: Timing,
-    ) -> AttemptEffects {
-        let is_unclear = failure.blame <= Blame::Unclear;
-        if failure.blame == Blame::Target {
+        mut ruling: WriteAttemptEffects,
+        timing: WriteAttemptTiming,
+    ) -> WriteAttemptEffects {
+        let is_unclear = failure.blame <= WriteFailureBlame::Unclear;
+        if failure.blame == WriteFailureBlame::Target {
             return self.wait(failure.away, ruling);
         }
         ruling.waiting_for = (is_unclear && timing.took >= SLOW_FAILURE).then(|| failure.away.reason.clone());
-        let have_others_passed = matches!(self.phase, InquiryPhase::Halving { have_others_passed: true, .. });
-        let mut case = match std::mem::replace(&mut self.phase, InquiryPhase::Flowing) {
+        let have_others_passed =
+            matches!(self.phase, SinkRetryPhase::Halving { have_others_passed: true, .. });
+        let mut case = match std::mem::replace(&mut self.phase, SinkRetryPhase::Flowing) {
             _ if failure.among > 1 => {
-                self.phase = InquiryPhase::Halving { rows: failure.among, have_others_passed };
+                self.phase = SinkRetryPhase::Halving { rows: failure.among, have_others_passed };
                 return ruling;
             }
-            InquiryPhase::Confirming { mut suspects, failures } if suspects.front() == Some(&place) => {
+            SinkRetryPhase::Confirming { mut suspects, failures } if suspects.front() == Some(&place) => {
                 if is_unclear && failures < 2 + 2 * self.patience {
-                    self.phase = InquiryPhase::Confirming { suspects, failures: failures + 1 };
+                    self.phase = SinkRetryPhase::Confirming { suspects, failures: failures + 1 };
                     return ruling;
                 }
                 suspects.pop_front();
                 self.confirm(suspects);
                 return self.refuse(failure, ruling);
             }
-            phase if failure.blame == Blame::Row => {
-                self.phase = if matches!(phase, InquiryPhase::Confirming { .. }) {
+            phase if failure.blame == WriteFailureBlame::Row => {
+                self.phase = if matches!(phase, SinkRetryPhase::Confirming { .. }) {
                     phase
                 } else {
-                    InquiryPhase::Flowing
+                    SinkRetryPhase::Flowing
                 };
                 return self.refuse(failure, ruling);
             }
-            InquiryPhase::Repeating(mut case) if case.place == place => {
+            SinkRetryPhase::Repeating(mut case) if case.place == place => {
                 case.failure = failure;
                 case
             }
@@ -282,14 +292,14 @@ impl Inquiry {
         // The row is sent twice between two pauses, in case that a balancer has one bad server among its two.
         let (is_second, is_patient) = (case.failures % 2 == 0, case.failures <= 2 * self.patience);
         if is_unclear && !is_second {
-            self.phase = InquiryPhase::Repeating(case);
+            self.phase = SinkRetryPhase::Repeating(case);
             return ruling;
         }
         if is_unclear && is_patient || !case.is_search_due(timing.now) {
             return self.repeat_later(case, ruling);
         }
         let search = case.begin_search(self.last_run, timing.took);
-        self.phase = InquiryPhase::Searching(case, search);
+        self.phase = SinkRetryPhase::Searching(case, search);
         ruling
     }
 
@@ -297,12 +307,12 @@ impl Inquiry {
     fn handle_evidence(
         &mut self,
         case: FailedRow,
-        mut search: RowSearch,
+        mut search: GoodRowSearch,
         place: u64,
-        attempt: WriteAttempt,
+        attempt: WriteAttemptOutcome,
         now: Instant,
-    ) -> AttemptEffects {
-        let is_called_bad = case.failure.blame >= Blame::Request;
+    ) -> WriteAttemptEffects {
+        let is_called_bad = case.failure.blame >= WriteFailureBlame::Request;
         // A row that the target skips has not met all that may be broken there.
         if attempt.has_passed() && (is_called_bad || attempt.skipped == 0) {
             let is_next = search.poll_request() != RowSelection::Newest;
@@ -312,14 +322,14 @@ impl Inquiry {
             return self.confirm(suspects);
         }
         let has_failed = match attempt.failure {
-            Some(failure) if failure.blame == Blame::Target => {
-                self.phase = InquiryPhase::Repeating(case);
-                return self.wait(failure.away, AttemptEffects::default());
+            Some(failure) if failure.blame == WriteFailureBlame::Target => {
+                self.phase = SinkRetryPhase::Repeating(case);
+                return self.wait(failure.away, WriteAttemptEffects::default());
             }
             // The target calls two rows bad for two reasons, so it looks at them.
             Some(failure)
                 if is_called_bad
-                    && failure.blame >= Blame::Request
+                    && failure.blame >= WriteFailureBlame::Request
                     && search.is_at_neighbour()
                     && !failure.is_like(case.failure.away.reason.reveal()) =>
             {
@@ -328,46 +338,51 @@ impl Inquiry {
             failure => failure.is_some(),
         };
         if search.handle_row(place, has_failed) {
-            self.phase = InquiryPhase::Searching(case, search);
-            return AttemptEffects::default();
+            self.phase = SinkRetryPhase::Searching(case, search);
+            return WriteAttemptEffects::default();
         }
         self.end_search(case, &search, now)
     }
 
-    fn end_search(&mut self, mut case: FailedRow, search: &RowSearch, now: Instant) -> AttemptEffects {
+    fn end_search(
+        &mut self,
+        mut case: FailedRow,
+        search: &GoodRowSearch,
+        now: Instant,
+    ) -> WriteAttemptEffects {
         case.end_search(search, now);
-        self.repeat_later(case, AttemptEffects::default())
+        self.repeat_later(case, WriteAttemptEffects::default())
     }
 
-    fn repeat_later(&mut self, case: FailedRow, ruling: AttemptEffects) -> AttemptEffects {
+    fn repeat_later(&mut self, case: FailedRow, ruling: WriteAttemptEffects) -> WriteAttemptEffects {
         let remark = match (case.has_others(), case.searches) {
             (true, _) => "; the next rows fail, too, so the target counts as at fault",
             (false, 1..) => "; the next row will show whether this row or the target is at fault",
             (false, 0) => "",
         };
         let away = TargetUnavailable::because(format!("{}{remark}", case.failure.away.reason.reveal()));
-        self.phase = InquiryPhase::Repeating(case);
+        self.phase = SinkRetryPhase::Repeating(case);
         self.wait(away, ruling)
     }
 
-    fn confirm(&mut self, suspects: VecDeque<u64>) -> AttemptEffects {
+    fn confirm(&mut self, suspects: VecDeque<u64>) -> WriteAttemptEffects {
         self.phase = if suspects.is_empty() {
-            InquiryPhase::Flowing
+            SinkRetryPhase::Flowing
         } else {
-            InquiryPhase::Confirming { suspects, failures: 0 }
+            SinkRetryPhase::Confirming { suspects, failures: 0 }
         };
-        AttemptEffects::default()
+        WriteAttemptEffects::default()
     }
 
     /// Makes a dead letter of the row behind those that are done.
-    fn refuse(&mut self, failure: WriteFailure, mut ruling: AttemptEffects) -> AttemptEffects {
-        (self.suspicion, self.patience) = (Suspicion::default(), PATIENCE.0.max(self.patience - 1));
+    fn refuse(&mut self, failure: WriteFailure, mut ruling: WriteAttemptEffects) -> WriteAttemptEffects {
+        (self.suspicion, self.patience) = (ItemFailureCount::default(), PATIENCE.0.max(self.patience - 1));
         ruling.refused.push((ruling.done, failure.away.reason));
-        AttemptEffects { done: ruling.done + 1, waiting_for: None, ..ruling }
+        WriteAttemptEffects { done: ruling.done + 1, waiting_for: None, ..ruling }
     }
 
-    fn wait(&mut self, away: TargetUnavailable, ruling: AttemptEffects) -> AttemptEffects {
+    fn wait(&mut self, away: TargetUnavailable, ruling: WriteAttemptEffects) -> WriteAttemptEffects {
         let pause = self.suspicion.handle_failure(0, SHORT_PAUSES).max(away.retry_after.min(RETRY_AFTER_MAX));
-        AttemptEffects { waiting_for: Some(away.reason), pause, ..ruling }
+        WriteAttemptEffects { waiting_for: Some(away.reason), pause, ..ruling }
     }
 }

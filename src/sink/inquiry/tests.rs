@@ -1,4 +1,4 @@
-//! An [`Inquiry`] against models of targets, in simulated time. Rows are numbers, which are also their places.
+//! An [`SinkRetryState`] against models of targets, in simulated time. Rows are numbers, which are also their places.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -9,10 +9,10 @@ use super::*;
 const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A request as a target sees it: the rows, and the time since the beginning.
-type Model<'a> = dyn FnMut(&[u64], Duration) -> Option<(Blame, &'static str)> + 'a;
+type Model<'a> = dyn FnMut(&[u64], Duration) -> Option<(WriteFailureBlame, &'static str)> + 'a;
 
 struct Bench<'a> {
-    inquiry: Inquiry,
+    inquiry: SinkRetryState,
     target: Box<Model<'a>>,
     millis: fn(usize) -> u64,
     rehearses: bool,
@@ -26,9 +26,11 @@ struct Bench<'a> {
 }
 
 impl<'a> Bench<'a> {
-    fn new(target: impl FnMut(&[u64], Duration) -> Option<(Blame, &'static str)> + 'a) -> Bench<'a> {
+    fn new(
+        target: impl FnMut(&[u64], Duration) -> Option<(WriteFailureBlame, &'static str)> + 'a,
+    ) -> Bench<'a> {
         Bench {
-            inquiry: Inquiry::default(),
+            inquiry: SinkRetryState::default(),
             target: Box::new(target),
             millis: |_| 2,
             rehearses: false,
@@ -43,7 +45,7 @@ impl<'a> Bench<'a> {
     }
 
     /// Returns a target that fails each request with one of these rows.
-    fn picky(blame: Blame, is_bad: fn(u64) -> bool) -> Bench<'a> {
+    fn picky(blame: WriteFailureBlame, is_bad: fn(u64) -> bool) -> Bench<'a> {
         Bench::new(move |rows, _| rows.iter().any(|row| is_bad(*row)).then_some((blame, "no")))
     }
 
@@ -77,7 +79,7 @@ impl<'a> Bench<'a> {
         self
     }
 
-    fn send(&mut self, rows: &[u64], purpose: WritePurpose) -> AttemptEffects {
+    fn send(&mut self, rows: &[u64], purpose: WritePurpose) -> WriteAttemptEffects {
         let took = Duration::from_millis((self.millis)(rows.len()));
         let failure = (self.target)(rows, self.elapsed)
             .map(|(blame, reason)| WriteFailure::of(blame, rows.len(), reason));
@@ -87,11 +89,11 @@ impl<'a> Bench<'a> {
         }
         (self.requests, self.elapsed) = (self.requests + 1, self.elapsed + took);
         let done = if failure.is_none() { rows.len() } else { 0 };
-        let attempt = WriteAttempt { done, is_rehearsal, failure, ..WriteAttempt::default() };
+        let attempt = WriteAttemptOutcome { done, is_rehearsal, failure, ..WriteAttemptOutcome::default() };
         self.inquiry.handle_attempt(
             rows,
             attempt,
-            Timing { took, timeout: TIMEOUT, now: self.began + self.elapsed },
+            WriteAttemptTiming { took, timeout: TIMEOUT, now: self.began + self.elapsed },
         )
     }
 
@@ -103,7 +105,12 @@ impl<'a> Bench<'a> {
     }
 }
 
-const DOUBTFUL: [Blame; 4] = [Blame::NoAnswer, Blame::Unclear, Blame::Request, Blame::Data];
+const DOUBTFUL: [WriteFailureBlame; 4] = [
+    WriteFailureBlame::NoAnswer,
+    WriteFailureBlame::Unclear,
+    WriteFailureBlame::Request,
+    WriteFailureBlame::Data,
+];
 
 #[test]
 fn bad_rows_become_dead_letters_wherever_they_are_and_the_others_keep_their_order() {
@@ -116,7 +123,7 @@ fn bad_rows_become_dead_letters_wherever_they_are_and_the_others_keep_their_orde
         |row| (10..300).contains(&row),
     ];
     for (blame, is_bad) in
-        DOUBTFUL.into_iter().chain([Blame::Row]).flat_map(|it| patterns.map(|bad| (it, bad)))
+        DOUBTFUL.into_iter().chain([WriteFailureBlame::Row]).flat_map(|it| patterns.map(|bad| (it, bad)))
     {
         for rehearses in [false, true] {
             let mut bench = Bench { rehearses, ..Bench::picky(blame, is_bad) };
@@ -173,7 +180,7 @@ fn few_outages_end_during_a_search_however_slow_the_failures_are() {
     for (millis, most) in paces.into_iter().zip([16, 16, 32]) {
         let has_early_row = |end: &u64| {
             let target = |_: &[u64], at: Duration| {
-                (at.as_millis() < u128::from(*end)).then_some((Blame::Unclear, "down"))
+                (at.as_millis() < u128::from(*end)).then_some((WriteFailureBlame::Unclear, "down"))
             };
             Bench { millis, ..Bench::new(target) }.run(0..200, 7200).arrived.len() > 200
         };
@@ -212,14 +219,14 @@ fn one_slow_answer_does_not_delay_the_search() {
     let millis = |_| if FAST_ANSWERS.replace(FAST_ANSWERS.get() - 1) == 0 { 15_000 } else { 2 };
     for slow in 0..40 {
         FAST_ANSWERS.set(slow);
-        let mut bench = Bench { millis, ..Bench::picky(Blame::Unclear, |row| row < 6) };
+        let mut bench = Bench { millis, ..Bench::picky(WriteFailureBlame::Unclear, |row| row < 6) };
         bench.run(0..40, 20).assert_sorted_out(0..40, |row| row < 6);
     }
 }
 
 #[test]
 fn the_wait_for_a_search_is_limited_if_all_answers_are_slow() {
-    let mut bench = Bench { millis: |_| 30_000, ..Bench::picky(Blame::NoAnswer, |row| row == 0) };
+    let mut bench = Bench { millis: |_| 30_000, ..Bench::picky(WriteFailureBlame::NoAnswer, |row| row == 0) };
     assert_eq!(bench.run(0..2, case::WAIT_MAX.as_secs() + 150).arrived, [1]);
 }
 
@@ -237,7 +244,7 @@ fn an_outage_that_begins_while_a_bad_row_is_sought_convicts_no_other_row() {
 
 #[test]
 fn an_earlier_row_that_passes_is_no_evidence_against_an_unclear_answer() {
-    for blame in [Blame::NoAnswer, Blame::Unclear] {
+    for blame in [WriteFailureBlame::NoAnswer, WriteFailureBlame::Unclear] {
         let mut bench = Bench::new(|rows, at| (rows != [0] && at.as_secs() < 25).then_some((blame, "down")));
         bench.run(0..2, 60).assert_sorted_out(0..2, |_| false);
     }
@@ -249,7 +256,11 @@ fn an_outage_that_changes_its_answer_makes_no_dead_letter() {
         let mut requests = 0;
         let mut bench = Bench::new(|_, at| {
             requests += 1;
-            let answer = if requests > from { (Blame::Unclear, "down") } else { (Blame::Data, "bad") };
+            let answer = if requests > from {
+                (WriteFailureBlame::Unclear, "down")
+            } else {
+                (WriteFailureBlame::Data, "bad")
+            };
             (at.as_secs() < 25).then_some(answer)
         });
         assert_eq!(bench.run(0..20, 60).letters.len(), 0, "{from}");
@@ -262,7 +273,7 @@ fn a_target_that_fails_at_random_makes_no_dead_letters() {
         let mut state = seed;
         let mut bench = Bench::new(|_, _| {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            (state >> 63 == 0).then_some((Blame::Unclear, "flaky"))
+            (state >> 63 == 0).then_some((WriteFailureBlame::Unclear, "flaky"))
         });
         (0..500).for_each(|round| _ = bench.run(3 * round..3 * round + 3, 3600));
         assert_eq!((bench.letters.len(), bench.backlog.len()), (0, 0), "seed {seed}");
@@ -272,10 +283,10 @@ fn a_target_that_fails_at_random_makes_no_dead_letters() {
 #[test]
 fn a_row_without_others_is_judged_only_by_a_target_that_calls_it_bad_and_only_once() {
     for (blame, has_passed, letters) in [
-        (Blame::Unclear, true, 0),
-        (Blame::Request, false, 0),
-        (Blame::Request, true, 1),
-        (Blame::Data, false, 1),
+        (WriteFailureBlame::Unclear, true, 0),
+        (WriteFailureBlame::Request, false, 0),
+        (WriteFailureBlame::Request, true, 1),
+        (WriteFailureBlame::Data, false, 1),
     ] {
         let mut bench = Bench::picky(blame, |row| (1..=3).contains(&row));
         bench.run(0..u64::from(has_passed), 1);
@@ -287,20 +298,22 @@ fn a_row_without_others_is_judged_only_by_a_target_that_calls_it_bad_and_only_on
 
 #[test]
 fn rows_that_are_called_bad_for_different_reasons_need_no_witness() {
-    let mut bench =
-        Bench::new(|rows, _| Some((Blame::Data, ["too long", "no number", "no time"][rows[0] as usize])));
+    let mut bench = Bench::new(|rows, _| {
+        Some((WriteFailureBlame::Data, ["too long", "no number", "no time"][rows[0] as usize]))
+    });
     bench.run(0..3, 10).assert_sorted_out(0..3, |_| true);
 }
 
 #[test]
 fn the_halving_goes_on_where_it_was_if_each_request_takes_a_second() {
-    let mut bench = Bench { millis: |_| 1000, ..Bench::picky(Blame::Request, |row| row % 100 == 50) };
+    let mut bench =
+        Bench { millis: |_| 1000, ..Bench::picky(WriteFailureBlame::Request, |row| row % 100 == 50) };
     bench.run(0..1000, 130).assert_sorted_out(0..1000, |row| row % 100 == 50);
 }
 
 #[test]
 fn batches_shrink_until_they_pass_a_gateway() {
-    let gateway = |rows: &[u64], _| (rows.len() >= 500).then_some((Blame::Unclear, "status 504"));
+    let gateway = |rows: &[u64], _| (rows.len() >= 500).then_some((WriteFailureBlame::Unclear, "status 504"));
     let mut bench = Bench { millis: |rows| 20 * rows.min(500) as u64, ..Bench::new(gateway) };
     bench.run(0..10_000, 300).assert_sorted_out(0..10_000, |_| false);
 }
@@ -308,6 +321,6 @@ fn batches_shrink_until_they_pass_a_gateway() {
 #[test]
 fn batches_grow_again_if_the_target_is_as_slow_for_any_size() {
     let mut bench = Bench { millis: |_| 5000, ..Bench::new(|_, _| None) };
-    bench.inquiry.size = BatchSize(1);
+    bench.inquiry.size = SinkBatchRowLimit(1);
     bench.run(0..10_000, 300).assert_sorted_out(0..10_000, |_| false);
 }

@@ -8,16 +8,16 @@ use crate::sink::keys::ContentKeys;
 
 /// The keys `value` and `times` of a sink.
 #[derive(Clone)]
-pub(super) struct SinkContent {
+pub(super) struct SinkPayloadFormat {
     /// The field that is sent in place of the whole row.
     value: Option<RowTemplate>,
     times: Vec<String>,
 }
 
-impl SinkContent {
-    pub fn of(keys: &ContentKeys) -> Result<SinkContent, String> {
+impl SinkPayloadFormat {
+    pub fn of(keys: &ContentKeys) -> Result<SinkPayloadFormat, String> {
         let value = keys.value.as_deref().map(field_named).transpose()?;
-        Ok(SinkContent { value, times: keys.times.clone().unwrap_or_default() })
+        Ok(SinkPayloadFormat { value, times: keys.times.clone().unwrap_or_default() })
     }
 
     /// Returns whether the bytes are the row as JSON.

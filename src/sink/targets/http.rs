@@ -4,7 +4,7 @@ use hyper::header::{CONTENT_TYPE, HeaderName, HeaderValue};
 use hyper::{HeaderMap, Method};
 use percent_encoding::percent_encode;
 
-use super::content::SinkContent;
+use super::content::SinkPayloadFormat;
 use super::service::{HttpErrorResponse, SinkHttpService, check_url};
 use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RowId, RowTemplate, RuleFailure};
@@ -13,7 +13,7 @@ use crate::sink::config::one_of;
 use crate::sink::credentials::{RESERVED, SinkSecrets, replace_references};
 use crate::sink::keys::{ContentKeys, HeaderKeys, HttpKeys, ServerKeys};
 use crate::sink::writing::{
-    Blame, SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose,
+    SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WriteFailureBlame, WritePurpose,
 };
 
 /// The codes of ClickHouse's errors that call a row bad. It sends them with the status 500, too.
@@ -30,7 +30,7 @@ pub struct HttpConfig {
     format: HttpBodyFormat,
     headers: Vec<(HeaderName, String)>,
     refused_statuses: Option<Vec<u16>>,
-    content: SinkContent,
+    content: SinkPayloadFormat,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -48,7 +48,7 @@ pub struct Webhook {
 }
 
 /// A row with its own address, if it has one.
-pub struct HttpItem(Option<ServiceUrl>, RowId, Vec<u8>);
+pub struct EncodedHttpRow(Option<ServiceUrl>, RowId, Vec<u8>);
 
 impl HttpConfig {
     pub(in crate::sink) fn of(
@@ -71,7 +71,7 @@ impl HttpConfig {
             ("row", HttpBodyFormat::Row),
         ];
         let (format, content) =
-            (one_of("format", keys.format.as_deref(), &formats)?, SinkContent::of(content)?);
+            (one_of("format", keys.format.as_deref(), &formats)?, SinkPayloadFormat::of(content)?);
         if !content.is_row() && format != HttpBodyFormat::Row {
             return Err("value needs format = \"row\"".to_owned());
         }
@@ -145,25 +145,27 @@ impl Webhook {
         self.service.probe(Method::HEAD, &url, |status| matches!(status, 401 | 403 | 502..=504)).await
     }
 
-    fn blame(&self, declined: &HttpErrorResponse) -> Blame {
+    fn blame(&self, declined: &HttpErrorResponse) -> WriteFailureBlame {
         let HttpErrorResponse { status, text, .. } = declined;
         let code = text.strip_prefix("Code: ").and_then(|rest| rest.split([',', '.']).next()?.parse().ok());
         match (&self.config.refused_statuses, code.filter(|_| text.contains("DB::"))) {
-            (Some(statuses), _) if statuses.contains(status) => Blame::Row,
-            _ if declined.blame() == Blame::Target => Blame::Target,
-            (_, Some(code)) if CLICKHOUSE_ROW_ERRORS.contains(&code) => Blame::Data,
-            (_, None) if self.url.is_none() && matches!(status, 404 | 410 | 414) => Blame::Request,
-            (Some(_), _) => Blame::Target,
-            (None, Some(_)) => Blame::Unclear,
+            (Some(statuses), _) if statuses.contains(status) => WriteFailureBlame::Row,
+            _ if declined.blame() == WriteFailureBlame::Target => WriteFailureBlame::Target,
+            (_, Some(code)) if CLICKHOUSE_ROW_ERRORS.contains(&code) => WriteFailureBlame::Data,
+            (_, None) if self.url.is_none() && matches!(status, 404 | 410 | 414) => {
+                WriteFailureBlame::Request
+            }
+            (Some(_), _) => WriteFailureBlame::Target,
+            (None, Some(_)) => WriteFailureBlame::Unclear,
             (None, None) => declined.blame(),
         }
     }
 }
 
 impl SinkTarget for Webhook {
-    type Item = HttpItem;
+    type Item = EncodedHttpRow;
 
-    fn encode(&mut self, row: &Row) -> Result<HttpItem, RuleFailure> {
+    fn encode(&mut self, row: &Row) -> Result<EncodedHttpRow, RuleFailure> {
         let escape = |_: &str, value: &[u8], url: &mut Vec<u8>| match value {
             b"" | b"." | b".." => Err("a value in the address is empty, . or ..".into()),
             _ => {
@@ -180,15 +182,15 @@ impl SinkTarget for Webhook {
             let comma = if row.fields.is_empty() { "" } else { "," };
             body.splice(1..1, format!("\"id\":\"{}\"{comma}", row.id).bytes());
         }
-        Ok(HttpItem(self.url.is_none().then(own_url).transpose()?, row.id, body))
+        Ok(EncodedHttpRow(self.url.is_none().then(own_url).transpose()?, row.id, body))
     }
 
     async fn send(
         &mut self,
-        items: &[HttpItem],
+        items: &[EncodedHttpRow],
         _: WritePurpose,
     ) -> Result<TargetConfirmation, WriteFailure> {
-        let HttpItem(own_url, id, _) = &items[0];
+        let EncodedHttpRow(own_url, id, _) = &items[0];
         let together = items.iter().take_while(|item| item.0 == *own_url).map(|item| &item.2[..]);
         let bodies: Vec<&[u8]> =
             together.take(if self.config.format == HttpBodyFormat::Row { 1 } else { usize::MAX }).collect();

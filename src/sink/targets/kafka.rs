@@ -13,17 +13,17 @@ use krafka::producer::{Acks, Producer};
 use krafka::{CloseOptions, Compression, Kafka, KrafkaError, Record};
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 
-use super::content::SinkContent;
+use super::content::SinkPayloadFormat;
 use super::http::constant_headers;
 use crate::machine::spawn_blocking;
-use crate::pki::{FileError, files};
+use crate::pki::{PkiFileError, files};
 use crate::rules::{ROW_BYTES_MAX, Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::config::one_of;
 use crate::sink::credentials::{SinkCredentials, SinkSecrets};
 use crate::sink::keys::{ContentKeys, HeaderKeys, KafkaKeys, ServerKeys};
 use crate::sink::writing::{
-    Blame, SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose,
+    SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WriteFailureBlame, WritePurpose,
 };
 
 /// The longest wait for the partitions of a topic.
@@ -38,7 +38,7 @@ pub struct KafkaConfig {
     servers: String,
     topic: RowTemplate,
     key: Option<RowTemplate>,
-    content: SinkContent,
+    content: SinkPayloadFormat,
     headers: Vec<(String, String)>,
     has_tls: bool,
     login: SaslConfigFn,
@@ -94,7 +94,7 @@ impl KafkaConfig {
             servers: servers.join(","),
             topic,
             key: keys.key.as_deref().map(RowTemplate::parse).transpose()?,
-            content: SinkContent::of(content)?,
+            content: SinkPayloadFormat::of(content)?,
             headers: constant_headers(headers)?,
             has_tls: keys.tls.unwrap_or(has_files),
             login: one_of("sasl", keys.sasl.as_deref(), &logins)?,
@@ -186,19 +186,23 @@ impl KafkaProducer {
         let code = match error {
             KrafkaError::Broker { code, .. } => *code,
             KrafkaError::UnknownTopic { .. } => UnknownTopicOrPartition,
-            _ => return WriteFailure::of(Blame::Target, among, error),
+            _ => return WriteFailure::of(WriteFailureBlame::Target, among, error),
         };
         match code {
             MessageTooLarge | RecordListTooLarge | InvalidRecord | InvalidTimestamp => {
-                WriteFailure::of(Blame::Data, among, error)
+                WriteFailure::of(WriteFailureBlame::Data, among, error)
             }
             InvalidTopic | TopicAuthorizationFailed | UnknownTopicOrPartition | UnknownTopicId => {
                 self.known_topics.remove(topic);
-                let blame = if self.config.topic.is_constant() { Blame::Target } else { Blame::Data };
+                let blame = if self.config.topic.is_constant() {
+                    WriteFailureBlame::Target
+                } else {
+                    WriteFailureBlame::Data
+                };
                 WriteFailure::of(blame, 1, format!("Kafka says {code:?} of the topic ({topic})"))
             }
             _ => WriteFailure::of(
-                if code.is_retriable() { Blame::Target } else { Blame::Unclear },
+                if code.is_retriable() { WriteFailureBlame::Target } else { WriteFailureBlame::Unclear },
                 among,
                 error,
             ),
@@ -284,11 +288,11 @@ impl Drop for KafkaProducer {
 }
 
 /// Reads the certificates as all others of a node are read, and gives them to the library as plain PEM.
-fn tls_of(credentials: &SinkCredentials) -> Result<TlsConfig, FileError> {
+fn tls_of(credentials: &SinkCredentials) -> Result<TlsConfig, PkiFileError> {
     let pem = |label: &str, der: &[u8]| {
         format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", BASE64_STANDARD.encode(der))
     };
-    let certificates = |path: &Path, flag| -> Result<String, FileError> {
+    let certificates = |path: &Path, flag| -> Result<String, PkiFileError> {
         Ok(files::chain(path, flag)?.iter().map(|certificate| pem("CERTIFICATE", certificate)).collect())
     };
     let tls = match &credentials.ca_file {

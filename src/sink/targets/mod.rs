@@ -17,7 +17,7 @@ use std::time::Duration;
 use super::SinkConfig;
 use super::credentials::SinkSecrets;
 use super::keys::SinkTable;
-use super::writing::{TargetUnavailable, WriteAttempt, WritePurpose, attempt};
+use super::writing::{TargetUnavailable, WriteAttemptOutcome, WritePurpose, attempt};
 use crate::broker::Broker;
 use crate::machine::spawn_blocking;
 use crate::rules::Row;
@@ -94,7 +94,12 @@ impl TargetConnection {
         within(config.timeout, trial).await
     }
 
-    pub async fn attempt(&mut self, rows: &[Row], purpose: WritePurpose, timeout: Duration) -> WriteAttempt {
+    pub async fn attempt(
+        &mut self,
+        rows: &[Row],
+        purpose: WritePurpose,
+        timeout: Duration,
+    ) -> WriteAttemptOutcome {
         match self {
             TargetConnection::Http(target) => attempt(target, rows, purpose, timeout).await,
             TargetConnection::InfluxDb(target) => attempt(target, rows, purpose, timeout).await,

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use percent_encoding::percent_encode_byte;
 
-use super::content::SinkContent;
-use crate::broker::{Broker, NotPublished, Unpublished};
+use super::content::SinkPayloadFormat;
+use crate::broker::{Broker, DetailedPublishError, Unpublished};
 use crate::codec::packet::PropertySet;
 use crate::codec::packet::QoS;
 use crate::machine::clock;
@@ -15,7 +15,7 @@ use crate::rules::{EVENT_MARK, Row, RowOrigin, RowTemplate, RuleFailure, RulePub
 use crate::sink::config::check_topic;
 use crate::sink::keys::{ContentKeys, RepublishKeys};
 use crate::sink::writing::{
-    Blame, SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose,
+    SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WriteFailureBlame, WritePurpose,
 };
 use crate::topic::{Topic, discouraged_character};
 
@@ -25,7 +25,7 @@ const TURN: usize = 256;
 #[derive(Clone)]
 pub struct RepublishConfig {
     topic: RowTemplate,
-    content: SinkContent,
+    content: SinkPayloadFormat,
     qos: QoS,
     retain: Option<bool>,
     pub(in crate::sink) keeps_properties: bool,
@@ -50,7 +50,7 @@ impl RepublishConfig {
         let keeps_properties = keys.keep_properties.unwrap_or(false);
         Ok(RepublishConfig {
             topic,
-            content: SinkContent::of(content)?,
+            content: SinkPayloadFormat::of(content)?,
             qos,
             retain: keys.retain,
             keeps_properties,
@@ -105,10 +105,10 @@ impl SinkTarget for Republisher {
                     .into())
             }
             Ok(count) => Ok(TargetConfirmation::all(count)),
-            Err(NotPublished::Other(error @ (Unpublished::Topic | Unpublished::SystemTopic))) => {
-                Err(WriteFailure::of(Blame::Row, 1, error))
+            Err(DetailedPublishError::Other(error @ (Unpublished::Topic | Unpublished::SystemTopic))) => {
+                Err(WriteFailure::of(WriteFailureBlame::Row, 1, error))
             }
-            Err(NotPublished::Other(Unpublished::DelayedFull)) => {
+            Err(DetailedPublishError::Other(Unpublished::DelayedFull)) => {
                 Err(TargetUnavailable::because("a budget for backlogs is used up").into())
             }
             Err(error) => Err(TargetUnavailable::because(error).into()),

@@ -10,9 +10,9 @@ use crate::http_client::{HttpClient, HttpError, ServerConnector, ServiceUrl, rea
 use crate::machine::clock;
 use crate::sensitive::Sensitive;
 use crate::sink::SinkConfig;
-use crate::sink::credentials::{Redaction, SinkSecrets};
+use crate::sink::credentials::{SecretRedactor, SinkSecrets};
 use crate::sink::keys::ServerKeys;
-use crate::sink::writing::{Blame, TargetUnavailable, WriteFailure};
+use crate::sink::writing::{TargetUnavailable, WriteFailure, WriteFailureBlame};
 
 /// The most bytes of an answer that are read, and that an error shows.
 const ANSWER_MAX: usize = 1 << 20;
@@ -24,7 +24,7 @@ const HANDSHAKE_MAX: Duration = Duration::from_secs(3);
 pub(super) struct SinkHttpService {
     client: HttpClient,
     pub headers: HeaderMap,
-    redaction: Redaction,
+    redaction: SecretRedactor,
 }
 
 /// An answer with a status other than 2xx.
@@ -32,7 +32,7 @@ pub(super) struct HttpErrorResponse {
     pub status: u16,
     pub text: String,
     retry_after: Option<Duration>,
-    redaction: Redaction,
+    redaction: SecretRedactor,
 }
 
 /// Checks the address of a service, and that it uses the certificates of the table.
@@ -77,13 +77,15 @@ impl SinkHttpService {
         let answer = self.request(method, url, Vec::new(), 1).await;
         let is_doubtful = match &answer {
             Ok(declined) => declined.as_ref().is_some_and(|it| it.status == 400),
-            Err(failure) => failure.blame == Blame::NoAnswer,
+            Err(failure) => failure.blame == WriteFailureBlame::NoAnswer,
         };
         if is_doubtful && tokio::time::timeout(HANDSHAKE_MAX, self.client.lacks_tls(url)).await == Ok(true) {
             return Err(TargetUnavailable::because(format!("{} expects TLS: write https://", url.server())));
         }
         match answer.map_err(|failure| failure.away)? {
-            Some(declined) if is_fault(declined.status) => Err(declined.failure(Blame::Target, 1).away),
+            Some(declined) if is_fault(declined.status) => {
+                Err(declined.failure(WriteFailureBlame::Target, 1).away)
+            }
             _ => Ok(()),
         }
     }
@@ -97,7 +99,11 @@ impl SinkHttpService {
         rows: usize,
     ) -> Result<Option<HttpErrorResponse>, WriteFailure> {
         let response = self.client.send(method, url, &self.headers, body.into()).await.map_err(|error| {
-            let blame = if matches!(error, HttpError::Broken(_)) { Blame::NoAnswer } else { Blame::Target };
+            let blame = if matches!(error, HttpError::Broken(_)) {
+                WriteFailureBlame::NoAnswer
+            } else {
+                WriteFailureBlame::Target
+            };
             WriteFailure::of(blame, rows, format!("{}: {error}", url.server()))
         });
         let (head, body) = response?.into_parts();
@@ -120,18 +126,18 @@ impl SinkHttpService {
 
 impl HttpErrorResponse {
     /// Returns the party at fault, by the rules of HTTP alone.
-    pub fn blame(&self) -> Blame {
+    pub fn blame(&self) -> WriteFailureBlame {
         match self.status {
-            _ if self.retry_after.is_some() => Blame::Target,
-            300..400 | 401 | 405 | 407 | 408 | 429 | 503 => Blame::Target,
-            400 | 409 => Blame::Request,
-            413 | 422 => Blame::Data,
-            _ => Blame::Unclear,
+            _ if self.retry_after.is_some() => WriteFailureBlame::Target,
+            300..400 | 401 | 405 | 407 | 408 | 429 | 503 => WriteFailureBlame::Target,
+            400 | 409 => WriteFailureBlame::Request,
+            413 | 422 => WriteFailureBlame::Data,
+            _ => WriteFailureBlame::Unclear,
         }
     }
 
     /// Returns the failure of so many rows.
-    pub fn failure(&self, blame: Blame, among: usize) -> WriteFailure {
+    pub fn failure(&self, blame: WriteFailureBlame, among: usize) -> WriteFailure {
         let away = TargetUnavailable {
             reason: self.reason(&self.text),
             retry_after: self.retry_after.unwrap_or_default(),

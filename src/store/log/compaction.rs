@@ -1,20 +1,20 @@
 //! Gives the space of dead entries back: copies the live entries of the oldest segment forward, and removes it.
 
 use super::entry::{LogBatch, LogEntryKind};
-use super::scanner::{Scanner, SegmentItem};
+use super::scanner::{LogSegmentScanner, SegmentItem};
 use super::{LogSegment, SEGMENT_BYTES, SegmentLog};
 use crate::store::StoreError;
-use crate::store::disk::Sync;
-use crate::store::engine::FreeSpace;
+use crate::store::disk::FsyncMode;
+use crate::store::engine::FreeDiskSpaceLevel;
 use crate::store::names::DAMAGED;
 
 impl SegmentLog {
     /// Returns whether compaction is worth its writes.
-    pub fn wants_compaction(&self, room: FreeSpace) -> bool {
+    pub fn wants_compaction(&self, room: FreeDiskSpaceLevel) -> bool {
         let live = self.index.live_bytes();
         let tolerated = match room {
-            FreeSpace::Plenty => live + (2 << 20),
-            FreeSpace::Scarce => (live / 8).clamp(128 << 10, 512 << 10),
+            FreeDiskSpaceLevel::Plenty => live + (2 << 20),
+            FreeDiskSpaceLevel::Scarce => (live / 8).clamp(128 << 10, 512 << 10),
         };
         self.has_damaged_segments() || self.size() > live + tolerated
     }
@@ -33,7 +33,7 @@ impl SegmentLog {
         let until = len.min(from.saturating_add(SEGMENT_BYTES as u32));
         let (mut batch, mut first_fault) = (LogBatch::default(), None);
         let reached = if self.disk.files().has(&name.file()).unwrap_or(true) {
-            Scanner::open(&self.disk, name)?.scan(from..until, |found| match found {
+            LogSegmentScanner::open(&self.disk, name)?.scan(from..until, |found| match found {
                 SegmentItem::Entry(offset, entry) => {
                     let live = self.index.get(entry.table, entry.key).map(|live| (live.segment, live.offset));
                     match entry.value {
@@ -52,7 +52,7 @@ impl SegmentLog {
         if let Some(offset) = first_fault.or((reached < until).then_some(reached)) {
             self.note_damage(name.number, offset);
         }
-        self.append(batch, Sync::Yes)?;
+        self.append(batch, FsyncMode::Yes)?;
         self.copied_until = reached.max(until);
         if self.copied_until >= len {
             self.remove_oldest()?;

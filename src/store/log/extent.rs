@@ -7,12 +7,12 @@ use std::io;
 
 use super::entry::word;
 use crate::store::StoreError;
-use crate::store::disk::Disk;
+use crate::store::disk::DataDirIo;
 use crate::store::names::EXTENT;
 
 /// The part of the log that is known to be complete.
 #[derive(Clone, Copy, Debug)]
-pub struct Extent {
+pub struct CompleteLogExtent {
     /// The number of the oldest segment. It is on disk before older segments are removed.
     pub first: u32,
     /// The number of the newest segment.
@@ -21,19 +21,19 @@ pub struct Extent {
     pub end: u32,
 }
 
-impl Extent {
+impl CompleteLogExtent {
     /// Reads the file. Returns `None` if it is missing or damaged.
-    pub fn read(disk: &Disk) -> Result<Option<Extent>, StoreError> {
+    pub fn read(disk: &DataDirIo) -> Result<Option<CompleteLogExtent>, StoreError> {
         match disk.files().read(EXTENT) {
-            Ok(bytes) => Ok(Extent::decode(&bytes)),
+            Ok(bytes) => Ok(CompleteLogExtent::decode(&bytes)),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(disk.failed("read", EXTENT)(error)),
         }
     }
 
-    fn decode(bytes: &[u8]) -> Option<Extent> {
+    fn decode(bytes: &[u8]) -> Option<CompleteLogExtent> {
         let bytes = bytes.get(..16)?;
-        let extent = Extent { first: word(bytes, 0), last: word(bytes, 4), end: word(bytes, 8) };
+        let extent = CompleteLogExtent { first: word(bytes, 0), last: word(bytes, 4), end: word(bytes, 8) };
         (extent.encode() == bytes).then_some(extent)
     }
 

@@ -17,11 +17,11 @@ use std::io;
 use std::sync::Arc;
 
 pub(super) use self::entry::{LogBatch, LogEntryKind, word};
-use self::extent::Extent;
+use self::extent::CompleteLogExtent;
 use self::index::LogIndex;
-use super::disk::{Disk, Sync};
-use super::names::{EXTENT, LogName};
-use super::{Damage, StoreError};
+use super::disk::{DataDirIo, FsyncMode};
+use super::names::{EXTENT, LogSegmentName};
+use super::{StoreCorruption, StoreError};
 use crate::machine::files::File;
 
 /// The size of a segment, unless one batch is larger. Compaction needs this much room.
@@ -32,7 +32,7 @@ const PAGE: u32 = 4096;
 
 /// The segments of the log, and the index of their live entries.
 pub(super) struct SegmentLog {
-    disk: Disk,
+    disk: DataDirIo,
     index: LogIndex,
     /// The closed segments, oldest first.
     older: VecDeque<LogSegment>,
@@ -44,25 +44,25 @@ pub(super) struct SegmentLog {
     /// kernel may have dropped them.
     unsynced: Vec<u8>,
     /// Segments that were compacted, and whose files are still there.
-    obsolete: Vec<LogName>,
+    obsolete: Vec<LogSegmentName>,
     /// The offset in the oldest segment up to which the live entries have been copied.
     copied_until: u32,
     /// The segments before this number are compacted in any case, because some are damaged or missing.
     damaged_until: u32,
     /// The damage that was found and not yet taken.
-    pub damage: Vec<Damage>,
+    pub damage: Vec<StoreCorruption>,
 }
 
 #[derive(Clone, Copy)]
 struct LogSegment {
-    name: LogName,
+    name: LogSegmentName,
     /// The end of its last entry.
     len: u32,
     is_damaged: bool,
 }
 
 impl LogSegment {
-    fn new(name: LogName) -> LogSegment {
+    fn new(name: LogSegmentName) -> LogSegment {
         LogSegment { name, len: 0, is_damaged: false }
     }
 }
@@ -80,14 +80,14 @@ struct LogTail {
 /// A sync that runs while the log takes further batches.
 pub(super) struct PendingSync {
     pub file: Arc<dyn File>,
-    name: LogName,
+    name: LogSegmentName,
     /// The end of the last batch before it.
     end: u32,
 }
 
 impl SegmentLog {
     /// Creates a log in a directory that has none.
-    pub fn create(disk: Disk) -> Result<SegmentLog, StoreError> {
+    pub fn create(disk: DataDirIo) -> Result<SegmentLog, StoreError> {
         let mut log = SegmentLog::empty(disk);
         log.begin_segment(1);
         log.sync_extent()?;
@@ -95,12 +95,12 @@ impl SegmentLog {
     }
 
     /// Returns a log that needs a first segment. The number 0 stands for none.
-    fn empty(disk: Disk) -> SegmentLog {
+    fn empty(disk: DataDirIo) -> SegmentLog {
         SegmentLog {
             disk,
             index: LogIndex::default(),
             older: VecDeque::new(),
-            newest: LogSegment::new(LogName { number: 0, salt: 0 }),
+            newest: LogSegment::new(LogSegmentName { number: 0, salt: 0 }),
             tail: None,
             unsynced: Vec::new(),
             obsolete: Vec::new(),
@@ -126,11 +126,11 @@ impl SegmentLog {
         self.older.iter().map(|segment| u64::from(segment.len)).sum::<u64>() + u64::from(newest)
     }
 
-    /// Appends a batch. With [`Sync::Yes`], it waits until the disk has this batch and all before it. After an error a
+    /// Appends a batch. With [`FsyncMode::Yes`], it waits until the disk has this batch and all before it. After an error a
     /// start may find the batch, until [`SegmentLog::settle`].
-    pub fn append(&mut self, mut batch: LogBatch, sync: Sync) -> Result<(), StoreError> {
+    pub fn append(&mut self, mut batch: LogBatch, sync: FsyncMode) -> Result<(), StoreError> {
         if batch.len() == 0 {
-            return if sync == Sync::Yes { self.sync() } else { Ok(()) };
+            return if sync == FsyncMode::Yes { self.sync() } else { Ok(()) };
         }
         if batch.len() > i32::MAX as usize {
             return Err(self.disk.failed("write", &self.newest.name.file())(
@@ -148,12 +148,12 @@ impl SegmentLog {
         self.with_tail(|disk, tail| {
             tail.segment.write(start.into(), bytes)?;
             tail.zero_ahead(end);
-            if sync == Sync::Yes { disk.sync(&*tail.segment) } else { Ok(()) }
+            if sync == FsyncMode::Yes { disk.sync(&*tail.segment) } else { Ok(()) }
         })?;
         self.newest.len = end;
         match sync {
-            Sync::Yes => self.note_synced(end),
-            Sync::No => self.unsynced.extend_from_slice(bytes),
+            FsyncMode::Yes => self.note_synced(end),
+            FsyncMode::No => self.unsynced.extend_from_slice(bytes),
         }
         batch.entries().for_each(|(at, entry)| self.index.apply(name.number, start + at, entry));
         Ok(())
@@ -218,8 +218,12 @@ impl SegmentLog {
         })
     }
 
-    fn extent(&self) -> Extent {
-        Extent { first: self.oldest().name.number, last: self.newest.name.number, end: self.synced() }
+    fn extent(&self) -> CompleteLogExtent {
+        CompleteLogExtent {
+            first: self.oldest().name.number,
+            last: self.newest.name.number,
+            end: self.synced(),
+        }
     }
 
     fn oldest(&self) -> LogSegment {
@@ -244,7 +248,7 @@ impl SegmentLog {
     /// Works with the newest segment. After an error, the next call first cuts off what the work has left.
     fn with_tail(
         &mut self,
-        work: impl FnOnce(&Disk, &mut LogTail) -> io::Result<()>,
+        work: impl FnOnce(&DataDirIo, &mut LogTail) -> io::Result<()>,
     ) -> Result<(), StoreError> {
         let tail = self.tail.take().map_or_else(|| self.open_tail(), Ok);
         let worked = tail.and_then(|mut tail| work(&self.disk, &mut tail).map(|()| tail));

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::SegmentLog;
 use super::index::EntryPosition;
-use super::scanner::Scanner;
+use super::scanner::LogSegmentScanner;
 use crate::store::StoreError;
 
 /// The bytes of entries whose values are held at once. They are read in the order of the log.
@@ -53,7 +53,7 @@ impl SegmentLog {
             if count == 0 {
                 continue;
             }
-            let mut scanner = Scanner::open(&disk, name)?;
+            let mut scanner = LogSegmentScanner::open(&disk, name)?;
             for run in positions[at..at + count].chunk_by(|a, b| b.offset - (a.offset + a.len) <= MAX_GAP) {
                 scanner.read_ahead_until = run.last().map_or(0, |last| last.offset + last.len);
                 for position in run {

@@ -4,12 +4,12 @@ use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 
 use super::entry::{HEAD, LogEntryKind, word};
-use super::extent::Extent;
-use super::scanner::{Scanner, SegmentItem};
+use super::extent::CompleteLogExtent;
+use super::scanner::{LogSegmentScanner, SegmentItem};
 use super::{LogSegment, SegmentLog};
 use crate::store::StoreError;
-use crate::store::disk::Disk;
-use crate::store::names::{EXTENT, LogName};
+use crate::store::disk::DataDirIo;
+use crate::store::names::{EXTENT, LogSegmentName};
 
 /// The bytes that a disk writes completely or not at all.
 const SECTOR: u32 = 512;
@@ -17,9 +17,9 @@ const COST: &str = "the changes there are lost, and their keys may have older va
 
 impl SegmentLog {
     /// Reads all segments, and notes their damage.
-    pub fn read(disk: Disk) -> Result<SegmentLog, StoreError> {
-        let extent = Extent::read(&disk)?;
-        let mut names: Vec<_> = disk.names()?.iter().filter_map(|name| LogName::parse(name)).collect();
+    pub fn read(disk: DataDirIo) -> Result<SegmentLog, StoreError> {
+        let extent = CompleteLogExtent::read(&disk)?;
+        let mut names: Vec<_> = disk.names()?.iter().filter_map(|name| LogSegmentName::parse(name)).collect();
         names.sort_by_key(|name| name.number);
         let mut log = SegmentLog::empty(disk);
         if extent.is_none() {
@@ -28,7 +28,7 @@ impl SegmentLog {
             log.damage.push(log.disk.damage(EXTENT, 0, what));
         }
         let lowest = names.first().map_or(1, |name| name.number);
-        let extent = extent.unwrap_or(Extent { first: lowest, last: lowest, end: 0 });
+        let extent = extent.unwrap_or(CompleteLogExtent { first: lowest, last: lowest, end: 0 });
         log.obsolete = names.extract_if(.., |name| name.number < extent.first).collect();
         let last = names.last().map_or(0, |name| name.number).max(extent.last);
         let mut expected = extent.first;
@@ -47,7 +47,7 @@ impl SegmentLog {
 
     /// Adds an empty segment. Its file is created with the next write.
     pub(super) fn begin_segment(&mut self, number: u32) {
-        let name = LogName { number, salt: RandomState::new().hash_one(number) as u32 };
+        let name = LogSegmentName { number, salt: RandomState::new().hash_one(number) as u32 };
         let before = std::mem::replace(&mut self.newest, LogSegment::new(name));
         self.older.extend((before.name.number != 0).then_some(before));
         self.tail = None;
@@ -63,9 +63,9 @@ impl SegmentLog {
     }
 
     /// Applies the entries of a segment. `known_end` is given for the newest segment, which is not closed.
-    fn replay(&mut self, name: LogName, known_end: Option<u32>) -> Result<(), StoreError> {
+    fn replay(&mut self, name: LogSegmentName, known_end: Option<u32>) -> Result<(), StoreError> {
         let (disk, file) = (self.disk.clone(), name.file());
-        let mut scanner = Scanner::open(&disk, name)?;
+        let mut scanner = LogSegmentScanner::open(&disk, name)?;
         let len = match known_end {
             Some(known_end) => find_end(&mut scanner, known_end, &disk, &file)?,
             None => scanner.size,
@@ -106,7 +106,12 @@ impl SegmentLog {
 
 /// Returns the end of the last batch that was completed, like all before it. Only batches that were not synced can be
 /// torn.
-fn find_end(scanner: &mut Scanner<'_>, known_end: u32, disk: &Disk, file: &str) -> Result<u32, StoreError> {
+fn find_end(
+    scanner: &mut LogSegmentScanner<'_>,
+    known_end: u32,
+    disk: &DataDirIo,
+    file: &str,
+) -> Result<u32, StoreError> {
     let (mut synced, mut ends, mut faults, mut last_entry) = (known_end, Vec::new(), Vec::new(), 0);
     scanner.scan(known_end..u32::MAX, |found| match found {
         SegmentItem::Entry(offset, entry) => {
@@ -133,7 +138,7 @@ fn find_end(scanner: &mut Scanner<'_>, known_end: u32, disk: &Disk, file: &str) 
 }
 
 /// Returns whether batches look torn. They were written over zeros, which a sector that the disk did not get still has.
-fn has_unwritten_sector(scanner: &mut Scanner<'_>, batch: Range<u32>) -> Result<bool, StoreError> {
+fn has_unwritten_sector(scanner: &mut LogSegmentScanner<'_>, batch: Range<u32>) -> Result<bool, StoreError> {
     let mut at = batch.start;
     if scanner.bytes(at, HEAD)?.iter().all(|byte| *byte == 0) {
         return Ok(true);

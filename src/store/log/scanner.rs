@@ -6,8 +6,8 @@ use std::ops::Range;
 use super::entry::{HEAD, LogEntry, LogEntryHead};
 use crate::machine::files::File;
 use crate::store::StoreError;
-use crate::store::disk::Disk;
-use crate::store::names::LogName;
+use crate::store::disk::DataDirIo;
+use crate::store::names::LogSegmentName;
 
 /// The bytes that are read at once, unless an entry is longer.
 const WINDOW: usize = 256 << 10;
@@ -21,9 +21,9 @@ pub enum SegmentItem<'a> {
 }
 
 /// A segment that is open for reading.
-pub struct Scanner<'a> {
-    disk: &'a Disk,
-    name: LogName,
+pub struct LogSegmentScanner<'a> {
+    disk: &'a DataDirIo,
+    name: LogSegmentName,
     file: Box<dyn File>,
     /// The length of the file.
     pub size: u32,
@@ -33,12 +33,20 @@ pub struct Scanner<'a> {
     window_start: u32,
 }
 
-impl<'a> Scanner<'a> {
-    pub fn open(disk: &'a Disk, name: LogName) -> Result<Scanner<'a>, StoreError> {
+impl<'a> LogSegmentScanner<'a> {
+    pub fn open(disk: &'a DataDirIo, name: LogSegmentName) -> Result<LogSegmentScanner<'a>, StoreError> {
         let file_name = name.file();
         let file = disk.files().open_to_read(&file_name).map_err(disk.failed("read", &file_name))?;
         let size = file.size().map_err(disk.failed("read", &file_name))?.try_into().unwrap_or(u32::MAX);
-        Ok(Scanner { disk, name, file, size, read_ahead_until: size, window: Vec::new(), window_start: 0 })
+        Ok(LogSegmentScanner {
+            disk,
+            name,
+            file,
+            size,
+            read_ahead_until: size,
+            window: Vec::new(),
+            window_start: 0,
+        })
     }
 
     /// Calls `visit` with each part that begins in `range`. Returns the offset where the next part begins.

@@ -1,7 +1,7 @@
 //! The process or the machine ends at any step, or the disk fails at any step.
 
 use super::{FakeDisk, Model, ONE, Random, changes, tidy};
-use crate::machine::files::Files;
+use crate::machine::files::DirectoryFiles;
 
 #[test]
 #[ignore = "slow"]

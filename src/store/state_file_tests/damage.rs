@@ -1,7 +1,7 @@
 //! Stored bytes change or vanish.
 
 use super::{FakeDisk, Model, ONE, Random, changes, tidy};
-use crate::machine::files::Files;
+use crate::machine::files::DirectoryFiles;
 use crate::store::StoreError;
 use crate::store::check::check_dir;
 

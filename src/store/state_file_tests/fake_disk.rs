@@ -8,8 +8,8 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 
 use super::Random;
-use crate::machine::files::{File, Files};
-use crate::store::{DataDir, StateFile, StoreError, Sync};
+use crate::machine::files::{DirectoryFiles, File};
+use crate::store::{DataDir, FsyncMode, StateFile, StoreError};
 
 const SECTOR: usize = 512;
 
@@ -90,7 +90,7 @@ impl FakeDisk {
     }
 
     pub fn start(&self) -> Result<StateFile, StoreError> {
-        StateFile::open(self.dir(), Sync::Yes)
+        StateFile::open(self.dir(), FsyncMode::Yes)
     }
 
     /// Takes everything as synced, and begins to record the steps.
@@ -187,7 +187,7 @@ impl FakeDisk {
     }
 }
 
-impl Files for FakeDisk {
+impl DirectoryFiles for FakeDisk {
     fn names(&self) -> io::Result<Vec<String>> {
         Ok(self.0.lock().now.names.keys().cloned().collect())
     }

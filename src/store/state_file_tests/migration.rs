@@ -3,18 +3,18 @@
 use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
 
 use super::{FakeDisk, Model, ONE, Random, TWO};
-use crate::machine::files::Files;
+use crate::machine::files::DirectoryFiles;
 use crate::store::check::check_dir;
-use crate::store::disk::Disk;
-use crate::store::overlay::Overlay;
+use crate::store::disk::DataDirIo;
+use crate::store::overlay::CopyOnWriteFile;
 use crate::store::redb_file::write_format;
-use crate::store::{StoreError, Sync};
+use crate::store::{FsyncMode, StoreError};
 
 const ABOUT: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
 
 /// Returns a disk with a file of format 1, as a stop or a kill leaves it.
 fn old_disk(size: usize, is_killed: bool, random: &mut Random) -> (FakeDisk, Model) {
-    let (overlay, mut model) = (Overlay::default(), Model::default());
+    let (overlay, mut model) = (CopyOnWriteFile::default(), Model::default());
     let database = Database::builder().create_with_backend(overlay.clone()).unwrap();
     let transaction = database.begin_write().unwrap();
     transaction.open_table(ABOUT).unwrap().insert("format", 1).unwrap();
@@ -91,12 +91,12 @@ fn earlier_versions_find_format_2_and_a_later_format_is_refused() {
     let disk = FakeDisk::default();
     disk.start().unwrap();
     assert!(disk.used() < 100_000, "{}", disk.used());
-    let file = Overlay::over(disk.open("state").unwrap()).unwrap();
+    let file = CopyOnWriteFile::over(disk.open("state").unwrap()).unwrap();
     let database = Database::builder().create_with_backend(file).unwrap();
     assert_eq!(
         database.begin_read().unwrap().open_table(ABOUT).unwrap().get("format").unwrap().unwrap().value(),
         2
     );
-    write_format(&Disk { dir: disk.dir(), sync: Sync::Yes }, "state", 3).unwrap();
+    write_format(&DataDirIo { dir: disk.dir(), sync: FsyncMode::Yes }, "state", 3).unwrap();
     assert!(matches!(disk.start(), Err(StoreError::TooNew { found: 3, known: 2, .. })));
 }

@@ -13,7 +13,7 @@ use bytes::Bytes;
 
 use self::fake_disk::FakeDisk;
 use super::tests::Place;
-use super::{StateFile, StoreChanges, StoreError, StoreTable, Sync, check};
+use super::{FsyncMode, StateFile, StoreChanges, StoreError, StoreTable, check};
 
 const ONE: StoreTable = StoreTable("one");
 const TWO: StoreTable = StoreTable("two");
@@ -133,7 +133,7 @@ fn it_has_what_a_map_has_and_stays_small_without_tidying() {
 #[test]
 fn a_real_directory_is_written_checked_and_deleted() {
     let (place, mut random, mut model) = (Place::new(), Random::new(), Model::default());
-    let open = || StateFile::open(Arc::new(place.open()), Sync::Yes).unwrap();
+    let open = || StateFile::open(Arc::new(place.open()), FsyncMode::Yes).unwrap();
     assert!(matches!(check(&place.file("")), Err(StoreError::Io { .. })) && !place.file("").exists());
     let state = open();
     (0..20).for_each(|_| model.write(&state, &random.changes(1000)));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
 use rumormq::cluster::link::{
-    Addresses, Established, LinkCredentials, LinkHello, SUPPORTED_PROTOCOLS, shake_hands,
+    AdvertisedAddresses, EstablishedStream, LinkCredentials, LinkHello, SUPPORTED_PROTOCOLS, shake_hands,
 };
 use rumormq_gossip::{Digest, Incarnation, IncarnationId, NodeName};
 use support::processes::{Launch, await_converged};
@@ -16,7 +16,11 @@ fn incarnation_id(name: &str, incarnation: u64) -> IncarnationId {
 }
 
 /// Plays a peer that remembers these starts, for the next node that connects. Returns the link to the node.
-fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[IncarnationId]) -> Established<TcpStream> {
+fn greet(
+    runtime: &Runtime,
+    listener: &TcpListener,
+    remembered: &[IncarnationId],
+) -> EstablishedStream<TcpStream> {
     let gossip = Digest {
         applied: remembered.iter().map(|incarnation_id| (incarnation_id.clone(), Vec::new())).collect(),
         ..Digest::default()
@@ -28,7 +32,7 @@ fn greet(runtime: &Runtime, listener: &TcpListener, remembered: &[IncarnationId]
         cluster: "rumormq".to_owned(),
         protocol: SUPPORTED_PROTOCOLS,
         incarnation_id: incarnation_id("peer@127.0.0.1", 1),
-        addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
+        addresses: AdvertisedAddresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&gossip).expect("it can be written"),
         forwards_received: BTreeMap::new(),
         time_ms: 0,

@@ -5,7 +5,8 @@ use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
 use rumormq::cluster::link::{
-    Addresses, HANDSHAKE_LEN, Initiator, LinkHello, Preamble, SUPPORTED_PROTOCOLS, SecureChannel, prologue,
+    AdvertisedAddresses, HANDSHAKE_LEN, LinkHello, LinkSecurityPreamble, NoiseInitiator, SUPPORTED_PROTOCOLS,
+    SecureChannel, prologue,
 };
 use rumormq::cluster::wire::{frame, kind};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
@@ -74,7 +75,7 @@ fn hello(name: &str, cluster: &str) -> LinkHello {
             name: NodeName::parse(name).expect("a name"),
             incarnation: Incarnation(u64::MAX / 2),
         },
-        addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
+        addresses: AdvertisedAddresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: Vec::new(),
         forwards_received: Default::default(),
         time_ms: 0,
@@ -114,13 +115,14 @@ fn is_closed(mut stream: TcpStream) {
 /// Performs the handshake of a peer that has the cookie.
 fn sealed(address: SocketAddr, cluster: &str, keys: &ClusterKeys) -> (TcpStream, SecureChannel) {
     let mut stream = dial(address);
-    stream.write_all(&Preamble::Sealed.bytes()).expect("the node reads");
+    stream.write_all(&LinkSecurityPreamble::Sealed.bytes()).expect("the node reads");
     let (initiator, first) =
-        Initiator::new(&prologue(Preamble::Sealed, cluster, &[]), &keys.link_psks()[0]).expect("a handshake");
+        NoiseInitiator::new(&prologue(LinkSecurityPreamble::Sealed, cluster, &[]), &keys.link_psks()[0])
+            .expect("a handshake");
     stream.write_all(&first).expect("the node reads");
-    let mut reply = [0; Preamble::LEN + HANDSHAKE_LEN];
+    let mut reply = [0; LinkSecurityPreamble::LEN + HANDSHAKE_LEN];
     stream.read_exact(&mut reply).expect("the node answers");
-    let reply = reply[Preamble::LEN..].try_into().expect("as long");
+    let reply = reply[LinkSecurityPreamble::LEN..].try_into().expect("as long");
     (stream, initiator.finish(&reply).expect("the same cookie"))
 }
 
@@ -136,7 +138,7 @@ fn says_sealed(address: SocketAddr, frames: &[u8]) {
 #[ignore = "slow"]
 fn p7_bounded_nonsense_on_the_link_port() {
     let mut fortress = Fortress::build(|launch| launch);
-    let plain = Preamble::Plain.bytes();
+    let plain = LinkSecurityPreamble::Plain.bytes();
     let noise: Vec<u8> =
         (0..100_000_u32).map(|number| (number.wrapping_mul(2_654_435_761) >> 13) as u8).collect();
     fortress.withstands(|address| says(address, &noise), &["link_malformed"]);
@@ -153,7 +155,7 @@ fn p7_bounded_nonsense_on_the_link_port() {
     // Another cluster, and a cookie where none is used.
     let other = [&plain[..], &hello_frame(&hello("x@127.0.0.1", "other"))].concat();
     fortress.withstands(|address| says(address, &other), &["link_other_cluster"]);
-    fortress.withstands(|address| says(address, &Preamble::Sealed.bytes()), &["link_mode"]);
+    fortress.withstands(|address| says(address, &LinkSecurityPreamble::Sealed.bytes()), &["link_mode"]);
     // A handshake that is cut off at any byte.
     let whole = [&plain[..], &hello_frame(&hello("x@127.0.0.1", "other"))].concat();
     for length in 0..whole.len() - 1 {
@@ -169,14 +171,15 @@ fn p7_bounded_nonsense_on_the_link_port() {
 #[ignore = "slow"]
 fn p7_bounded_strangers_with_and_without_cookies() {
     let mut fortress = Fortress::build(|launch| launch.cookie(COOKIE));
-    let plain_hello = [&Preamble::Plain.bytes()[..], &hello_frame(&hello("x@127.0.0.1", CLUSTER))].concat();
+    let plain_hello =
+        [&LinkSecurityPreamble::Plain.bytes()[..], &hello_frame(&hello("x@127.0.0.1", CLUSTER))].concat();
     fortress.withstands(|address| says(address, &plain_hello), &["link_mode"]);
     // A wrong cookie, and the right one with another cluster name.
     for (cluster, cookie) in [(CLUSTER, "another secret, as long"), ("other", COOKIE)] {
         let psks = keys(cluster, cookie).link_psks();
-        let (_, first) =
-            Initiator::new(&prologue(Preamble::Sealed, cluster, &[]), &psks[0]).expect("a handshake");
-        let bytes = [&Preamble::Sealed.bytes()[..], &first].concat();
+        let (_, first) = NoiseInitiator::new(&prologue(LinkSecurityPreamble::Sealed, cluster, &[]), &psks[0])
+            .expect("a handshake");
+        let bytes = [&LinkSecurityPreamble::Sealed.bytes()[..], &first].concat();
         fortress.withstands(|address| says(address, &bytes), &["link_wrong_key"]);
     }
     // The right cookie, and then malformed data.

@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use rumormq::cluster::link::{Addresses, LinkHello, Preamble, ProtocolRange, SUPPORTED_PROTOCOLS};
+use rumormq::cluster::link::{
+    AdvertisedAddresses, LinkHello, LinkSecurityPreamble, ProtocolRange, SUPPORTED_PROTOCOLS,
+};
 use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
@@ -260,13 +262,13 @@ fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
             name: NodeName::parse("n9@127.0.0.1").expect("a name"),
             incarnation: Incarnation(1),
         },
-        addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
+        addresses: AdvertisedAddresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&rumormq_gossip::Digest::default()).expect("it can be written"),
         forwards_received: BTreeMap::new(),
         time_ms: 0,
         clock: Default::default(),
     };
-    let mut bytes = Preamble::Plain.bytes().to_vec();
+    let mut bytes = LinkSecurityPreamble::Plain.bytes().to_vec();
     frame::append(&mut bytes, kind::HELLO, false, |out| hello.encode(out)).expect("it fits");
     let mut stream = TcpStream::connect(node.cluster_addr()).expect("it listens");
     stream.set_read_timeout(Some(PATIENCE)).expect("a timeout above zero");
@@ -317,8 +319,9 @@ fn both_nodes_report_that_they_have_no_common_version() {
         // The node sends its versions before it closes the connection, so that its peer knows the reason, too.
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).expect("it closes");
-        let (frame, _) =
-            frame::LinkFrame::parse(&answer[Preamble::LEN..]).expect("a frame").expect("a whole one");
+        let (frame, _) = frame::LinkFrame::parse(&answer[LinkSecurityPreamble::LEN..])
+            .expect("a frame")
+            .expect("a whole one");
         assert_eq!(LinkHello::decode(frame.body).expect("a greeting").protocol, SUPPORTED_PROTOCOLS);
         awaits("it is counted", PATIENCE, || node.rejected("link_no_common_protocol") == 1.0);
     }

@@ -5,8 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use rumormq::cluster::link::{
-    Addresses, Established, HandshakeError, LinkCredentials, LinkHello, LinkTls, LinkTlsFiles,
-    SUPPORTED_PROTOCOLS, shake_hands,
+    AdvertisedAddresses, EstablishedStream, HandshakeError, LinkCredentials, LinkHello, LinkTls,
+    LinkTlsFiles, SUPPORTED_PROTOCOLS, shake_hands,
 };
 use rumormq::codec::packet::QoS::{AtMostOnce, ExactlyOnce};
 use rumormq_gossip::seal::LinkPsk;
@@ -51,7 +51,7 @@ fn hello(node: &str) -> LinkHello {
         cluster: "rumormq".to_owned(),
         protocol: SUPPORTED_PROTOCOLS,
         incarnation_id: IncarnationId { name: name(node), incarnation: Incarnation(1) },
-        addresses: Addresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
+        addresses: AdvertisedAddresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
         gossip: postcard::to_stdvec(&rumormq_gossip::Digest::default()).expect("it can be written"),
         forwards_received: BTreeMap::new(),
         time_ms: 0,
@@ -75,7 +75,7 @@ impl End {
     }
 }
 
-type Outcome = Result<Established<DuplexStream>, HandshakeError>;
+type Outcome = Result<EstablishedStream<DuplexStream>, HandshakeError>;
 
 /// Returns the results of a handshake at both ends.
 fn meet(dialler: &End, acceptor: &End) -> (Outcome, Outcome) {
@@ -343,7 +343,7 @@ fn a_node_with_a_revoked_certificate_loses_its_links() {
 #[test]
 #[ignore = "slow"]
 fn p7_bounded_nonsense_in_place_of_tls() {
-    use rumormq::cluster::link::Preamble;
+    use rumormq::cluster::link::LinkSecurityPreamble;
     use std::io::{Read, Write};
     let authority = Authority::new();
     let identity = authority.node("n", &["127.0.0.1"], None);
@@ -352,9 +352,12 @@ fn p7_bounded_nonsense_in_place_of_tls() {
     let noise: Vec<u8> =
         (0..50_000_u32).map(|number| (number.wrapping_mul(2_654_435_761) >> 13) as u8).collect();
     for (bytes, reason) in [
-        ([&Preamble::TlsAndCookie.bytes()[..], &noise].concat(), "link_tls"),
-        ([&Preamble::TlsAndCookie.bytes()[..], &[0x16, 3, 1, 0xff, 0xff], &noise].concat(), "link_tls"),
-        (Preamble::Sealed.bytes().to_vec(), "link_mode"),
+        ([&LinkSecurityPreamble::TlsAndCookie.bytes()[..], &noise].concat(), "link_tls"),
+        (
+            [&LinkSecurityPreamble::TlsAndCookie.bytes()[..], &[0x16, 3, 1, 0xff, 0xff], &noise].concat(),
+            "link_tls",
+        ),
+        (LinkSecurityPreamble::Sealed.bytes().to_vec(), "link_mode"),
         (noise.clone(), "link_malformed"),
     ] {
         let before = one.rejected(reason);
@@ -367,7 +370,7 @@ fn p7_bounded_nonsense_in_place_of_tls() {
     let silent: Vec<std::net::TcpStream> = (0..300)
         .map(|_| {
             let mut stream = std::net::TcpStream::connect(one.cluster_addr()).expect("it listens");
-            stream.write_all(&Preamble::TlsAndCookie.bytes()).expect("it reads");
+            stream.write_all(&LinkSecurityPreamble::TlsAndCookie.bytes()).expect("it reads");
             stream
         })
         .collect();

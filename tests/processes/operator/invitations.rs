@@ -7,7 +7,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
 use rumormq::access::token_text;
-use rumormq::cluster::link::{HANDSHAKE_LEN, Preamble};
+use rumormq::cluster::link::{HANDSHAKE_LEN, LinkSecurityPreamble};
 use rumormq::codec::packet::Connect;
 use support::client::{Client, Q1, connect, lasting, options, publish, tcp};
 use support::directory::Directory;
@@ -181,9 +181,11 @@ fn an_address_with_many_wrong_invitations_has_to_pause() {
     let a = first(&files, "a");
     let verdicts = [(); 12].map(|()| {
         let (mut stream, mut answer) = (tcp(a.cluster_addr()), Vec::new());
-        stream.write_all(&[&Preamble::INVITATION[..], &[b'0'; 12 + HANDSHAKE_LEN]].concat()).unwrap();
+        stream
+            .write_all(&[&LinkSecurityPreamble::INVITATION[..], &[b'0'; 12 + HANDSHAKE_LEN]].concat())
+            .unwrap();
         stream.read_to_end(&mut answer).unwrap();
-        answer.split_off(Preamble::LEN)
+        answer.split_off(LinkSecurityPreamble::LEN)
     });
     assert_eq!(verdicts.concat(), [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2]);
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use rumormq::broker::client::Close;
+use rumormq::broker::client::BrokerCloseReason;
 use rumormq::broker::{Capabilities, Limits};
 use rumormq::codec::packet::{Connect, Packet, PropertySet, ProtocolVersion, Publish, QoS, Will};
 use rumormq::topic::Topic;
@@ -151,7 +151,7 @@ fn a_refused_client_gets_a_server_reference() {
     let mut small = node.start_connect(Connect { properties: set.into(), ..connect("b") });
     small.gets("CONNACK 0x9c");
     small.is_closed();
-    node.broker.sessions.close_all(Close::ShuttingDown);
+    node.broker.sessions.close_all(BrokerCloseReason::ShuttingDown);
     let frame = first.frame().expect("DISCONNECT");
     let Packet::Disconnect(disconnect) = frame.packet() else { panic!("{:?}", frame.packet()) };
     assert_eq!((disconnect.reason as u8, disconnect.properties.server_reference), (0x9C, reference));

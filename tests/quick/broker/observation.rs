@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Packet, PropertySet, Publish};
-use rumormq::observation::trace::{Happening, Order, Selector, TraceEvent};
+use rumormq::observation::trace::{Happening, Order, TraceEvent, TraceSelector};
 use support::client::{Q0, Q1, Q2, ack, connect, lasting, options, publish};
 use support::node::Node;
 
@@ -17,7 +17,7 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     fn start(node: &'a Node, client: Option<&str>, topic: Option<&str>) -> Reader<'a> {
-        let selector = Selector::new(client, topic).expect("a selector");
+        let selector = TraceSelector::new(client, topic).expect("a selector");
         let order = Order { id: "it".to_owned(), selector, payload_max: 0, time: Duration::from_secs(60) };
         let mut reader = Reader { node, order, after: 0 };
         reader.read();

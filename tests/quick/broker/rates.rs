@@ -5,7 +5,7 @@ use std::sync::Arc;
 use rumormq::access::AccessConfig;
 use rumormq::access::password::PasswordVerifier;
 use rumormq::access::password::file::PasswordFile;
-use rumormq::broker::{Limits, Load, RateLimits};
+use rumormq::broker::{Limits, ProcessLoadSample, RateLimits};
 use rumormq::codec::packet::{Connect, Packet};
 use support::client::{Client, Q0, Q1, connect, options, publish};
 use support::node::Node;
@@ -73,11 +73,11 @@ fn a_slowed_client_that_connects_again_loses_nothing() {
 fn an_overloaded_node_refuses_new_clients_and_serves_the_others() {
     let node = node(RateLimits { max_memory: 1000, ..RateLimits::default() });
     let mut present = node.connect("present");
-    node.broker.intake.note_load(Load { memory: 2000, ..Load::default() });
+    node.broker.intake.note_load(ProcessLoadSample { memory: 2000, ..ProcessLoadSample::default() });
     node.start_connect(connect("new")).gets("CONNACK 0x89");
     present.waits();
     assert_eq!(reached(&node, "max_memory"), 1);
-    node.broker.intake.note_load(Load { memory: 900, ..Load::default() });
+    node.broker.intake.note_load(ProcessLoadSample { memory: 900, ..ProcessLoadSample::default() });
     node.connect("new").waits();
 }
 

@@ -225,7 +225,7 @@ fn a_stopping_node_publishes_wills() {
     let node = Node::start();
     let mut mourner = mourner(&node);
     let mut client = node.connect_with(Connect { will: will(Q0, 0), ..connect("c") });
-    node.broker.sessions.close_all(rumormq::broker::client::Close::ShuttingDown);
+    node.broker.sessions.close_all(rumormq::broker::client::BrokerCloseReason::ShuttingDown);
     client.gets("DISCONNECT 0x8b");
     client.is_closed();
     mourner.gets_one_of(&["DISCONNECT 0x8b", "PUBLISH q0 wills/c gone"]);

@@ -1,6 +1,6 @@
 //! PINGREQ and DISCONNECT (3.12, 3.14), and errors that end a connection (4.13).
 
-use rumormq::broker::client::Close;
+use rumormq::broker::client::BrokerCloseReason;
 use rumormq::codec::packet::{Connect, Disconnect, Packet, Properties, ReasonCode, Will};
 use rumormq::topic::Topic;
 use support::client::{Client, Q0, Q1, V311, V500, options, publish};
@@ -35,7 +35,7 @@ fn farewells(node: &Node) -> Vec<Vec<u8>> {
     let mut stopped = listening("d");
     let last = |client: &mut Client| client.frame().expect("DISCONNECT").bytes().to_vec();
     let mut farewells = vec![last(&mut taken_over), last(&mut offender)];
-    node.broker.sessions.close_all(Close::ShuttingDown);
+    node.broker.sessions.close_all(BrokerCloseReason::ShuttingDown);
     farewells.push(last(&mut stopped));
     // [MQTT-3.14.4-1], [MQTT-3.14.4-2]
     for client in [&mut taken_over, &mut offender, &mut stopped] {

@@ -4,7 +4,7 @@ use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 
 use rumormq::codec::packet::{Packet, ProtocolVersion};
-use rumormq::net::{ClientProtocol, PageOrigins};
+use rumormq::net::{AllowedWebOrigins, ListenerTransportProtocol};
 use support::client::{PATIENCE, Q1, V500, ack, options, publish, subscribe};
 use support::node::Node;
 
@@ -12,8 +12,9 @@ use crate::conformance::{BOTH, passing};
 
 /// Opens a WebSocket by hand. Returns it with the server's answer.
 fn open(node: &Node, offers: &str) -> (TcpStream, String) {
-    let mut stream = TcpStream::connect(node.listens(ClientProtocol::Ws(PageOrigins::default())))
-        .expect("the broker listens");
+    let mut stream =
+        TcpStream::connect(node.listens(ListenerTransportProtocol::Ws(AllowedWebOrigins::default())))
+            .expect("the broker listens");
     stream.set_read_timeout(Some(PATIENCE)).expect("above zero");
     let request = format!(
         "GET /mqtt HTTP/1.1\r\nHost: broker\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rumormq::broker::Limits;
-use rumormq::broker::client::Close;
+use rumormq::broker::client::BrokerCloseReason;
 use rumormq::codec::packet::{Connect, Disconnect, Packet, Properties, QoS, ReasonCode, Will};
 use rumormq::session::SessionLimits;
 use rumormq::topic::Topic;
@@ -209,7 +209,7 @@ fn a_disconnect_arrives_before_the_connection_closes() {
     }
     let mut left =
         TRANSPORTS.map(|transport| listening.connect(transport, connect(&format!("{transport:?}"))));
-    listening.node.broker.sessions.close_all(Close::ShuttingDown);
+    listening.node.broker.sessions.close_all(BrokerCloseReason::ShuttingDown);
     for client in &mut left {
         client.gets("DISCONNECT 0x8b");
         client.is_closed();

@@ -8,7 +8,7 @@ use rumormq::access::AccessConfig;
 use rumormq::access::acl::Acl;
 use rumormq::broker::Limits;
 use rumormq::codec::packet::Packet;
-use rumormq::net::tls::{ClientCertificates, Tls, TlsFiles};
+use rumormq::net::tls::{ClientCertificates, ReloadableTlsConfig, TlsFiles};
 use support::certificates::Authority;
 use support::client::{Client, Q1, connect, options, publish, tcp};
 use tokio_rustls::rustls::ClientConfig;
@@ -179,7 +179,7 @@ fn bad_files_are_blamed() {
         ),
         (TlsFiles { client_crl: Some(broken), ..with_ca.clone() }, "right file with --tls-client-crl-file"),
     ] {
-        let error = Tls::load(files.clone()).err().expect("bad files").to_string();
+        let error = ReloadableTlsConfig::load(files.clone()).err().expect("bad files").to_string();
         assert!(error.contains(message), "{error}");
         let all =
             [Some(&files.certificate), Some(&files.key), files.client_ca.as_ref(), files.client_crl.as_ref()];

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use rumormq::broker::Limits;
 use rumormq::codec::packet::Connect;
-use rumormq::net::tls::{ClientCertificates, Tls, TlsFiles};
-use rumormq::net::{ClientProtocol, PageOrigins};
+use rumormq::net::tls::{ClientCertificates, ReloadableTlsConfig, TlsFiles};
+use rumormq::net::{AllowedWebOrigins, ListenerTransportProtocol};
 use rumormq::pki::tls_cryptography;
 use support::certificates::{Authority, Identity};
 use support::client::{Client, Stream, tcp};
@@ -40,7 +40,7 @@ pub type AnyClient = Client<Box<dyn Stream>>;
 pub struct Listening {
     pub node: Node,
     pub authority: Authority,
-    pub tls: Arc<Tls>,
+    pub tls: Arc<ReloadableTlsConfig>,
     addresses: [SocketAddr; 4],
 }
 
@@ -65,20 +65,20 @@ impl Listening {
             Node::start(),
             None,
             ClientCertificates::Required,
-            PageOrigins::new(origins.collect()),
+            AllowedWebOrigins::new(origins.collect()),
         )
     }
 
     /// Opens the other listeners of this broker.
     pub fn over(node: Node, known: Option<&Authority>, mode: ClientCertificates) -> Listening {
-        Listening::open_all(node, known, mode, PageOrigins::default())
+        Listening::open_all(node, known, mode, AllowedWebOrigins::default())
     }
 
     fn open_all(
         node: Node,
         known: Option<&Authority>,
         mode: ClientCertificates,
-        origins: PageOrigins,
+        origins: AllowedWebOrigins,
     ) -> Listening {
         let authority = Authority::new();
         let Identity { certificate, key } = authority.server();
@@ -94,11 +94,11 @@ impl Listening {
             client_crl,
             client_certificates: mode,
         };
-        let tls = Arc::new(Tls::load(files).expect("files as they should be"));
+        let tls = Arc::new(ReloadableTlsConfig::load(files).expect("files as they should be"));
         let protocols = [
-            ClientProtocol::Mqtts(tls.clone()),
-            ClientProtocol::Ws(origins.clone()),
-            ClientProtocol::Wss(tls.clone(), origins),
+            ListenerTransportProtocol::Mqtts(tls.clone()),
+            ListenerTransportProtocol::Ws(origins.clone()),
+            ListenerTransportProtocol::Wss(tls.clone(), origins),
         ];
         let [mqtts, ws, wss] = protocols.map(|protocol| node.listens(protocol));
         let addresses = [node.address, mqtts, ws, wss];

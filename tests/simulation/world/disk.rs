@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use rumormq::machine::files::{File, Files};
+use rumormq::machine::files::{DirectoryFiles, File};
 use support::random::Random;
 
 use super::Millis;
@@ -181,7 +181,7 @@ fn fail_if_due(failures: &mut u32) -> io::Result<()> {
     Err(io::Error::from_raw_os_error(EIO))
 }
 
-impl Files for Mounted {
+impl DirectoryFiles for Mounted {
     fn names(&self) -> io::Result<Vec<String>> {
         Ok(self.disk.lock().files.keys().cloned().collect())
     }

@@ -11,10 +11,10 @@ use std::time::{Duration, Instant, SystemTime};
 
 use parking_lot::Mutex;
 use rumormq::emulation::EndId;
-use rumormq::machine::files::Files;
+use rumormq::machine::files::DirectoryFiles;
 use rumormq::machine::mdns::MdnsService;
 use rumormq::machine::socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
-use rumormq::machine::{Simulated, SimulatedFuture, clock};
+use rumormq::machine::{SimulatedFuture, SimulatedMachine, clock};
 use tokio::io::ReadBuf;
 use tokio::time::sleep;
 
@@ -45,7 +45,7 @@ pub struct System {
     pub started: (Instant, Millis),
     /// Whether the process has ended. Its tasks are still dropped then, and must have no effect.
     pub has_ended: Arc<AtomicBool>,
-    pub steady_clock: Arc<clock::SteadyClock>,
+    pub steady_clock: Arc<clock::ClusterClockState>,
 }
 
 impl System {
@@ -59,7 +59,7 @@ impl System {
     }
 }
 
-impl Simulated for System {
+impl SimulatedMachine for System {
     fn started(&self) -> Instant {
         self.started.0
     }
@@ -69,7 +69,7 @@ impl Simulated for System {
         SystemTime::UNIX_EPOCH + Duration::from_millis(ms)
     }
 
-    fn steady_clock(&self) -> &clock::SteadyClock {
+    fn steady_clock(&self) -> &clock::ClusterClockState {
         &self.steady_clock
     }
 
@@ -112,7 +112,7 @@ impl Simulated for System {
         self.network.lock().exchange_services(self.host, own)
     }
 
-    fn files(&self) -> Box<dyn Files> {
+    fn files(&self) -> Box<dyn DirectoryFiles> {
         Box::new(Mounted::new(self.hardware.disk.clone()))
     }
 

@@ -5,10 +5,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use rumormq::access::{Access, AccessConfig};
+use rumormq::access::{AccessConfig, AccessControl};
 use rumormq::broker::{Broker, Extras, Limits};
 use rumormq::codec::packet::Connect;
-use rumormq::net::{ClientProtocol, ConnectionAdmission, Listener, TrustedProxies};
+use rumormq::net::{ConnectionAdmission, Listener, ListenerTransportProtocol, TrustedProxies};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::runtime::Runtime;
 
@@ -48,14 +48,14 @@ pub fn runtime() -> &'static Runtime {
     })
 }
 
-fn listen(protocol: ClientProtocol, admission: &Arc<ConnectionAdmission>) -> SocketAddr {
+fn listen(protocol: ListenerTransportProtocol, admission: &Arc<ConnectionAdmission>) -> SocketAddr {
     let _guard = runtime().enter();
     let any_port = "127.0.0.1:0".parse().expect("an address");
     let name = match protocol {
-        ClientProtocol::Mqtt => "mqtt",
-        ClientProtocol::Mqtts(_) => "mqtts",
-        ClientProtocol::Ws(_) => "ws",
-        ClientProtocol::Wss(..) => "wss",
+        ListenerTransportProtocol::Mqtt => "mqtt",
+        ListenerTransportProtocol::Mqtts(_) => "mqtts",
+        ListenerTransportProtocol::Ws(_) => "ws",
+        ListenerTransportProtocol::Wss(..) => "wss",
     };
     let listener = Listener::bind(name.into(), any_port, protocol).expect("a free port");
     let address = listener.address();
@@ -78,7 +78,7 @@ impl Node {
 
     pub fn with_access(limits: Limits, access: AccessConfig) -> Node {
         Node::with_broker(
-            Broker::with_access(limits, Extras::default(), Access::new(access)),
+            Broker::with_access(limits, Extras::default(), AccessControl::new(access)),
             TrustedProxies::default(),
         )
     }
@@ -92,11 +92,11 @@ impl Node {
     fn with_broker(broker: Broker, proxies: TrustedProxies) -> Node {
         let broker = Arc::new(broker);
         let admission = ConnectionAdmission::new(broker.clone(), proxies);
-        Node { broker, address: listen(ClientProtocol::Mqtt, &admission), admission }
+        Node { broker, address: listen(ListenerTransportProtocol::Mqtt, &admission), admission }
     }
 
     /// Opens another listener, for clients that use `protocol`.
-    pub fn listens(&self, protocol: ClientProtocol) -> SocketAddr {
+    pub fn listens(&self, protocol: ListenerTransportProtocol) -> SocketAddr {
         listen(protocol, &self.admission)
     }
 

@@ -10,7 +10,7 @@ use super::{KnownMember, MembershipDriver};
 use crate::IncarnationId;
 use crate::chitchat::observer::{Liveness, MemberSighting};
 use crate::chitchat::{generation, session};
-use crate::probe::{Health, MemberId, WayKind};
+use crate::probe::{MemberConnectionKind, MemberId, MemberLiveness};
 
 impl MembershipDriver {
     /// Takes over the application's present ways.
@@ -28,7 +28,7 @@ impl MembershipDriver {
         for (id, kind) in Vec::from_iter(new.map(|(id, (_, way))| (*id, way.kind))) {
             self.shared.codec().admission.readmit(id);
             // The first peer tells of the other members.
-            if kind == WayKind::Link && former.is_empty() {
+            if kind == MemberConnectionKind::Link && former.is_empty() {
                 self.want_exchange(id);
             }
         }
@@ -66,14 +66,18 @@ impl MembershipDriver {
         self.observer.handle_state(now, sightings.into_iter());
         self.report();
 
-        let running =
-            self.members.keys().filter(|id| self.health(**id) != Health::Dead).chain(self.ways.keys());
+        let running = self
+            .members
+            .keys()
+            .filter(|id| self.health(**id) != MemberLiveness::Dead)
+            .chain(self.ways.keys());
         let receivers = running.filter(|id| self.heartbeats.health(**id).is_none());
         self.pushes
             .handle_receivers(receivers.map(|id| (*id, self.ways.get(id).map(|(_, way)| *way))).collect());
         let contacted =
-            self.members.iter().filter(|(id, _)| self.heartbeats.health(**id) != Some(Health::Dead));
-        let is_alone = self.ways.is_empty() && self.members.keys().all(|id| self.health(*id) == Health::Dead);
+            self.members.iter().filter(|(id, _)| self.heartbeats.health(**id) != Some(MemberLiveness::Dead));
+        let is_alone =
+            self.ways.is_empty() && self.members.keys().all(|id| self.health(*id) == MemberLiveness::Dead);
         self.seeds.handle_members(&contacted.map(|(_, member)| member.address).collect(), is_alone, now);
     }
 
@@ -131,14 +135,14 @@ impl MembershipDriver {
         }
     }
 
-    fn health(&self, id: MemberId) -> Health {
-        let own = (id == self.me).then_some(Health::Alive);
+    fn health(&self, id: MemberId) -> MemberLiveness {
+        let own = (id == self.me).then_some(MemberLiveness::Alive);
         own.or(self.shared.detector().health(id)).or(self.heartbeats.health(id)).unwrap_or_default()
     }
 
     /// Returns the addresses for a round of [heartbeats](crate::chitchat::heartbeats). Each node has its own order.
     pub(super) fn heartbeat_partners(&mut self, now: Instant) -> Vec<SocketAddr> {
-        let running = self.members.iter().filter(|(id, _)| self.health(**id) != Health::Dead);
+        let running = self.members.iter().filter(|(id, _)| self.health(**id) != MemberLiveness::Dead);
         let ordered: BTreeMap<_, _> =
             running.map(|(id, it)| (id.hash_with(self.me.number()), it.address)).collect();
         self.is_stale = true;

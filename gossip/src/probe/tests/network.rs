@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use crate::probe::{
-    Detector, DetectorEvent, Health, Hop, MemberConnection, MemberId, ProbePacket, StateHashes, WayKind,
+    DetectorEvent, FailureDetector, MemberConnection, MemberConnectionKind, MemberId, MemberLiveness,
+    ProbeFirstHop, ProbePacket, StateHashes,
 };
 
 pub struct Network {
-    pub nodes: Vec<Detector>,
+    pub nodes: Vec<FailureDetector>,
     pub ids: Vec<MemberId>,
     pub now: Instant,
     /// The shortest time for one direction. A packet takes up to a quarter more.
@@ -34,7 +35,7 @@ impl Network {
         let id = |node| MemberId::from_number(MemberId::from_number(node as u64).hash_with(seed));
         let (ids, now) = (Vec::from_iter((0..size).map(id)), Instant::now());
         let mut nodes =
-            Vec::from_iter(ids.iter().map(|id| Detector::new(*id, Duration::from_millis(1800), now)));
+            Vec::from_iter(ids.iter().map(|id| FailureDetector::new(*id, Duration::from_millis(1800), now)));
         nodes.iter_mut().for_each(|node| ids.iter().for_each(|id| node.handle_member(*id, now)));
         Network {
             nodes,
@@ -68,7 +69,7 @@ impl Network {
         network.cut_where(|one, other| !is_edge(one, other));
         for (one, other) in network.pairs() {
             let is_relay = is_edge(one, other);
-            let kind = if is_relay { WayKind::Link } else { WayKind::Path };
+            let kind = if is_relay { MemberConnectionKind::Link } else { MemberConnectionKind::Path };
             let (node, id) = (&mut network.nodes[one], network.ids[other]);
             node.handle_way(
                 id,
@@ -91,7 +92,7 @@ impl Network {
     }
 
     pub fn is_live(&self, judge: usize, member: usize) -> bool {
-        self.nodes[judge].health(self.ids[member]).is_some_and(Health::is_live)
+        self.nodes[judge].health(self.ids[member]).is_some_and(MemberLiveness::is_live)
     }
 
     pub fn is_whole(&self) -> bool {
@@ -129,15 +130,15 @@ impl Network {
 
     fn carry_out(&mut self, node: usize, back: Option<(usize, bool)>) {
         while let Some(event) = self.nodes[node].poll_event() {
-            if let DetectorEvent::Health(id, _, Health::Dead) = event {
+            if let DetectorEvent::Health(id, _, MemberLiveness::Dead) = event {
                 self.deaths.push((self.now, node, self.index(id)));
             }
         }
         while let Some((hop, packet)) = self.nodes[node].poll_transmit() {
             let (to, is_datagram) = match hop {
-                Hop::Datagram(id) => (self.index(id), true),
-                Hop::Way(id) => (self.index(id), false),
-                Hop::Back => back.unwrap(),
+                ProbeFirstHop::Datagram(id) => (self.index(id), true),
+                ProbeFirstHop::Way(id) => (self.index(id), false),
+                ProbeFirstHop::Back => back.unwrap(),
             };
             self.sent.push((node, to, packet.clone()));
             if !self.cut.contains(&(node, to)) && self.draw() % 100 >= self.loss_percent {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::{Detector, Health, Hop, MemberId, StateHashes};
+use rumormq_gossip::probe::{FailureDetector, MemberId, MemberLiveness, ProbeFirstHop, StateHashes};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use crate::scale::traffic::size;
@@ -24,7 +24,7 @@ pub fn idle_bytes_a_second(nodes: usize) -> f64 {
     let (ids, started) = (Vec::from_iter((0..nodes).map(id)), Instant::now());
     let begin = started + UPTIME;
     let mut detectors =
-        BTreeMap::from_iter(ids.iter().map(|id| (*id, (Detector::new(*id, HORIZON, started), begin))));
+        BTreeMap::from_iter(ids.iter().map(|id| (*id, (FailureDetector::new(*id, HORIZON, started), begin))));
     for (detector, _) in detectors.values_mut() {
         ids.iter().for_each(|id| detector.handle_member(*id, begin));
     }
@@ -42,7 +42,11 @@ pub fn idle_bytes_a_second(nodes: usize) -> f64 {
             while detector.poll_event().is_some() {}
             while let Some((hop, packet)) = detector.poll_transmit() {
                 bytes += if now >= begin + SETTLING { OVERHEAD + size(&packet) } else { 0 };
-                inputs.push_back((host, if let Hop::Datagram(to) = hop { to } else { from }, Some(packet)));
+                inputs.push_back((
+                    host,
+                    if let ProbeFirstHop::Datagram(to) = hop { to } else { from },
+                    Some(packet),
+                ));
             }
             // At the start all nodes probe all others, and a timeout for each packet would take long.
             if now > begin || host == id && inputs.is_empty() {
@@ -51,7 +55,7 @@ pub fn idle_bytes_a_second(nodes: usize) -> f64 {
         }
     }
     for (me, (detector, _)) in &detectors {
-        assert!(ids.iter().all(|id| id == me || detector.health(*id) == Some(Health::Alive)));
+        assert!(ids.iter().all(|id| id == me || detector.health(*id) == Some(MemberLiveness::Alive)));
     }
     bytes as f64 / nodes as f64 / MEASURED.as_secs_f64()
 }

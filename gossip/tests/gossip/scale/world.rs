@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::Trickle;
+use rumormq_gossip::probe::HashMismatchRepairTimer;
 use rumormq_gossip::{
     Config, Event, Incarnation, IncarnationId, Message, Node, NodeName, Observation, SetId, SetSpec, Status,
 };
@@ -75,7 +75,7 @@ pub struct Host {
     /// Bytes that were received.
     pub received: u64,
     keys: u64,
-    trickle: Trickle,
+    trickle: HashMismatchRepairTimer,
     /// How far the host's clock is ahead of the world's.
     ahead: Duration,
     /// The time that the host skips when its clock is read next.
@@ -164,7 +164,7 @@ impl World {
             traffic: Traffic::default(),
             received: 0,
             keys: 0,
-            trickle: Trickle::default(),
+            trickle: HashMismatchRepairTimer::default(),
             ahead: Duration::ZERO,
             skips: Duration::ZERO,
         });

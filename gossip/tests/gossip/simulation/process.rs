@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::Trickle;
+use rumormq_gossip::probe::HashMismatchRepairTimer;
 use rumormq_gossip::{
     Change, Config, Element, IncarnationId, Node, NodeName, Orphans, SetId, SetKind, SetSpec, Stamp, Status,
     Winner,
@@ -65,7 +65,7 @@ pub struct Connection {
     pub peer: IncarnationId,
     pub since: Duration,
     pub last_pong: Duration,
-    pub trickle: Trickle,
+    pub trickle: HashMismatchRepairTimer,
 }
 
 impl Process {

@@ -24,8 +24,8 @@ fn begin(check: &JwtCheck, token: &str) -> AccessVerdict {
 }
 
 /// Returns the check for a node that has fetched the key `old`, and has this key file.
-fn fetched(file: JwtConfig) -> (JwtCheck, Arc<RemoteKeys>) {
-    let remote = Arc::new(RemoteKeys::default());
+fn fetched(file: JwtConfig) -> (JwtCheck, Arc<RemoteJwtKeys>) {
+    let remote = Arc::new(RemoteJwtKeys::default());
     remote.handle_fetched(set(&["old"]));
     (JwtCheck::new(&JwtConfig { remote: Some(remote.clone()), ..file }), remote)
 }
@@ -41,7 +41,7 @@ async fn clients_with_a_new_key_wait_until_it_is_fetched_also_beside_a_key_file(
             let AccessVerdict::Hashing(waiting) = verdict else { panic!("it does not wait") };
             assert_eq!(waiting.await, Ok(Identity::user("alice".into())));
         }
-        assert!(matches!(begin(&check, &naming("old")), AccessVerdict::Denied(Denial::Token(_))));
+        assert!(matches!(begin(&check, &naming("old")), AccessVerdict::Denied(ConnectDenial::Token(_))));
         assert!(remote.wanted().now_or_never().is_none(), "the issuer was asked a moment ago");
         assert!(remote.ask(clock::now() + Duration::from_secs(30)));
     }
@@ -51,16 +51,19 @@ async fn clients_with_a_new_key_wait_until_it_is_fetched_also_beside_a_key_file(
 async fn a_client_is_not_blamed_while_its_key_is_away() {
     let (check, remote) = fetched(keys(b"another secret"));
     let step = check.begin("c").step(Some(naming("new").as_bytes()));
-    assert_eq!(step, AuthStep::Refused(Denial::NoKeys));
+    assert_eq!(step, AuthStep::Refused(ConnectDenial::NoKeys));
     let AccessVerdict::Hashing(waiting) = begin(&check, &naming("new")) else { panic!("it does not wait") };
-    assert_eq!(waiting.await, Err(Denial::NoKeys), "the issuer hangs");
+    assert_eq!(waiting.await, Err(ConnectDenial::NoKeys), "the issuer hangs");
     remote.handle_fetched(None);
     for token in [naming("new"), token(&json!({"alg": "HS256"}), &json!({}), b"a new secret")] {
-        assert!(matches!(begin(&check, &token), AccessVerdict::Denied(Denial::NoKeys)));
+        assert!(matches!(begin(&check, &token), AccessVerdict::Denied(ConnectDenial::NoKeys)));
     }
     assert!(matches!(begin(&check, &naming("old")), AccessVerdict::Known(_)), "the former keys stay");
     let forged = token(&json!({"alg": "HS256", "kid": "old"}), &json!({}), b"a guess");
-    assert!(matches!(begin(&check, &forged), AccessVerdict::Denied(Denial::Token(TokenFault::Signature))));
+    assert!(matches!(
+        begin(&check, &forged),
+        AccessVerdict::Denied(ConnectDenial::Token(JwtRejection::Signature))
+    ));
 }
 
 #[test]
@@ -68,7 +71,7 @@ fn a_set_without_keys_withdraws_all_and_other_text_is_no_set() {
     let (check, remote) = fetched(JwtConfig::default());
     assert!(remote.ask(clock::now()));
     remote.handle_fetched(set(&[]));
-    assert!(matches!(begin(&check, &naming("old")), AccessVerdict::Denied(Denial::NoKeys)));
+    assert!(matches!(begin(&check, &naming("old")), AccessVerdict::Denied(ConnectDenial::NoKeys)));
     for text in [SECRET, b"{}", b"{\"error\": \"busy\"}", b"[]", b""] {
         assert!(JwtKeys::parse_set(text).is_err());
     }

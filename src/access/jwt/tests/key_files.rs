@@ -69,7 +69,7 @@ fn a_public_key_in_any_form_is_a_public_key() {
             let (config, shown) = (keys(&content), String::from_utf8_lossy(&content));
             assert_eq!(name(check(&config, tokens[0].1)), Ok(Some("alice".to_owned())), "{shown}");
             let forged = token(&json!({"alg": "HS256"}), &json!({"sub": "alice"}), content.trim_ascii_end());
-            assert_eq!(name(check(&config, &forged)), Err(TokenFault::Algorithm), "{shown}");
+            assert_eq!(name(check(&config, &forged)), Err(JwtRejection::Algorithm), "{shown}");
         }
     }
 }
@@ -214,7 +214,7 @@ fn a_key_that_cannot_be_used_is_skipped() {
     }
     let many = keys(json!({"keys": (1..=1001).map(good).collect::<Vec<_>>()}).to_string().as_bytes());
     assert!(check(&many, &signed_by(21)).is_ok() && check(&many, &signed_by(1000)).is_ok());
-    assert_eq!(name(check(&many, &signed_by(1001))), Err(TokenFault::Key));
+    assert_eq!(name(check(&many, &signed_by(1001))), Err(JwtRejection::Key));
     let unnamed = |id: usize| token(&json!({"alg": "HS256"}), &json!({}), format!("{id:32}").as_bytes());
     assert!(check(&many, &unnamed(20)).is_ok() && check(&many, &unnamed(21)).is_err());
 

@@ -12,9 +12,9 @@ use ipnet::IpNet;
 use parking_lot::Mutex;
 use zeroize::Zeroizing;
 
-use crate::access::password::hashing::Hashing;
-use crate::access::{Denial, network_of};
-use crate::admin::authorization::{CredentialProof, LOGIN_COOKIE, Requester};
+use crate::access::password::hashing::PasswordHashingQueue;
+use crate::access::{ConnectDenial, network_of};
+use crate::admin::authorization::{CredentialCheckResult, LOGIN_COOKIE, Requester};
 use crate::admin::body::{json, whole_of};
 use crate::admin::handlers::confirmation::{confirm_access, confirmed};
 use crate::admin::handlers::users::hash;
@@ -38,7 +38,7 @@ type Tries = ExpiringMap<(Option<IpNet>, u32), (u32, Instant)>;
 
 /// Checks the passwords of operators, and slows down guessing.
 pub(in crate::admin) struct LoginChecks {
-    hashing: Hashing,
+    hashing: PasswordHashingQueue,
     tries: Mutex<Tries>,
 }
 
@@ -52,7 +52,9 @@ pub(in crate::admin) async fn log_in(
     let (operator, login) = shared.logins.check(&*node, &requester, &name, password).await?;
     requester.begins("");
     let former = match &requester.principal().proof {
-        CredentialProof::Login(former, _) if former.id != operator.id => Some(cookie(&requester, former, "")),
+        CredentialCheckResult::Login(former, _) if former.id != operator.id => {
+            Some(cookie(&requester, former, ""))
+        }
         _ => None,
     };
     let cookies = AppendHeaders(former.into_iter().chain([cookie(&requester, &operator, &login)]));
@@ -63,7 +65,7 @@ pub(in crate::admin) async fn log_out(
     State(shared): ApiView,
     requester: Requester,
 ) -> Result<Response, ApiError> {
-    let CredentialProof::Login(operator, login) = &requester.principal().proof else {
+    let CredentialCheckResult::Login(operator, login) = &requester.principal().proof else {
         return Err(ApiError::bad_request("the request has no login"));
     };
     requester.begins("");
@@ -80,8 +82,8 @@ pub(in crate::admin) async fn set_password(
     let (PasswordRequest { password, current }, node) =
         (secret_json(body).await?, inspection::of(&shared.view)?);
     let name = match (&requester.principal().proof, current) {
-        (CredentialProof::Token(operator), _) => operator.name.clone(),
-        (CredentialProof::Login(operator, _), Some(current)) => {
+        (CredentialCheckResult::Token(operator), _) => operator.name.clone(),
+        (CredentialCheckResult::Login(operator, _), Some(current)) => {
             shared.logins.check(&*node, &requester, &operator.name, current).await?.0.name
         }
         _ => {
@@ -159,7 +161,7 @@ impl LoginChecks {
                 self.tries.lock().remove(&key);
                 Ok(accepted)
             }
-            (Err(Denial::Busy), _) => Err(busy()),
+            (Err(ConnectDenial::Busy), _) => Err(busy()),
             _ => Err(refuse(StatusCode::UNAUTHORIZED, "the name or the password is wrong")),
         }
     }
@@ -174,6 +176,6 @@ impl LoginChecks {
 impl Default for LoginChecks {
     fn default() -> LoginChecks {
         let tries = Mutex::new(ExpiringMap::new(LIMITS.0, WhenFull::ReplaceEarliest));
-        LoginChecks { hashing: Hashing::new(LIMITS.1), tries }
+        LoginChecks { hashing: PasswordHashingQueue::new(LIMITS.1), tries }
     }
 }

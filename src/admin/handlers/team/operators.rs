@@ -17,7 +17,7 @@ use crate::admin::view::{
     AddedOperatorView, Confirmed, OperatorRequest, OperatorView, OperatorsView, RemovedOperatorView,
 };
 use crate::machine::clock;
-use crate::team::{Operator, OperatorRefused, OperatorRights, Operators, Right};
+use crate::team::{Operator, OperatorChangeError, OperatorRights, Operators, Right};
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<OperatorsView>, ApiError> {
     let view = |Operator { name, rights, added_ms, has_password, .. }| OperatorView {
@@ -75,13 +75,13 @@ pub(in crate::admin) async fn remove(
     Ok(confirmed(&shared.view, RemovedOperatorView { name }).await)
 }
 
-impl From<OperatorRefused> for ApiError {
-    fn from(refused: OperatorRefused) -> ApiError {
+impl From<OperatorChangeError> for ApiError {
+    fn from(refused: OperatorChangeError) -> ApiError {
         let status = match refused {
-            OperatorRefused::Name | OperatorRefused::Verifier => StatusCode::BAD_REQUEST,
-            OperatorRefused::Exists | OperatorRefused::Full => StatusCode::CONFLICT,
-            OperatorRefused::Unknown => StatusCode::NOT_FOUND,
-            OperatorRefused::System(_) => StatusCode::SERVICE_UNAVAILABLE,
+            OperatorChangeError::Name | OperatorChangeError::Verifier => StatusCode::BAD_REQUEST,
+            OperatorChangeError::Exists | OperatorChangeError::Full => StatusCode::CONFLICT,
+            OperatorChangeError::Unknown => StatusCode::NOT_FOUND,
+            OperatorChangeError::System(_) => StatusCode::SERVICE_UNAVAILABLE,
         };
         ApiError(status, refused.to_string())
     }

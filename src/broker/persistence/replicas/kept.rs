@@ -10,18 +10,18 @@ use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::IncarnationId;
 
-use super::replica::{ON_DISK, ReplicatedState, key_in};
+use super::replica::{HeldNodeReplica, ON_DISK, key_in};
 use super::{BLOCKS, FOLLOWED, KEPT, PUBLISHED, ReplicatedChange, append, place_of};
-use crate::backlog::{BlockRef, Blocks};
+use crate::backlog::{BlockRef, BlockStore};
 use crate::broker::persistence::batches::BATCHES;
 use crate::broker::persistence::entries::{read_number, write};
 use crate::broker::persistence::wills::WILLS;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_of;
-use crate::custody::{ReplicaHead, ReplicaId, ReplicaStage, ReplicaSummary};
+use crate::custody::{ReplicaId, ReplicaMetadata, ReplicaSummary, ReplicaTakeoverStage};
 use crate::store::{PackedMap, StateFile, StoreChanges, StoreError, StoreKey, StoreTable};
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// How many bytes of other nodes' replicas this node passes on to its own keeper with one batch.
 const PASS_BYTES: usize = 1 << 20;
@@ -33,12 +33,12 @@ const DEPTH_MAX: usize = 8;
 
 /// The replicas on this node. No other lock is taken while this one is held.
 #[derive(Debug)]
-pub(in crate::broker) struct ReplicatedStates(Mutex<HeldReplicas>);
+pub(in crate::broker) struct HeldReplicasLock(Mutex<HeldReplicas>);
 
 #[derive(Debug, Default)]
 pub struct HeldReplicas {
-    blocks: Arc<Blocks>,
-    replicas: BTreeMap<ReplicaId, ReplicatedState>,
+    blocks: Arc<BlockStore>,
+    replicas: BTreeMap<ReplicaId, HeldNodeReplica>,
     /// The replicas that this node passes on to its own keeper. While a transfer is incomplete, the value is the last
     /// key sent.
     passed: BTreeMap<ReplicaId, Option<Box<[u8]>>>,
@@ -54,9 +54,9 @@ pub struct HeldReplicas {
     for_keeper: Vec<u8>,
 }
 
-impl ReplicatedStates {
-    pub(in crate::broker) fn new(blocks: Arc<Blocks>) -> ReplicatedStates {
-        ReplicatedStates(Mutex::new(HeldReplicas { blocks, ..HeldReplicas::default() }))
+impl HeldReplicasLock {
+    pub(in crate::broker) fn new(blocks: Arc<BlockStore>) -> HeldReplicasLock {
+        HeldReplicasLock(Mutex::new(HeldReplicas { blocks, ..HeldReplicas::default() }))
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, HeldReplicas> {
@@ -73,7 +73,7 @@ impl ReplicatedStates {
         state.for_each(KEPT, |key, value| {
             match key.split_first_chunk().map(|(id, key)| (u64::from_be_bytes(*id), key)) {
                 Some((id, [])) if let Ok(head) = postcard::from_bytes(value) => {
-                    drop(kept.replicas.insert(id, ReplicatedState::new(head, true, kept.blocks.clone())))
+                    drop(kept.replicas.insert(id, HeldNodeReplica::new(head, true, kept.blocks.clone())))
                 }
                 Some((id, key)) if let Some(replica) = kept.replicas.get_mut(&id) => {
                     replica.set(key.into(), Some(value), false)
@@ -118,27 +118,27 @@ impl ReplicatedStates {
 }
 
 impl HeldReplicas {
-    pub fn get(&self, id: ReplicaId) -> Option<&ReplicatedState> {
+    pub fn get(&self, id: ReplicaId) -> Option<&HeldNodeReplica> {
         self.replicas.get(&id)
     }
 
-    pub fn get_mut(&mut self, id: ReplicaId) -> Option<&mut ReplicatedState> {
+    pub fn get_mut(&mut self, id: ReplicaId) -> Option<&mut HeldNodeReplica> {
         self.replicas.get_mut(&id)
     }
 
-    pub fn all_mut(&mut self) -> impl Iterator<Item = &mut ReplicatedState> {
+    pub fn all_mut(&mut self) -> impl Iterator<Item = &mut HeldNodeReplica> {
         self.replicas.values_mut()
     }
 
     /// Returns the node of a replica, and then the keepers that have passed it on.
-    fn nodes(&self, replica: &ReplicatedState) -> Vec<IncarnationId> {
+    fn nodes(&self, replica: &HeldNodeReplica) -> Vec<IncarnationId> {
         let chain = std::iter::successors(Some(replica), |replica| self.replicas.get(&replica.head.parent?));
         chain.take(DEPTH_MAX + 1).map(|replica| replica.head.of.clone()).collect()
     }
 
     /// Describes all replicas. A replica that was passed on inside another one comes after that one.
     pub fn list(&self) -> Vec<ReplicaSummary> {
-        let describe = |(id, replica): (&ReplicaId, &ReplicatedState)| ReplicaSummary {
+        let describe = |(id, replica): (&ReplicaId, &HeldNodeReplica)| ReplicaSummary {
             id: *id,
             head: replica.head.clone(),
             nodes: self.nodes(replica),
@@ -184,13 +184,13 @@ impl HeldReplicas {
         let id = combine(origin_of(of), series);
         if is_first {
             self.forget(id);
-            let head = ReplicaHead {
+            let head = ReplicaMetadata {
                 of: of.clone(),
                 series,
                 parent: None,
                 is_arriving: false,
                 is_complete: false,
-                stage: ReplicaStage::Intact,
+                stage: ReplicaTakeoverStage::Intact,
                 delayed_through: 0,
                 taken_shares: Vec::new(),
                 has_to_report: false,
@@ -198,7 +198,7 @@ impl HeldReplicas {
             };
             self.set_head(id, head);
         }
-        if self.replicas.get(&id).is_none_or(|replica| replica.head.stage != ReplicaStage::Intact) {
+        if self.replicas.get(&id).is_none_or(|replica| replica.head.stage != ReplicaTakeoverStage::Intact) {
             return Ok(false);
         }
         self.following.insert(id);
@@ -234,13 +234,13 @@ impl HeldReplicas {
         if !key.is_empty() {
             return self.set(id, key.into(), value);
         }
-        let Some(head) = value.and_then(|value| postcard::from_bytes::<ReplicaHead>(value).ok()) else {
+        let Some(head) = value.and_then(|value| postcard::from_bytes::<ReplicaMetadata>(value).ok()) else {
             return self.forget(id);
         };
         let parent = head.parent.map(|parent| combine(container, parent)).filter(|it| *it != id);
         let parent = parent.filter(|parent| self.replicas.contains_key(parent)).unwrap_or(container);
         if self.replicas.get(&parent).is_some_and(|parent| self.nodes(parent).len() <= DEPTH_MAX) {
-            self.set_head(id, ReplicaHead { parent: Some(parent), ..head });
+            self.set_head(id, ReplicaMetadata { parent: Some(parent), ..head });
         }
     }
 
@@ -269,13 +269,13 @@ impl HeldReplicas {
         }
     }
 
-    fn set_head(&mut self, id: ReplicaId, head: ReplicaHead) {
+    fn set_head(&mut self, id: ReplicaId, head: ReplicaMetadata) {
         // Finish deleting any dropped replica with this number. After a restart, its keys would seem to belong to the
         // new one.
         self.remove_dropped(id, usize::MAX);
         self.for_disk.iter_mut().for_each(|changes| changes.put(KEPT, &id.to_be_bytes(), write(&head)));
         let replica = self.replicas.entry(id).or_insert_with(|| {
-            ReplicatedState::new(head.clone(), self.for_disk.is_some(), self.blocks.clone())
+            HeldNodeReplica::new(head.clone(), self.for_disk.is_some(), self.blocks.clone())
         });
         replica.head = head;
         self.pass_head(id);
@@ -283,12 +283,12 @@ impl HeldReplicas {
 
     fn pass_head(&mut self, id: ReplicaId) {
         if let Some((replica, last)) = self.replicas.get(&id).zip(self.passed.get(&id)) {
-            let head = ReplicaHead { is_arriving: last.is_some(), ..replica.head.clone() };
+            let head = ReplicaMetadata { is_arriving: last.is_some(), ..replica.head.clone() };
             append(&mut self.for_keeper, KEPT, &id.to_be_bytes(), Some(&write(&head)));
         }
     }
 
-    pub fn change_head(&mut self, id: ReplicaId, change: impl FnOnce(&mut ReplicaHead)) {
+    pub fn change_head(&mut self, id: ReplicaId, change: impl FnOnce(&mut ReplicaMetadata)) {
         let Some(former) = self.replicas.get(&id).map(|replica| &replica.head) else { return };
         let mut head = former.clone();
         change(&mut head);
@@ -298,7 +298,7 @@ impl HeldReplicas {
     }
 
     /// Raises the takeover stage of a replica to `stage`. The stage never goes back.
-    pub fn advance(&mut self, id: ReplicaId, stage: ReplicaStage) {
+    pub fn advance(&mut self, id: ReplicaId, stage: ReplicaTakeoverStage) {
         self.change_head(id, |head| head.stage = head.stage.max(stage));
     }
 
@@ -357,7 +357,7 @@ impl HeldReplicas {
         for key in self.replicas.get(&id).map(|replica| replica.keys_of(client)).unwrap_or_default() {
             self.set(id, key, None);
         }
-        self.advance(id, ReplicaStage::Used);
+        self.advance(id, ReplicaTakeoverStage::Used);
     }
 
     /// Hides a replica's sessions that have not changed after `batch`, if possible, and then marks the replica as
@@ -417,7 +417,7 @@ impl HeldReplicas {
     }
 }
 
-fn take_unwritten(id: ReplicaId, replica: &mut ReplicatedState, changes: &mut StoreChanges) {
+fn take_unwritten(id: ReplicaId, replica: &mut HeldNodeReplica, changes: &mut StoreChanges) {
     replica.take_unwritten(|key, value| {
         changes.set(KEPT, &StoreKey::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
     });

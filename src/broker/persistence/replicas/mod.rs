@@ -26,11 +26,11 @@ use super::positions::POSITIONS;
 use super::sessions::{MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS};
 use super::shares::{SHARED_RUNS, SHARES};
 use super::wills::{SavedWill, WILLS};
-use crate::broker::record::SessionHead;
+use crate::broker::record::SessionSnapshotHeader;
 use crate::cluster::replicas::ReplicaScope;
 use crate::store::{StoreChanges, StoreTable};
 pub use kept::HeldReplicas;
-pub(in crate::broker) use kept::ReplicatedStates;
+pub(in crate::broker) use kept::HeldReplicasLock;
 
 /// The table of the replicas on this node. A key is the replica's number, the index of a table in [`TABLES`], and a key
 /// in that table. The replica's number alone is the key of its metadata.
@@ -120,7 +120,7 @@ fn append(bytes: &mut Vec<u8>, table: StoreTable, key: &[u8], value: Option<&[u8
 
 /// Returns the will of a saved session in the form of a will that is saved alone.
 fn will_of(session: &[u8]) -> Option<Vec<u8>> {
-    let SessionHead { client, claim, will, .. } = postcard::from_bytes(session).ok()?;
+    let SessionSnapshotHeader { client, claim, will, .. } = postcard::from_bytes(session).ok()?;
     Some(write(&SavedWill { client, claim, will: will? }))
 }
 

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use rumormq_gossip::{IncarnationId, Stamp};
 use serde::de::DeserializeOwned;
 
-use super::runs::ReplicatedRuns;
+use super::runs::ReplicaBodyBlocks;
 use super::{ONLY_WILLS, place_of};
-use crate::backlog::{Blocks, Run};
+use crate::backlog::{BlockStore, MessageRun};
 use crate::broker::persistence::batches::BATCHES;
 use crate::broker::persistence::bundles::{BUNDLES, additions, bundle_of};
 use crate::broker::persistence::entries::{read_number, write};
@@ -19,27 +19,27 @@ use crate::broker::persistence::sessions::{
     MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_progress, read_queued_key,
 };
 use crate::broker::persistence::shares::SHARED_RUNS;
-use crate::broker::persistence::stored_session::{StoredQueued, StoredSession};
-use crate::broker::record::{SessionHead, SessionImage};
-use crate::custody::{Outdated, ReplicaHead, SessionStreamPosition};
-use crate::machine::clock::Clocks;
+use crate::broker::persistence::stored_session::{StoredSession, StoredSessionQueueEntry};
+use crate::broker::record::{SessionSnapshot, SessionSnapshotHeader};
+use crate::custody::{ReplicaMetadata, SessionStreamPosition, SupersededDiskData};
+use crate::machine::clock::InstantWallConverter;
 use crate::message::Message;
-use crate::session::image::MessageAcceptor;
+use crate::session::image::MovedMessageAcceptor;
 use crate::session::version::SessionVersion;
 use crate::store::{PackedMap, StoreKey, StoreTable};
 use crate::topic::SubscriptionFilter;
 
 /// The replica of another node: that node's store entries, with an index of its sessions.
 #[derive(Debug)]
-pub struct ReplicatedState {
-    pub head: ReplicaHead,
+pub struct HeldNodeReplica {
+    pub head: ReplicaMetadata,
     /// The values by the index of their table, followed by their key.
     values: PackedMap,
     /// The keys to write and the keys to remove at the next write to the keeper's disk. Most messages come and go
     /// between two such writes, and are never written. `None` without a disk.
     unwritten: Option<(Vec<StoreKey>, Vec<StoreKey>)>,
     /// References to the blocks that hold the bodies of the replica's paged-out messages.
-    pub runs: ReplicatedRuns,
+    pub runs: ReplicaBodyBlocks,
     /// The number of the session and its claim, by client identifier.
     clients: PackedMap,
     /// The number of the last batch of changes that the replica has got. `changed` has the last batch that changed each
@@ -73,13 +73,13 @@ pub fn is_of_history(key: &[u8]) -> bool {
         .is_some_and(crate::cluster::shared::BacklogKey::is_of_records)
 }
 
-impl ReplicatedState {
-    pub fn new(head: ReplicaHead, has_disk: bool, blocks: Arc<Blocks>) -> ReplicatedState {
-        ReplicatedState {
+impl HeldNodeReplica {
+    pub fn new(head: ReplicaMetadata, has_disk: bool, blocks: Arc<BlockStore>) -> HeldNodeReplica {
+        HeldNodeReplica {
             head,
             values: PackedMap::default(),
             unwritten: has_disk.then(Default::default),
-            runs: ReplicatedRuns::new(blocks),
+            runs: ReplicaBodyBlocks::new(blocks),
             clients: PackedMap::default(),
             batch: None,
             changed: PackedMap::default(),
@@ -155,12 +155,16 @@ impl ReplicatedState {
     }
 
     /// Returns a table's runs (paged-out ranges of messages) whose keys begin with `prefix`, each with its key. See
-    /// [`ReplicatedRuns::link`].
-    pub fn runs(&self, table: StoreTable, prefix: &[u8]) -> impl Iterator<Item = (&[u8], Run)> + use<'_> {
+    /// [`ReplicaBodyBlocks::link`].
+    pub fn runs(
+        &self,
+        table: StoreTable,
+        prefix: &[u8],
+    ) -> impl Iterator<Item = (&[u8], MessageRun)> + use<'_> {
         self.values(table, prefix).filter_map(|(key, run)| Some((key, self.runs.link(run)?)))
     }
 
-    /// Returns the [bytes](ReplicatedRuns::cost) that the replica's paged-out history records take on this node.
+    /// Returns the [bytes](ReplicaBodyBlocks::cost) that the replica's paged-out history records take on this node.
     pub fn cost_of_records(&self) -> usize {
         let table = place_of(SHARED_RUNS);
         let runs = self.values.from(&[table]).take_while(|run| run.key[0] == table);
@@ -168,7 +172,7 @@ impl ReplicatedState {
     }
 
     /// Returns the key of each run (paged-out range of messages) whose bodies this node keeps, in order, with the
-    /// [bytes](ReplicatedRuns::cost) that they take.
+    /// [bytes](ReplicaBodyBlocks::cost) that they take.
     pub fn costs_of_runs(&self) -> impl Iterator<Item = (StoreKey, usize)> {
         let of_table = |table: u8| self.values.from(&[table]).take_while(move |run| run.key[0] == table);
         RUN_TABLES
@@ -192,7 +196,7 @@ impl ReplicatedState {
     pub fn receiver_of(&self, backlog: &[u8]) -> Option<String> {
         match backlog.split_first()? {
             (&place, session) if place == place_of(RUNS) => {
-                Some(self.read::<SessionHead>(SESSIONS, session)?.client)
+                Some(self.read::<SessionSnapshotHeader>(SESSIONS, session)?.client)
             }
             (&place, share) if place == place_of(SHARED_RUNS) => {
                 Some(postcard::from_bytes::<SubscriptionFilter>(share).ok()?.to_string())
@@ -202,12 +206,12 @@ impl ReplicatedState {
     }
 
     fn note_session(&mut self, number: u64, value: Option<&[u8]>) {
-        if let Some(former) = self.read::<SessionHead>(SESSIONS, &number.to_be_bytes())
+        if let Some(former) = self.read::<SessionSnapshotHeader>(SESSIONS, &number.to_be_bytes())
             && self.session_of(&former.client).is_some_and(|(other, _)| other == number)
         {
             self.clients.remove(former.client.as_bytes());
         }
-        match value.and_then(|value| postcard::from_bytes::<SessionHead>(value).ok()) {
+        match value.and_then(|value| postcard::from_bytes::<SessionSnapshotHeader>(value).ok()) {
             // If a client has two sessions, the older one is about to end.
             Some(head) if self.session_of(&head.client).is_some_and(|(other, _)| other > number) => {}
             Some(head) => self.clients.insert(head.client.as_bytes(), &write(&(number, head.claim)), |_| 0),
@@ -281,13 +285,13 @@ impl ReplicatedState {
 
     /// Returns which part of a node's disk state this replica supersedes. `last` is the last batch on that disk. See
     /// [`ReplicaHost::outdates`](crate::cluster::host::ReplicaHost::outdates).
-    pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> Outdated {
+    pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> SupersededDiskData {
         let descends = last.is_none_or(|(start, batch)| self.read(BATCHES, &write(start)) >= Some(*batch));
         match () {
-            () if !descends || !self.head.is_complete || self.batch.is_none() => Outdated::Nothing,
-            () if self.value(BATCHES, ONLY_WILLS).is_some() => Outdated::Wills,
-            () if self.head.is_partial => Outdated::Delayed,
-            () => Outdated::Sessions,
+            () if !descends || !self.head.is_complete || self.batch.is_none() => SupersededDiskData::Nothing,
+            () if self.value(BATCHES, ONLY_WILLS).is_some() => SupersededDiskData::Wills,
+            () if self.head.is_partial => SupersededDiskData::Delayed,
+            () => SupersededDiskData::Sessions,
         }
     }
 
@@ -311,7 +315,7 @@ impl ReplicatedState {
     }
 
     /// Returns the message with this number.
-    pub fn message(&self, number: u64, clocks: Clocks) -> Option<Message> {
+    pub fn message(&self, number: u64, clocks: InstantWallConverter) -> Option<Message> {
         self.read::<SavedMessage>(MESSAGES, &number.to_be_bytes())?.into_message(clocks)
     }
 
@@ -320,10 +324,10 @@ impl ReplicatedState {
     pub fn image(
         &self,
         client: &str,
-        accept: &dyn MessageAcceptor,
+        accept: &dyn MovedMessageAcceptor,
         live: &[u64],
-        clocks: Clocks,
-    ) -> Option<SessionImage> {
+        clocks: InstantWallConverter,
+    ) -> Option<SessionSnapshot> {
         let (session, _) = self.session_of(client)?;
         let (key, bundle) = (session.to_be_bytes(), self.value(BUNDLES, &bundle_of(session).to_be_bytes()));
         let bundled: Vec<_> =
@@ -336,15 +340,16 @@ impl ReplicatedState {
         let queued: BTreeMap<u64, &[u8]> =
             single.chain(bundled.iter().map(|it| (it.number, it.queued))).collect();
         let messages = queued.iter().filter_map(|(&in_session, value)| {
-            let stored =
-                StoredQueued::decode(value).filter(|it| it.origin.is_none_or(|it| !live.contains(&it)))?;
+            let stored = StoredSessionQueueEntry::decode(value)
+                .filter(|it| it.origin.is_none_or(|it| !live.contains(&it)))?;
             let message = accept.accept_message(self.message(stored.message, clocks)?);
             Some((in_session, stored.into_queued(in_session, message)?))
         });
         let progress = bundled.iter().rev().find_map(|it| it.progress).or(self.value(PROGRESS, &key))?;
-        let runs: Vec<Run> = self.runs(RUNS, &key).map(|(_, run)| run).collect();
+        let runs: Vec<MessageRun> = self.runs(RUNS, &key).map(|(_, run)| run).collect();
         // Count the messages that were left out, too: the session's version has to say that it has had them.
-        let last = queued.keys().next_back().copied().unwrap_or(0).max(runs.last().map_or(0, Run::last));
+        let last =
+            queued.keys().next_back().copied().unwrap_or(0).max(runs.last().map_or(0, MessageRun::last));
         let head = self.value(SESSIONS, &key)?;
         let (mut image, _) = StoredSession { head, progress, messages: messages.collect(), runs }.decode()?;
         image.ancestry.version.advance(last, || getrandom::u64().unwrap_or_default());

@@ -8,18 +8,18 @@ use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::replica::{ReplicatedState, is_of_history};
+use super::replica::{HeldNodeReplica, is_of_history};
 use super::runs::backlog_of;
 use crate::broker::persistence::BrokerStorage;
 use crate::store::StoreKey;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// Replicas may always use the backlog budget divided by this number, however large the keeper's own backlogs are.
 const RESERVED_PART: usize = 8;
 
 /// The messages of another node's backlog for which this node, its keeper, has no room.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DeclinedBacklog {
+pub struct UnderReplicatedBacklog {
     /// The node that owns the backlog.
     pub node: NodeName,
     /// The client, group or sink that the messages wait for. `None` if they wait for another node.
@@ -29,7 +29,7 @@ pub struct DeclinedBacklog {
 }
 
 /// The size of the history records in one replica.
-pub struct ReplicatedRecords {
+pub struct ReplicaHistorySize {
     /// The node whose state the replica holds.
     pub of: IncarnationId,
     /// The bytes of history records that this keeper stores.
@@ -61,8 +61,8 @@ impl BrokerStorage {
     }
 
     /// Returns the bytes that the records of histories take in each replica.
-    pub(in crate::broker) fn replicated_records(&self) -> Vec<ReplicatedRecords> {
-        let of_copy = |replica: &mut ReplicatedState| {
+    pub(in crate::broker) fn replicated_records(&self) -> Vec<ReplicaHistorySize> {
+        let of_copy = |replica: &mut HeldNodeReplica| {
             let here = replica.cost_of_records();
             let declined: usize = replica
                 .runs
@@ -70,7 +70,7 @@ impl BrokerStorage {
                 .filter(|(key, _)| is_of_history(key))
                 .map(|(_, run)| run.block_bytes())
                 .sum();
-            ReplicatedRecords { of: replica.head.of.clone(), here, all: here + declined }
+            ReplicaHistorySize { of: replica.head.of.clone(), here, all: here + declined }
         };
         self.replicas.lock().all_mut().map(of_copy).collect()
     }
@@ -126,7 +126,7 @@ impl BrokerStorage {
 
     /// Returns the backlogs of other nodes that this keeper has no room to replicate in full, sorted by missing
     /// messages, most first.
-    pub fn declined_backlogs(&self) -> Vec<DeclinedBacklog> {
+    pub fn declined_backlogs(&self) -> Vec<UnderReplicatedBacklog> {
         let mut all = Vec::new();
         for replica in self.replicas.lock().all_mut() {
             let mut counts: BTreeMap<&[u8], u64> = BTreeMap::new();
@@ -134,7 +134,7 @@ impl BrokerStorage {
                 .runs
                 .declined()
                 .for_each(|(key, run)| *counts.entry(backlog_of(key)).or_default() += run.count() as u64);
-            all.extend(counts.into_iter().map(|(name, messages)| DeclinedBacklog {
+            all.extend(counts.into_iter().map(|(name, messages)| UnderReplicatedBacklog {
                 node: replica.head.of.name.clone(),
                 receiver: replica.receiver_of(name),
                 messages,

@@ -7,17 +7,17 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
-use crate::backlog::{BlockRef, Blocks, Run};
+use crate::backlog::{BlockRef, BlockStore, MessageRun};
 use crate::store::StoreKey;
 
 /// The blocks of message bodies that one replica refers to. The replica itself holds the encoded runs (paged-out ranges
 /// of messages). The key of a run is the name of a backlog, followed by the number of the run's first message.
 #[derive(Debug)]
-pub struct ReplicatedRuns {
-    blocks: Arc<Blocks>,
+pub struct ReplicaBodyBlocks {
+    blocks: Arc<BlockStore>,
     /// The blocks of message bodies that this keeper keeps, by name, each with the number of runs that refer to it.
     accepted: BTreeMap<u64, (BlockRef, usize)>,
-    declined: BTreeMap<StoreKey, Run>,
+    declined: BTreeMap<StoreKey, MessageRun>,
     /// The names of the blocks that had to be fetched. Some may have arrived since.
     missing: Vec<u64>,
 }
@@ -27,9 +27,14 @@ pub fn backlog_of(key: &[u8]) -> &[u8] {
     &key[..key.len().saturating_sub(size_of::<u64>())]
 }
 
-impl ReplicatedRuns {
-    pub fn new(blocks: Arc<Blocks>) -> ReplicatedRuns {
-        ReplicatedRuns { blocks, accepted: BTreeMap::new(), declined: BTreeMap::new(), missing: Vec::new() }
+impl ReplicaBodyBlocks {
+    pub fn new(blocks: Arc<BlockStore>) -> ReplicaBodyBlocks {
+        ReplicaBodyBlocks {
+            blocks,
+            accepted: BTreeMap::new(),
+            declined: BTreeMap::new(),
+            missing: Vec::new(),
+        }
     }
 
     /// Updates the block references when the encoded run under `key` changes from `former` to `new`. The blocks of a
@@ -43,18 +48,18 @@ impl ReplicatedRuns {
 
     /// Decodes a run (a paged-out range of messages), and links it to its blocks. Blocks that this keeper has left out
     /// are fetched while the caller holds the run.
-    pub fn link(&self, run: &[u8]) -> Option<Run> {
-        postcard::from_bytes::<Run>(run).ok()?.link(&self.blocks)
+    pub fn link(&self, run: &[u8]) -> Option<MessageRun> {
+        postcard::from_bytes::<MessageRun>(run).ok()?.link(&self.blocks)
     }
 
-    fn accept(&mut self, run: &Run) {
+    fn accept(&mut self, run: &MessageRun) {
         for block in run.blocks() {
             self.missing.extend(Some(block.name()).filter(|name| self.blocks.is_missing(*name)));
             self.accepted.entry(block.name()).or_insert_with(|| (block.clone(), 0)).1 += 1;
         }
     }
 
-    fn release(&mut self, run: &Run) {
+    fn release(&mut self, run: &MessageRun) {
         for block in run.blocks() {
             let Entry::Occupied(mut counted) = self.accepted.entry(block.name()) else {
                 panic!("the block of an accepted run is not counted")
@@ -76,7 +81,7 @@ impl ReplicatedRuns {
         }
     }
 
-    fn if_accepted(&self, key: &[u8], run: &[u8]) -> Option<Run> {
+    fn if_accepted(&self, key: &[u8], run: &[u8]) -> Option<MessageRun> {
         if self.declined.contains_key(key) { None } else { self.link(run) }
     }
 
@@ -111,7 +116,7 @@ impl ReplicatedRuns {
     }
 
     /// Returns the runs (paged-out ranges of messages) whose bodies this keeper has no room for, sorted by key.
-    pub fn declined(&self) -> impl Iterator<Item = (&StoreKey, &Run)> {
+    pub fn declined(&self) -> impl Iterator<Item = (&StoreKey, &MessageRun)> {
         self.declined.iter()
     }
 }

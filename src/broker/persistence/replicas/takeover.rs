@@ -13,46 +13,47 @@ use super::replica::key_in;
 use crate::broker::persistence::batches::BATCHES;
 use crate::broker::persistence::entries::write;
 use crate::broker::persistence::forwards::{
-    BUFFERED, BUFFERED_RUNS, INHERITED, INHERITED_RUNS, SavedBuffered, read_buffered_key, read_inherited_key,
+    BUFFERED, BUFFERED_RUNS, INHERITED, INHERITED_RUNS, PendingForwardEntry, read_buffered_key,
+    read_inherited_key,
 };
 use crate::broker::persistence::positions::POSITIONS;
-use crate::broker::persistence::saved_message::SavedDelayed;
-use crate::broker::persistence::shares::{SHARED_RUNS, SHARES, StoredGroups};
+use crate::broker::persistence::saved_message::SavedDelayedMessage;
+use crate::broker::persistence::shares::{SHARED_RUNS, SHARES, StoredGroupBacklogs};
 use crate::broker::persistence::wills::{SavedWill, WILLS};
 use crate::broker::persistence::{BrokerStorage, DELAYED};
 use crate::broker::record::PendingWill;
-use crate::cluster::forward::StreamName;
+use crate::cluster::forward::ForwardStreamId;
 use crate::cluster::shared::NamedBacklogs;
-use crate::cluster::stream::Forwards;
+use crate::cluster::stream::ForwardStreamSnapshot;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{ReplicaId, ReplicaStage};
-use crate::machine::clock::Clocks;
+use crate::custody::{ReplicaId, ReplicaTakeoverStage};
+use crate::machine::clock::InstantWallConverter;
 use crate::message::PortableMessage;
-use crate::session::image::MessageAcceptor;
+use crate::session::image::MovedMessageAcceptor;
 
 impl BrokerStorage {
     /// Takes over the messages that a replica's node had still to forward to other nodes. See
     /// [`ReplicaHost::inherit_streams`](crate::cluster::host::ReplicaHost::inherit_streams).
     pub(crate) fn inherit_streams(&self, id: ReplicaId) {
-        let (Some(cluster), clocks) = (self.context.cluster(), Clocks::read()) else { return };
+        let (Some(cluster), clocks) = (self.context.cluster(), InstantWallConverter::read()) else { return };
         let kept = self.replicas.lock();
         let Some(replica) = kept.get(id) else { return };
         let own = replica.values(BUFFERED, &[]).filter_map(|(key, value)| {
             let (to, sequence) = read_buffered_key(key)?;
-            Some(((StreamName { origin: replica.head.of.clone(), to }, sequence), value))
+            Some(((ForwardStreamId { origin: replica.head.of.clone(), to }, sequence), value))
         });
         let inherited =
             replica.values(INHERITED, &[]).filter_map(|(key, value)| Some((read_inherited_key(key)?, value)));
         let forwards = own.chain(inherited).filter_map(|(key, value)| {
-            let saved = SavedBuffered::read(value)?;
+            let saved = PendingForwardEntry::read(value)?;
             let message = self.context.accept_message(replica.message(saved.message, clocks)?);
             Some((key, saved.into_forward(message, clocks)))
         });
-        let mut streams: BTreeMap<StreamName, Forwards> = BTreeMap::new();
+        let mut streams: BTreeMap<ForwardStreamId, ForwardStreamSnapshot> = BTreeMap::new();
         forwards
             .for_each(|((name, sequence), it)| streams.entry(name).or_default().loose.push((sequence, it)));
         let own = replica.runs(BUFFERED_RUNS, &[]).filter_map(|(key, run)| {
-            Some((StreamName { origin: replica.head.of.clone(), to: read_buffered_key(key)?.0 }, run))
+            Some((ForwardStreamId { origin: replica.head.of.clone(), to: read_buffered_key(key)?.0 }, run))
         });
         let inherited = replica
             .runs(INHERITED_RUNS, &[])
@@ -69,16 +70,16 @@ impl BrokerStorage {
     /// [`ReplicaHost::take_rest`](crate::cluster::host::ReplicaHost::take_rest).
     pub(crate) fn take_rest(&self, id: ReplicaId) {
         self.inherit_streams(id);
-        let clocks = Clocks::read();
+        let clocks = InstantWallConverter::read();
         let (delayed, mut shares) = {
             let kept = self.replicas.lock();
             let Some(replica) = kept.get(id) else { return };
-            let mut shares = StoredGroups::default();
+            let mut shares = StoredGroupBacklogs::default();
             for (key, value) in replica.values(SHARES, &[]) {
                 shares.add_message(key, value, |number| replica.message(number, clocks).map(Arc::new));
             }
             replica.runs(SHARED_RUNS, &[]).for_each(|(key, run)| _ = shares.add_run(key, run));
-            (replica.numbered::<SavedDelayed>(DELAYED).collect::<Vec<_>>(), shares)
+            (replica.numbered::<SavedDelayedMessage>(DELAYED).collect::<Vec<_>>(), shares)
         };
         let taken_shares = shares.places();
         let delayed_through = delayed.last().map_or(0, |(number, _)| *number);
@@ -102,7 +103,7 @@ impl BrokerStorage {
         kept.clear(id, &[BATCHES, POSITIONS, WILLS, PUBLISHED]);
         kept.change_head(id, |head| {
             (head.stage, head.delayed_through, head.has_to_report) =
-                (ReplicaStage::Taken, delayed_through, true);
+                (ReplicaTakeoverStage::Taken, delayed_through, true);
             head.taken_shares = taken_shares;
         });
     }
@@ -134,7 +135,7 @@ impl BrokerStorage {
                 key_in(PUBLISHED, &key),
                 is_published.then(|| write(&(client, claim))).as_deref(),
             );
-            kept.advance(replica, ReplicaStage::Used);
+            kept.advance(replica, ReplicaTakeoverStage::Used);
         }
         waiting.iter().map(|(_, it)| it.will.delay()).min()
     }
@@ -172,6 +173,6 @@ impl HeldReplicas {
         }
         self.children(replica).into_iter().for_each(|child| self.forget(child));
         self.clear(replica, &[BATCHES, POSITIONS, PUBLISHED]);
-        self.advance(replica, ReplicaStage::Retired);
+        self.advance(replica, ReplicaTakeoverStage::Retired);
     }
 }

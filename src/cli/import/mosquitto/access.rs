@@ -8,7 +8,7 @@ use super::dynamic_security;
 use super::files::{self, RewrittenFile};
 use super::lines::{ConfLine, ConfLines};
 use super::listeners::ListenerSkipReason;
-use super::output::Output;
+use super::output::MosquittoImportOutput;
 use super::parts::is_loaded_by;
 use crate::access::acl::Acl;
 use crate::cli::failure::CommandFailure;
@@ -19,7 +19,7 @@ pub(super) type ReferencedFile = (ConfLine, Rc<str>);
 
 /// The means by which a listener decides about its clients.
 #[derive(Clone, Default)]
-pub(super) struct Guards {
+pub(super) struct ListenerAuthConfig {
     pub users: Option<ReferencedFile>,
     pub acl: Option<ReferencedFile>,
     /// The line of a plug-in that may decide anything.
@@ -28,7 +28,7 @@ pub(super) struct Guards {
 
 /// The plug-ins that come with Mosquitto and have a counterpart.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum PluginKind {
+pub(super) enum MosquittoPluginKind {
     DynamicSecurity,
     PasswordFile,
     AclFile,
@@ -37,46 +37,50 @@ pub(super) enum PluginKind {
 }
 
 /// All plug-ins, and the files that were read.
-pub(super) struct AccessSources {
+pub(super) struct AuthPluginsAndFiles {
     plugins: Vec<(ConfLine, ConfLines)>,
     /// By the places of their lines. Many listeners may have the same large file.
-    read: HashMap<String, Guards>,
+    read: HashMap<String, ListenerAuthConfig>,
 }
 
-impl PluginKind {
+impl MosquittoPluginKind {
     /// Returns the kind of the plug-in that a line loads, by the name of its file.
-    pub fn of(load: &ConfLine) -> Option<PluginKind> {
+    pub fn of(load: &ConfLine) -> Option<MosquittoPluginKind> {
         let path = load.before_comment().unwrap_or(&load.value);
         let name = path.rsplit(['/', '\\', ' ']).next()?.split('.').next()?;
         match name.strip_prefix("mosquitto_")? {
-            "dynamic_security" => Some(PluginKind::DynamicSecurity),
-            "password_file" => Some(PluginKind::PasswordFile),
-            "acl_file" => Some(PluginKind::AclFile),
-            "sparkplug_aware" => Some(PluginKind::SparkplugAware),
-            "persist_sqlite" => Some(PluginKind::PersistSqlite),
+            "dynamic_security" => Some(MosquittoPluginKind::DynamicSecurity),
+            "password_file" => Some(MosquittoPluginKind::PasswordFile),
+            "acl_file" => Some(MosquittoPluginKind::AclFile),
+            "sparkplug_aware" => Some(MosquittoPluginKind::SparkplugAware),
+            "persist_sqlite" => Some(MosquittoPluginKind::PersistSqlite),
             _ => None,
         }
     }
 }
 
-impl AccessSources {
-    pub fn new(plugins: Vec<(ConfLine, ConfLines)>) -> AccessSources {
-        AccessSources { plugins, read: HashMap::new() }
+impl AuthPluginsAndFiles {
+    pub fn new(plugins: Vec<(ConfLine, ConfLines)>) -> AuthPluginsAndFiles {
+        AuthPluginsAndFiles { plugins, read: HashMap::new() }
     }
 
     /// Takes the lines of a listener that name files and plug-ins.
-    pub fn guards(&mut self, lines: &mut ConfLines, to: &mut Output) -> Result<Guards, ListenerSkipReason> {
+    pub fn guards(
+        &mut self,
+        lines: &mut ConfLines,
+        to: &mut MosquittoImportOutput,
+    ) -> Result<ListenerAuthConfig, ListenerSkipReason> {
         let files = ["password_file", "acl_file"].map(|key| lines.take(key)).into_iter().flatten();
         let plugins =
             ["global_plugin", "plugin", "plugin_use"].map(|key| lines.take_all(key)).into_iter().flatten();
-        let (mut all, mut has_roles) = (Guards::default(), false);
+        let (mut all, mut has_roles) = (ListenerAuthConfig::default(), false);
         for line in plugins.chain(files) {
             // Mosquitto asks plug-ins first, and dynamic security decides about all that its users do.
             if has_roles && line.key.ends_with("_file") {
                 to.note(&line, "it is left out beside dynamic security: add its users with `rumormq users add`, and give them rules");
                 continue;
             }
-            let Guards { users, acl, unknown } = self.guards_of(&line, to)?;
+            let ListenerAuthConfig { users, acl, unknown } = self.guards_of(&line, to)?;
             if all.users.is_some() && users.is_some() || all.acl.is_some() && acl.is_some() {
                 return Err(ListenerSkipReason::Line(
                     Box::new(line),
@@ -84,24 +88,31 @@ impl AccessSources {
                 ));
             }
             has_roles |= users.is_some() && acl.is_some();
-            all =
-                Guards { users: all.users.or(users), acl: all.acl.or(acl), unknown: all.unknown.or(unknown) };
+            all = ListenerAuthConfig {
+                users: all.users.or(users),
+                acl: all.acl.or(acl),
+                unknown: all.unknown.or(unknown),
+            };
         }
         Ok(all)
     }
 
     /// Names the plug-ins and options that no listener has taken.
-    pub fn leave_out(self, to: &mut Output) {
+    pub fn leave_out(self, to: &mut MosquittoImportOutput) {
         for (load, options) in self.plugins {
-            match (self.read.contains_key(&load.to_string()), PluginKind::of(&load)) {
-                (_, Some(PluginKind::PersistSqlite)) | (true, None) => {}
+            match (self.read.contains_key(&load.to_string()), MosquittoPluginKind::of(&load)) {
+                (_, Some(MosquittoPluginKind::PersistSqlite)) | (true, None) => {}
                 (true, Some(_)) => to.leave_out(options),
                 (false, _) => to.note(&load, "it is left out with its options: no listener here uses it"),
             }
         }
     }
 
-    fn guards_of(&mut self, line: &ConfLine, to: &mut Output) -> Result<Guards, CommandFailure> {
+    fn guards_of(
+        &mut self,
+        line: &ConfLine,
+        to: &mut MosquittoImportOutput,
+    ) -> Result<ListenerAuthConfig, CommandFailure> {
         let plugin = self.plugins.iter_mut().find(|(load, _)| is_loaded_by(line, load));
         let place = plugin.as_ref().map_or(line, |(load, _)| load).to_string();
         if let Some(guards) = self.read.get(&place) {
@@ -117,52 +128,62 @@ impl AccessSources {
     }
 }
 
-fn of_plugin(load: &ConfLine, options: &mut ConfLines, to: &mut Output) -> Result<Guards, CommandFailure> {
+fn of_plugin(
+    load: &ConfLine,
+    options: &mut ConfLines,
+    to: &mut MosquittoImportOutput,
+) -> Result<ListenerAuthConfig, CommandFailure> {
     let mut option = |key: &str| options.take(key).ok_or_else(|| load.error(&format!("it needs {key}")));
-    match PluginKind::of(load) {
-        Some(PluginKind::PasswordFile) => of_password_file(option("plugin_opt_password_file")?, to),
-        Some(PluginKind::AclFile) => of_acl_file(option("plugin_opt_acl_file")?, to),
-        Some(PluginKind::DynamicSecurity) => {
+    match MosquittoPluginKind::of(load) {
+        Some(MosquittoPluginKind::PasswordFile) => of_password_file(option("plugin_opt_password_file")?, to),
+        Some(MosquittoPluginKind::AclFile) => of_acl_file(option("plugin_opt_acl_file")?, to),
+        Some(MosquittoPluginKind::DynamicSecurity) => {
             let line = option("plugin_opt_config_file")?;
             let (path, text) = to.read(&line, TextFileKind::DYNAMIC_SECURITY)?;
             let translated = dynamic_security::translate(&text)
                 .map_err(|reason| line.error(&format!("{}: {reason}", path.display())))?;
             translated.notes.iter().for_each(|note| to.note(&line, note));
-            Ok(Guards {
+            Ok(ListenerAuthConfig {
                 users: Some((line.clone(), translated.users.into())),
                 acl: Some((line, translated.acl.into())),
                 unknown: None,
             })
         }
-        Some(PluginKind::SparkplugAware) => {
+        Some(MosquittoPluginKind::SparkplugAware) => {
             to.set("broker", "sparkplug_aware", true);
-            Ok(Guards::default())
+            Ok(ListenerAuthConfig::default())
         }
-        Some(PluginKind::PersistSqlite) => Ok(Guards::default()),
-        None => Ok(Guards { unknown: Some(load.clone()), ..Guards::default() }),
+        Some(MosquittoPluginKind::PersistSqlite) => Ok(ListenerAuthConfig::default()),
+        None => Ok(ListenerAuthConfig { unknown: Some(load.clone()), ..ListenerAuthConfig::default() }),
     }
 }
 
-fn of_password_file(line: ConfLine, to: &mut Output) -> Result<Guards, CommandFailure> {
+fn of_password_file(
+    line: ConfLine,
+    to: &mut MosquittoImportOutput,
+) -> Result<ListenerAuthConfig, CommandFailure> {
     let (path, text) = to.read(&line, TextFileKind::PASSWORDS)?;
     let text = with_notes(files::passwords(&text), &path, to);
     if text.is_empty() {
         to.note(&line, "it has no user that can connect: `rumormq users add NAME` adds one");
     }
-    Ok(Guards { users: Some((line, text.into())), ..Guards::default() })
+    Ok(ListenerAuthConfig { users: Some((line, text.into())), ..ListenerAuthConfig::default() })
 }
 
-fn of_acl_file(line: ConfLine, to: &mut Output) -> Result<Guards, CommandFailure> {
+fn of_acl_file(line: ConfLine, to: &mut MosquittoImportOutput) -> Result<ListenerAuthConfig, CommandFailure> {
     let (path, text) = to.read(&line, TextFileKind::ACL)?;
     let text = with_notes(files::acl(&text), &path, to);
     Acl::parse(&text).map_err(|error| line.error(&format!("{}: {error}", path.display())))?;
     let ordered = files::in_order_of_mosquitto(&text).inspect(|_| {
         to.note(&line, "the rules are sorted for `order first-match`, so that a user's own rule still beats a pattern that denies");
     });
-    Ok(Guards { acl: Some((line, ordered.unwrap_or(text).into())), ..Guards::default() })
+    Ok(ListenerAuthConfig {
+        acl: Some((line, ordered.unwrap_or(text).into())),
+        ..ListenerAuthConfig::default()
+    })
 }
 
-fn with_notes(file: RewrittenFile, path: &Path, to: &mut Output) -> String {
+fn with_notes(file: RewrittenFile, path: &Path, to: &mut MosquittoImportOutput) -> String {
     file.notes.iter().for_each(|(number, note)| to.say(format_args!("{}:{number}: {note}", path.display())));
     file.text
 }

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use super::database::Database;
+use super::database::MosquittoDatabase;
 use super::lines::{ConfLine, ConfLines};
-use super::output::Output;
+use super::output::MosquittoImportOutput;
 use super::{TomlPairs, quoted};
-use crate::bridge::BridgeTable;
+use crate::bridge::BridgeConfigEntry;
 use crate::broker::bridge_state_name;
 use crate::cli::failure::CommandFailure;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 use crate::topic::Topic;
 
 /// The files in which systems have their authorities.
@@ -30,8 +30,8 @@ impl ImportedBridge {
     pub fn translate(
         number: usize,
         mut lines: ConfLines,
-        database: &Database<'_>,
-        to: &mut Output,
+        database: &MosquittoDatabase<'_>,
+        to: &mut MosquittoImportOutput,
     ) -> Result<Option<ImportedBridge>, CommandFailure> {
         let Some(first) = lines.take("connection") else { return Ok(None) };
         if let Some((line, reason)) = lines.take_guard() {
@@ -73,11 +73,11 @@ impl ImportedBridge {
 
 /// Checks the keys of a table, and blames this line for a mistake in them.
 fn check(keys: &str, line: &ConfLine) -> Result<(), CommandFailure> {
-    toml::from_str::<BridgeTable>(keys).map(drop).map_err(|error| line.error(error.message()))
+    toml::from_str::<BridgeConfigEntry>(keys).map(drop).map_err(|error| line.error(error.message()))
 }
 
 /// Returns Mosquitto's default identifier. It has the name of its machine, which its database tells.
-fn default_id(name: &str, database: &Database<'_>) -> String {
+fn default_id(name: &str, database: &MosquittoDatabase<'_>) -> String {
     let ending = format!(".{name}");
     let stored =
         database.clients.keys().filter_map(|id| id.strip_prefix("local.")).filter(|id| id.ends_with(&ending));
@@ -85,7 +85,7 @@ fn default_id(name: &str, database: &Database<'_>) -> String {
     stored.min_by_key(|id| id.len()).map_or_else(of_this_machine, str::to_owned)
 }
 
-fn first_address(line: &ConfLine, to: &mut Output) -> String {
+fn first_address(line: &ConfLine, to: &mut MosquittoImportOutput) -> String {
     if line.words().count() > 1 {
         to.note(line, "only the first address is used");
     }
@@ -96,7 +96,7 @@ fn first_address(line: &ConfLine, to: &mut Output) -> String {
     }
 }
 
-fn take_session(lines: &mut ConfLines, to: &mut Output) -> Result<TomlPairs, CommandFailure> {
+fn take_session(lines: &mut ConfLines, to: &mut MosquittoImportOutput) -> Result<TomlPairs, CommandFailure> {
     let mut version = "4";
     if let Some(line) = lines.take("bridge_protocol_version") {
         match line.one_of(&["mqttv31", "mqttv311", "mqttv50"])? {
@@ -122,7 +122,11 @@ fn take_session(lines: &mut ConfLines, to: &mut Output) -> Result<TomlPairs, Com
     Ok(keys)
 }
 
-fn take_state_topics(lines: &mut ConfLines, id: &str, to: &mut Output) -> Result<TomlPairs, CommandFailure> {
+fn take_state_topics(
+    lines: &mut ConfLines,
+    id: &str,
+    to: &mut MosquittoImportOutput,
+) -> Result<TomlPairs, CommandFailure> {
     let is_local_only = lines.take_boolean("notifications_local_only")?.unwrap_or(false);
     let (line, is_on) =
         (lines.take("notification_topic"), lines.take_boolean("notifications")?.unwrap_or(true));
@@ -145,7 +149,11 @@ fn take_state_topics(lines: &mut ConfLines, id: &str, to: &mut Output) -> Result
 }
 
 /// Returns `None` if the bridge is left out.
-fn take_tls(lines: &mut ConfLines, name: &str, to: &mut Output) -> Result<Option<TomlPairs>, CommandFailure> {
+fn take_tls(
+    lines: &mut ConfLines,
+    name: &str,
+    to: &mut MosquittoImportOutput,
+) -> Result<Option<TomlPairs>, CommandFailure> {
     let (file, folder, system) = (
         lines.take("bridge_cafile"),
         lines.take("bridge_capath"),
@@ -187,7 +195,10 @@ fn take_tls(lines: &mut ConfLines, name: &str, to: &mut Output) -> Result<Option
 }
 
 /// Returns the topics as a value of TOML, if there are any.
-fn take_topics(lines: &mut ConfLines, to: &mut Output) -> Result<Option<String>, CommandFailure> {
+fn take_topics(
+    lines: &mut ConfLines,
+    to: &mut MosquittoImportOutput,
+) -> Result<Option<String>, CommandFailure> {
     let mut topics = Vec::new();
     for line in lines.take_all("topic") {
         match topic(&line)? {

@@ -12,10 +12,10 @@ const MAGIC: &[u8] = b"\x00\xb5\x00mosquitto db";
 
 /// The content, which borrows from the file.
 #[derive(Default)]
-pub(super) struct Database<'a> {
+pub(super) struct MosquittoDatabase<'a> {
     pub messages: HashMap<MessageId, MosquittoMessage<'a>>,
     pub retained: Vec<MessageId>,
-    pub clients: BTreeMap<&'a str, StoredClient<'a>>,
+    pub clients: BTreeMap<&'a str, MosquittoStoredClient<'a>>,
     /// The last user name, and whether a client without one has followed.
     last_user: (&'a str, bool),
 }
@@ -34,7 +34,7 @@ pub(super) struct MosquittoMessage<'a> {
 }
 
 #[derive(Default)]
-pub(super) struct StoredClient<'a> {
+pub(super) struct MosquittoStoredClient<'a> {
     pub expiry_secs: u32,
     pub last_packet_id: u16,
     /// The port of its listener, or 0.
@@ -42,11 +42,11 @@ pub(super) struct StoredClient<'a> {
     pub username: &'a str,
     /// Whether that name may only be left over from an earlier client.
     pub may_be_anonymous: bool,
-    pub subscriptions: Vec<StoredSubscription<'a>>,
+    pub subscriptions: Vec<MosquittoSubscription<'a>>,
     pub queue: Vec<MosquittoQueueEntry<'a>>,
 }
 
-pub(super) struct StoredSubscription<'a> {
+pub(super) struct MosquittoSubscription<'a> {
     pub filter: &'a str,
     pub qos: u8,
     /// The byte of options in a SUBSCRIBE.
@@ -106,9 +106,9 @@ impl<'a> MosquittoChunkReader<'a> {
     }
 }
 
-impl<'a> Database<'a> {
-    pub fn read(bytes: &'a [u8]) -> Result<Database<'a>, String> {
-        let (mut file, mut database) = (MosquittoChunkReader(bytes), Database::default());
+impl<'a> MosquittoDatabase<'a> {
+    pub fn read(bytes: &'a [u8]) -> Result<MosquittoDatabase<'a>, String> {
+        let (mut file, mut database) = (MosquittoChunkReader(bytes), MosquittoDatabase::default());
         // A checksum, which is always 0, stands before the version.
         let version =
             (file.bytes(MAGIC.len()) == Some(MAGIC)).then(|| file.long().and(file.long())).flatten();
@@ -144,7 +144,7 @@ impl<'a> Database<'a> {
                 let [qos, options, _, _] = chunk.array()?;
                 let (client, filter) = (chunk.text(client)?, chunk.text(filter)?);
                 // Mosquitto also writes subscriptions of clients that it does not write.
-                let subscription = StoredSubscription { filter, qos, options, identifier };
+                let subscription = MosquittoSubscription { filter, qos, options, identifier };
                 self.clients
                     .get_mut(client)
                     .into_iter()
@@ -159,13 +159,13 @@ impl<'a> Database<'a> {
                     if version == 6 { (chunk.short()?, chunk.short()?, chunk.long()?) } else { (0, 0, 0) };
                 let id = chunk.text(id)?;
                 let (username, may_be_anonymous) = self.user(chunk.bytes(username.into())?)?;
-                let client = StoredClient {
+                let client = MosquittoStoredClient {
                     expiry_secs,
                     last_packet_id,
                     port,
                     username,
                     may_be_anonymous,
-                    ..StoredClient::default()
+                    ..MosquittoStoredClient::default()
                 };
                 self.clients.entry(id).or_insert(client);
                 Some(())

@@ -9,7 +9,7 @@ use std::fmt::Write;
 
 use serde::Deserialize;
 
-use crate::thin::{ThinCollect, ThinSort};
+use crate::thin::{CollectBTree, SmallCodeSort};
 use crate::topic::TopicFilter;
 
 /// The most rules that are made. Two lists of a user multiply.
@@ -40,13 +40,13 @@ struct DynSecPrincipal {
     iterations: Option<u32>,
     clientid: Option<String>,
     disabled: bool,
-    roles: Vec<Reference>,
-    groups: Vec<Reference>,
-    clients: Vec<Reference>,
+    roles: Vec<DynSecNameWithPriority>,
+    groups: Vec<DynSecNameWithPriority>,
+    clients: Vec<DynSecNameWithPriority>,
 }
 
 #[derive(Deserialize)]
-struct Reference {
+struct DynSecNameWithPriority {
     #[serde(alias = "username", alias = "groupname", alias = "rolename")]
     name: String,
     priority: Option<i64>,
@@ -70,7 +70,7 @@ struct DynSecRule {
 }
 
 #[derive(Default)]
-pub(super) struct Translated {
+pub(super) struct DynSecTranslation {
     pub users: String,
     pub acl: String,
     pub notes: BTreeSet<String>,
@@ -87,7 +87,7 @@ struct DynSecUserRule {
     is_literal: bool,
 }
 
-pub(super) fn translate(text: &str) -> Result<Translated, String> {
+pub(super) fn translate(text: &str) -> Result<DynSecTranslation, String> {
     let unreadable = |error: serde_json::Error| {
         format!("its file cannot be read at line {}, column {}", error.line(), error.column())
     };
@@ -107,12 +107,12 @@ pub(super) fn translate(text: &str) -> Result<Translated, String> {
             .iter()
             .for_each(|it| memberships.entry(&it.name).or_default().push((it.priority, &group.name)));
     }
-    let mut to = Translated { acl: "order first-match\n".to_owned(), ..Translated::default() };
+    let mut to = DynSecTranslation { acl: "order first-match\n".to_owned(), ..DynSecTranslation::default() };
     let anonymous = DynSecPrincipal {
         groups: file
             .anonymous_group
             .iter()
-            .map(|name| Reference { name: name.clone(), priority: None })
+            .map(|name| DynSecNameWithPriority { name: name.clone(), priority: None })
             .collect(),
         ..DynSecPrincipal::default()
     };
@@ -123,9 +123,9 @@ pub(super) fn translate(text: &str) -> Result<Translated, String> {
             continue;
         }
         let of_groups = memberships.get(&*client.name).into_iter().flatten().copied().filter(|_| index > 0);
-        let own_groups = in_order(client.groups.iter().map(Reference::key).chain(of_groups));
+        let own_groups = in_order(client.groups.iter().map(DynSecNameWithPriority::key).chain(of_groups));
         let holders = std::iter::once(client).chain(own_groups.filter_map(|name| groups.get(name).copied()));
-        let own_roles = holders.flat_map(|it| in_order(it.roles.iter().map(Reference::key)));
+        let own_roles = holders.flat_map(|it| in_order(it.roles.iter().map(DynSecNameWithPriority::key)));
         let rules: Vec<&DynSecRule> =
             own_roles.filter_map(|name| roles.get(name)).flat_map(|it| &it.acls).take(RULES_MAX).collect();
         to.add_rules(&rules, &file.defaults, Some(&*client.name).filter(|_| has_patterns && index > 0))?;
@@ -133,7 +133,7 @@ pub(super) fn translate(text: &str) -> Result<Translated, String> {
     Ok(to)
 }
 
-impl Reference {
+impl DynSecNameWithPriority {
     fn key(&self) -> (Option<i64>, &str) {
         (self.priority, &self.name)
     }
@@ -150,7 +150,7 @@ fn fits_a_line(text: &str) -> bool {
     !text.is_empty() && text.trim() == text && !text.contains(char::is_control) && !text.contains(" #")
 }
 
-impl Translated {
+impl DynSecTranslation {
     /// Adds a user and begins its rules. Returns `false` if it is left out.
     fn add_user(&mut self, client: &DynSecPrincipal) -> bool {
         let DynSecPrincipal { name, password, salt, iterations, .. } = client;

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use crate::access::password::file::User;
-use crate::thin::ThinSort;
+use crate::access::password::file::UserVerifiers;
+use crate::thin::SmallCodeSort;
 
 /// The content of a file, and notes about its lines with their numbers.
 #[derive(Default)]
@@ -28,7 +28,7 @@ pub(super) fn passwords(text: &str) -> RewrittenFile {
             continue;
         };
         let checked = match ["$6$", "$7$", "$argon2id$"].iter().any(|it| hash.starts_with(it)) {
-            true => User::parse(name, &[hash.to_owned()]).map_err(|error| error.to_string()),
+            true => UserVerifiers::parse(name, &[hash.to_owned()]).map_err(|error| error.to_string()),
             false => Err("Mosquitto cannot read its hash either; `mosquitto_passwd -U` hashes a file with plain passwords".to_owned()),
         };
         if let Err(reason) = checked {

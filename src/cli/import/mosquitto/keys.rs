@@ -1,11 +1,11 @@
 //! All keys of `mosquitto.conf` in Mosquitto 1.6, 2.0 and 2.1, and what becomes of each.
 
-use KeyTreatment::{Carried, Guard, NoEffect};
-use Owner::{Access, Bridge, Broker, DefaultListener, Listener, Plugin};
+use ConfKeyImportAction::{Carried, Guard, NoEffect};
+use ConfKeyScope::{Access, Bridge, Broker, DefaultListener, Listener, Plugin};
 
 /// The part of a configuration that a line belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Owner {
+pub(super) enum ConfKeyScope {
     /// The whole broker.
     Broker,
     /// The last listener in its file, or else the default listener.
@@ -22,7 +22,7 @@ pub(super) enum Owner {
 
 /// The treatment of a line in the import.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum KeyTreatment {
+pub(super) enum ConfKeyImportAction {
     /// The translation of its owner takes it. If that does not, it has no effect in Mosquitto either.
     Carried,
     /// Nothing depends on it here, for this reason. It gets a note.
@@ -31,14 +31,15 @@ pub(super) enum KeyTreatment {
     Guard(&'static str),
 }
 
-const LOG: KeyTreatment = NoEffect("the log goes to standard error, by log_level and log_format");
-const CIPHERS: KeyTreatment = NoEffect("TLS has ECDHE with AES-GCM or ChaCha20-Poly1305");
-const RETRIES: KeyTreatment = NoEffect("a bridge is always connected, and tries again after 250 ms to 30 s");
-const OBSOLETE: KeyTreatment = NoEffect("Mosquitto ignores it, too");
-const SHARED_KEYS: KeyTreatment = Guard("there is no TLS with shared keys");
+const LOG: ConfKeyImportAction = NoEffect("the log goes to standard error, by log_level and log_format");
+const CIPHERS: ConfKeyImportAction = NoEffect("TLS has ECDHE with AES-GCM or ChaCha20-Poly1305");
+const RETRIES: ConfKeyImportAction =
+    NoEffect("a bridge is always connected, and tries again after 250 ms to 30 s");
+const OBSOLETE: ConfKeyImportAction = NoEffect("Mosquitto ignores it, too");
+const SHARED_KEYS: ConfKeyImportAction = Guard("there is no TLS with shared keys");
 
 /// Each row has keys that are separated by blanks. `a=b` makes `a` another spelling of `b`. `*` stands for any ending.
-const TABLE: &[(Owner, &str, KeyTreatment)] = &[
+const TABLE: &[(ConfKeyScope, &str, ConfKeyImportAction)] = &[
     (Broker, "include_dir per_listener_settings global_plugin plugin_load", Carried),
     (
         Broker,
@@ -182,7 +183,7 @@ const TABLE: &[(Owner, &str, KeyTreatment)] = &[
 ];
 
 /// Returns the usual spelling of a key with its owner and its fate, or `None` if Mosquitto does not have it.
-pub(super) fn find(key: &str) -> Option<(String, Owner, KeyTreatment)> {
+pub(super) fn find(key: &str) -> Option<(String, ConfKeyScope, ConfKeyImportAction)> {
     all().find_map(|(written, meant, owner, fate)| match written.strip_suffix('*') {
         Some(prefix) => Some((format!("plugin_opt_{}", key.strip_prefix(prefix)?), owner, fate)),
         None => (written == key).then(|| (meant.to_owned(), owner, fate)),
@@ -197,7 +198,7 @@ pub(super) fn most_alike(key: &str) -> Option<&'static str> {
         .filter(|known| distance(known) <= 2)
 }
 
-fn all() -> impl Iterator<Item = (&'static str, &'static str, Owner, KeyTreatment)> {
+fn all() -> impl Iterator<Item = (&'static str, &'static str, ConfKeyScope, ConfKeyImportAction)> {
     TABLE.iter().flat_map(|&(owner, keys, fate)| {
         keys.split(' ').map(move |key| {
             let (written, meant) = key.split_once('=').unwrap_or((key, key));

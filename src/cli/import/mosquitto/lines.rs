@@ -6,7 +6,7 @@ use std::fmt;
 use std::path::Path;
 use std::rc::Rc;
 
-use super::keys::{self, KeyTreatment, Owner};
+use super::keys::{self, ConfKeyImportAction, ConfKeyScope};
 use crate::cli::failure::CommandFailure;
 use crate::text_file::{self, TextFileKind};
 
@@ -24,8 +24,8 @@ pub(super) struct ConfLine {
     written: String,
     /// The rest of the line.
     pub value: String,
-    pub owner: Owner,
-    pub fate: KeyTreatment,
+    pub owner: ConfKeyScope,
+    pub fate: ConfKeyImportAction,
 }
 
 /// Returns the settings of one file. Fails for a key that Mosquitto does not have, because it may be meant to keep somebody out.
@@ -141,7 +141,7 @@ impl ConfLines {
     /// Takes all lines with this key.
     pub fn take_all(&mut self, key: &str) -> Vec<ConfLine> {
         debug_assert!(
-            matches!(keys::find(key), Some((usual, _, KeyTreatment::Carried)) if usual == key),
+            matches!(keys::find(key), Some((usual, _, ConfKeyImportAction::Carried)) if usual == key),
             "{key}"
         );
         self.0.extract_if(.., |line| line.key == key).collect()
@@ -164,12 +164,14 @@ impl ConfLines {
 
     /// Takes all guards without a counterpart. Returns the first one that is not turned off, with the reason.
     pub fn take_guard(&mut self) -> Option<(ConfLine, &'static str)> {
-        let guards =
-            self.0.extract_if(.., |line| matches!(line.fate, KeyTreatment::Guard(_))).collect::<Vec<_>>();
+        let guards = self
+            .0
+            .extract_if(.., |line| matches!(line.fate, ConfKeyImportAction::Guard(_)))
+            .collect::<Vec<_>>();
         guards.into_iter().find_map(|line| {
             let is_switch = line.key.starts_with("use_") || line.key.contains("_require_");
             match line.fate {
-                KeyTreatment::Guard(reason) if !is_switch || line.boolean().unwrap_or(true) => {
+                ConfKeyImportAction::Guard(reason) if !is_switch || line.boolean().unwrap_or(true) => {
                     Some((line, reason))
                 }
                 _ => None,

@@ -4,17 +4,17 @@ use std::fmt::Write;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs};
 use std::rc::Rc;
 
-use super::access::{AccessSources, Guards};
-use super::database::StoredClient;
-use super::keys::{KeyTreatment, Owner};
+use super::access::{AuthPluginsAndFiles, ListenerAuthConfig};
+use super::database::MosquittoStoredClient;
+use super::keys::{ConfKeyImportAction, ConfKeyScope};
 use super::lines::{ConfLine, ConfLines};
-use super::output::Output;
-use super::parts::Parts;
+use super::output::MosquittoImportOutput;
+use super::parts::MosquittoConfSections;
 use super::{TomlPairs, files, quoted, tls};
 use crate::access::ListenerScope;
 use crate::cli::failure::CommandFailure;
 use crate::config::PageOrigin;
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 use crate::topic::SubscriptionFilter;
 
 /// The listener that takes the place of the default one, if Mosquitto has none for plain MQTT.
@@ -34,7 +34,7 @@ const OPEN_DEFAULT: &str = "certfile keyfile cafile capath crlfile ciphers ciphe
 
 /// The listeners that are translated.
 #[derive(Default)]
-pub(super) struct Listeners {
+pub(super) struct ImportedListeners {
     /// Their tables in TOML.
     pub tables: String,
     /// Whether any of them asks who a client is, or what it may do.
@@ -72,7 +72,7 @@ impl From<CommandFailure> for ListenerSkipReason {
 
 /// The meaning of lines that a listener lacks.
 #[derive(Clone, Copy)]
-struct Defaults {
+struct MosquittoListenerDefaults {
     /// Whether it is for this machine only, as the only listener of a Mosquitto from 2.0 on is without an address.
     is_local: bool,
     /// Whether a listener without passwords takes all clients.
@@ -81,28 +81,30 @@ struct Defaults {
     keeps_shut: bool,
 }
 
-impl Listeners {
+impl ImportedListeners {
     /// Takes the listeners and plug-ins of a configuration, and the lines that apply to all listeners.
     pub fn translate(
-        parts: &mut Parts,
+        parts: &mut MosquittoConfSections,
         is_before_2: bool,
-        to: &mut Output,
-    ) -> Result<Listeners, CommandFailure> {
+        to: &mut MosquittoImportOutput,
+    ) -> Result<ImportedListeners, CommandFailure> {
         let is_common = |line: &mut ConfLine| {
-            line.owner == Owner::Access
+            line.owner == ConfKeyScope::Access
                 || line.key == "global_plugin"
-                || matches!(line.fate, KeyTreatment::Guard(_))
+                || matches!(line.fate, ConfKeyImportAction::Guard(_))
         };
         let common: Vec<_> = parts.general.0.extract_if(.., is_common).collect();
-        let has_address = parts.default_listener.0.iter().any(|line| line.owner == Owner::DefaultListener);
+        let has_address =
+            parts.default_listener.0.iter().any(|line| line.owner == ConfKeyScope::DefaultListener);
         let is_local = parts.listeners.is_empty() && !has_address && !is_before_2;
         if is_local {
             to.say("The file names no listener, so only this machine can connect, as from Mosquitto 2.0 on. For a file from before, give --before-2");
         }
         let all = with_default_listener(parts, has_address, to);
-        let mut defaults = Defaults { is_local, is_open: is_local || is_before_2, keeps_shut: false };
+        let mut defaults =
+            MosquittoListenerDefaults { is_local, is_open: is_local || is_before_2, keeps_shut: false };
         let (mut listeners, mut sources) =
-            (Listeners::default(), AccessSources::new(std::mem::take(&mut parts.plugins)));
+            (ImportedListeners::default(), AuthPluginsAndFiles::new(std::mem::take(&mut parts.plugins)));
         let mut shut = Vec::new();
         for mut lines in all {
             lines.0.extend(common.iter().cloned());
@@ -135,7 +137,7 @@ impl Listeners {
     }
 
     /// Returns the listener of a client. Mosquitto forgets its port at a restart, and then its filters and its name tell.
-    pub fn of(&self, client: &StoredClient<'_>) -> &ImportedListener {
+    pub fn of(&self, client: &MosquittoStoredClient<'_>) -> &ImportedListener {
         let filters: Vec<_> =
             client.subscriptions.iter().filter_map(|it| SubscriptionFilter::parse(it.filter).ok()).collect();
         let fitness = |listener: &&ImportedListener| {
@@ -151,9 +153,9 @@ impl Listeners {
     fn try_to_add(
         &mut self,
         mut lines: ConfLines,
-        defaults: Defaults,
-        sources: &mut AccessSources,
-        to: &mut Output,
+        defaults: MosquittoListenerDefaults,
+        sources: &mut AuthPluginsAndFiles,
+        to: &mut MosquittoImportOutput,
     ) -> Result<Option<(ConfLine, &'static str)>, CommandFailure> {
         match self.add(&mut lines, defaults, sources, to) {
             Ok(()) => to.leave_out(lines),
@@ -169,9 +171,9 @@ impl Listeners {
     fn add(
         &mut self,
         lines: &mut ConfLines,
-        defaults: Defaults,
-        sources: &mut AccessSources,
-        to: &mut Output,
+        defaults: MosquittoListenerDefaults,
+        sources: &mut AuthPluginsAndFiles,
+        to: &mut MosquittoImportOutput,
     ) -> Result<(), ListenerSkipReason> {
         let first = lines.0.first().cloned();
         let is_web_socket = take_protocol(lines)?;
@@ -270,10 +272,10 @@ impl ListenerAccess {
     /// `first` is the listener's first line.
     fn take(
         lines: &mut ConfLines,
-        Guards { users, acl, unknown }: Guards,
+        ListenerAuthConfig { users, acl, unknown }: ListenerAuthConfig,
         has_certificates: bool,
-        (first, defaults): (Option<ConfLine>, Defaults),
-        to: &mut Output,
+        (first, defaults): (Option<ConfLine>, MosquittoListenerDefaults),
+        to: &mut MosquittoImportOutput,
     ) -> Result<ListenerAccess, ListenerSkipReason> {
         let (own, general) = (lines.take("listener_allow_anonymous"), lines.take("allow_anonymous"));
         let (said, identity) = (own.or(general), lines.take_if_true("use_identity_as_username")?);
@@ -325,7 +327,11 @@ impl ListenerAccess {
 }
 
 /// Takes the listeners, and the default one if Mosquitto opens it.
-fn with_default_listener(parts: &mut Parts, has_address: bool, to: &mut Output) -> Vec<ConfLines> {
+fn with_default_listener(
+    parts: &mut MosquittoConfSections,
+    has_address: bool,
+    to: &mut MosquittoImportOutput,
+) -> Vec<ConfLines> {
     let (default, mut all) =
         (std::mem::take(&mut parts.default_listener), std::mem::take(&mut parts.listeners));
     let opens = |line: &&ConfLine| match &*line.key {
@@ -371,7 +377,11 @@ fn take_protocol(lines: &mut ConfLines) -> Result<bool, ListenerSkipReason> {
     }
 }
 
-fn address(lines: &mut ConfLines, is_local: bool, to: &mut Output) -> Result<SocketAddr, ListenerSkipReason> {
+fn address(
+    lines: &mut ConfLines,
+    is_local: bool,
+    to: &mut MosquittoImportOutput,
+) -> Result<SocketAddr, ListenerSkipReason> {
     let (line, bound) = (lines.take("listener").or(lines.take("port")), lines.take("bind_address"));
     let port = line.as_ref().map_or(Ok(1883), |line| to.number::<u16>(line))?;
     let family = lines
@@ -416,7 +426,10 @@ fn address(lines: &mut ConfLines, is_local: bool, to: &mut Output) -> Result<Soc
     }
 }
 
-fn take_mountpoint(lines: &mut ConfLines, to: &mut Output) -> Result<Option<String>, ListenerSkipReason> {
+fn take_mountpoint(
+    lines: &mut ConfLines,
+    to: &mut MosquittoImportOutput,
+) -> Result<Option<String>, ListenerSkipReason> {
     let Some(line) = lines.take("mount_point") else { return Ok(None) };
     match to.text(&line)? {
         text if text.ends_with('/') && !text.contains(['%', '$', '+', '#']) => Ok(Some(text)),
@@ -430,7 +443,7 @@ fn take_mountpoint(lines: &mut ConfLines, to: &mut Output) -> Result<Option<Stri
 /// Returns the first line with an origin, and all origins as a value of TOML.
 fn take_origins(
     lines: &mut ConfLines,
-    to: &mut Output,
+    to: &mut MosquittoImportOutput,
 ) -> Result<Option<(ConfLine, String)>, CommandFailure> {
     let (lines, mut origins) = (lines.take_all("websockets_origin"), Vec::new());
     for line in &lines {
@@ -442,7 +455,7 @@ fn take_origins(
     Ok(lines.into_iter().next().map(|line| (line, format!("[{}]", origins.join(", ")))))
 }
 
-fn take_limits(lines: &mut ConfLines, to: &mut Output) -> Result<TomlPairs, CommandFailure> {
+fn take_limits(lines: &mut ConfLines, to: &mut MosquittoImportOutput) -> Result<TomlPairs, CommandFailure> {
     let mut keys = TomlPairs::new();
     keys.extend(
         to.take_number::<u32>(lines, "max_connections")?

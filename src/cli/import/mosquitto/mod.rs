@@ -41,15 +41,15 @@ use crate::cli::remote::ask::print;
 use crate::config::{Config, ConfigError, Resolution, Sources, basic_string};
 use crate::node::unusable_files;
 use bridges::ImportedBridge;
-use database::Database;
-use listeners::Listeners;
-use output::Output;
-use parts::Parts;
-use paths::{Mapping, SearchPaths};
+use database::MosquittoDatabase;
+use listeners::ImportedListeners;
+use output::MosquittoImportOutput;
+use parts::MosquittoConfSections;
+use paths::{ImportPathMapping, SearchPaths};
 
 /// Arguments of `rumormq import mosquitto`.
 #[derive(Debug, Args)]
-pub(super) struct Mosquitto {
+pub(super) struct ImportMosquittoArgs {
     /// The mosquitto.conf to convert. Stop Mosquitto first, so that mosquitto.db is up to date
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -58,7 +58,7 @@ pub(super) struct Mosquitto {
     to: PathBuf,
     /// Map a folder in mosquitto.conf to its path on this machine, such as /mosquitto=./volume; may be repeated
     #[arg(long, value_name = "THERE=HERE")]
-    map: Vec<Mapping>,
+    map: Vec<ImportPathMapping>,
     /// The file is for a Mosquitto before 2.0, which listens on all addresses and accepts anonymous clients by default
     #[arg(long)]
     before_2: bool,
@@ -70,7 +70,7 @@ pub(super) struct Mosquitto {
 /// The keys of a table, with their values in TOML.
 type TomlPairs = Vec<(&'static str, String)>;
 
-impl Mosquitto {
+impl ImportMosquittoArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
         let failed = |error| CommandFailure::File { path: self.to.clone(), error };
         let dir = std::path::absolute(&self.to).map_err(failed)?;
@@ -91,7 +91,7 @@ impl Mosquitto {
             Err(error) if error.kind() == io::ErrorKind::NotFound => true,
             Err(error) => return Err(failed(error)),
         };
-        let mut to = Output::new(&dir, SearchPaths::new(&self.file, self.map.clone()));
+        let mut to = MosquittoImportOutput::new(&dir, SearchPaths::new(&self.file, self.map.clone()));
         match self.import(is_new, &mut to) {
             Ok(()) => print(&format!(
                 "{}Start it with: rumormq run --config {}",
@@ -108,16 +108,16 @@ impl Mosquitto {
         }
     }
 
-    fn import(&self, is_new: bool, to: &mut Output) -> Result<(), CommandFailure> {
-        let mut parts = Parts::read(&self.file, to)?;
+    fn import(&self, is_new: bool, to: &mut MosquittoImportOutput) -> Result<(), CommandFailure> {
+        let mut parts = MosquittoConfSections::read(&self.file, to)?;
         let bytes = settings::read_database(&mut parts, !self.without_data, to)?;
         let database = bytes.as_ref().map(|(path, bytes)| {
             let advice = "--without-data imports only the configuration";
-            Database::read(bytes)
+            MosquittoDatabase::read(bytes)
                 .map_err(|error| CommandFailure::Usage(format!("{}: {error}; {advice}", path.display())))
         });
         let database = database.transpose()?.unwrap_or_default();
-        let listeners = Listeners::translate(&mut parts, self.before_2, to)?;
+        let listeners = ImportedListeners::translate(&mut parts, self.before_2, to)?;
         let mut bridges = Vec::new();
         for (number, lines) in (1..).zip(parts.bridges) {
             bridges.extend(ImportedBridge::translate(number, lines, &database, to)?);
@@ -155,7 +155,7 @@ const CONFIG: &str = "rumormq.toml";
 const UNFINISHED: &str = "unfinished.toml";
 
 /// Writes the configuration and its files, and reads them as a node does.
-fn write(path: &PathBuf, config: &str, to: &Output) -> Result<Config, CommandFailure> {
+fn write(path: &PathBuf, config: &str, to: &MosquittoImportOutput) -> Result<Config, CommandFailure> {
     let files = to.files.iter().map(|(path, text)| (path, &**text));
     for (path, text) in [(path, config)].into_iter().chain(files) {
         write_new(path, text).map_err(|error| CommandFailure::File { path: path.clone(), error })?;
@@ -182,7 +182,7 @@ fn quoted(text: impl AsRef<Path>) -> String {
 /// Reads any bytes as `mosquitto.db`, as the file of the dynamic security plug-in, and as users and rules.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    if let Ok(database) = Database::read(data) {
+    if let Ok(database) = MosquittoDatabase::read(data) {
         state::fuzz(&database);
     }
     let text = String::from_utf8_lossy(data);

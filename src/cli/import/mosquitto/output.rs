@@ -5,7 +5,7 @@ use std::fmt::{Display, Write};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::keys::KeyTreatment;
+use super::keys::ConfKeyImportAction;
 use super::lines::{ConfLine, ConfLines};
 use super::paths::{PathLookup, SearchPaths};
 use super::quoted;
@@ -15,7 +15,7 @@ use crate::text_file::{self, TextFileKind};
 /// Bytes of notes after which further ones are only counted.
 const NOTES_MAX: usize = 16 << 20;
 
-pub(super) struct Output {
+pub(super) struct MosquittoImportOutput {
     /// The folder of the new node.
     pub dir: PathBuf,
     places: SearchPaths,
@@ -29,10 +29,10 @@ pub(super) struct Output {
     unlisted: usize,
 }
 
-impl Output {
-    pub fn new(dir: &Path, places: SearchPaths) -> Output {
+impl MosquittoImportOutput {
+    pub fn new(dir: &Path, places: SearchPaths) -> MosquittoImportOutput {
         let (sections, files, notes, noted) = Default::default();
-        Output { dir: dir.to_owned(), places, sections, files, notes, noted, unlisted: 0 }
+        MosquittoImportOutput { dir: dir.to_owned(), places, sections, files, notes, noted, unlisted: 0 }
     }
 
     /// Notes a setting, whose value is in TOML.
@@ -84,10 +84,10 @@ impl Output {
     pub fn leave_out(&mut self, lines: ConfLines) {
         for line in lines.0 {
             match line.fate {
-                KeyTreatment::NoEffect(reason) | KeyTreatment::Guard(reason) => {
+                ConfKeyImportAction::NoEffect(reason) | ConfKeyImportAction::Guard(reason) => {
                     self.note(&line, &format!("no counterpart: {reason}"))
                 }
-                KeyTreatment::Carried => self.note(&line, "it has no effect in this place"),
+                ConfKeyImportAction::Carried => self.note(&line, "it has no effect in this place"),
             }
         }
     }

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use super::keys::Owner;
+use super::keys::ConfKeyScope;
 use super::lines::{self, ConfLine, ConfLines};
-use super::output::Output;
+use super::output::MosquittoImportOutput;
 use crate::cli::failure::CommandFailure;
 
 /// The most lines of all files together, without comments.
@@ -14,7 +14,7 @@ const PARTS_MAX: usize = 1000;
 
 /// A configuration.
 #[derive(Default)]
-pub(super) struct Parts {
+pub(super) struct MosquittoConfSections {
     /// The lines for the whole broker, and those about access to all listeners.
     pub general: ConfLines,
     pub default_listener: ConfLines,
@@ -26,15 +26,23 @@ pub(super) struct Parts {
     count: usize,
 }
 
-impl Parts {
-    pub fn read(path: &Path, to: &mut Output) -> Result<Parts, CommandFailure> {
-        let mut parts = Parts::default();
+impl MosquittoConfSections {
+    pub fn read(
+        path: &Path,
+        to: &mut MosquittoImportOutput,
+    ) -> Result<MosquittoConfSections, CommandFailure> {
+        let mut parts = MosquittoConfSections::default();
         parts.add_file(path, false, to)?;
         Ok(parts)
     }
 
     /// Adds the lines of a file. As in Mosquitto, each file begins with the default listener.
-    fn add_file(&mut self, path: &Path, is_included: bool, to: &mut Output) -> Result<(), CommandFailure> {
+    fn add_file(
+        &mut self,
+        path: &Path,
+        is_included: bool,
+        to: &mut MosquittoImportOutput,
+    ) -> Result<(), CommandFailure> {
         let (mut listener, mut bridge, mut plugin) = (None, None, None);
         for line in lines::read(path)? {
             self.count += 1;
@@ -70,16 +78,16 @@ impl Parts {
                 _ => {}
             }
             let owner = match line.owner {
-                Owner::Access if !self.is_per_listener => Some(&mut self.general),
-                Owner::Broker => Some(&mut self.general),
-                Owner::DefaultListener => Some(&mut self.default_listener),
-                Owner::Listener | Owner::Access => {
+                ConfKeyScope::Access if !self.is_per_listener => Some(&mut self.general),
+                ConfKeyScope::Broker => Some(&mut self.general),
+                ConfKeyScope::DefaultListener => Some(&mut self.default_listener),
+                ConfKeyScope::Listener | ConfKeyScope::Access => {
                     Some(listener.map_or(&mut self.default_listener, |at| &mut self.listeners[at]))
                 }
-                Owner::Bridge => bridge.map(|at| &mut self.bridges[at]),
-                Owner::Plugin => plugin.map(|at| &mut self.plugins[at].1),
+                ConfKeyScope::Bridge => bridge.map(|at| &mut self.bridges[at]),
+                ConfKeyScope::Plugin => plugin.map(|at| &mut self.plugins[at].1),
             };
-            let missing = if line.owner == Owner::Bridge { "connection" } else { "plugin" };
+            let missing = if line.owner == ConfKeyScope::Bridge { "connection" } else { "plugin" };
             let unowned = || {
                 line.error(&format!("Mosquitto does not start without a line `{missing}` before it: add one, or remove this line"))
             };

@@ -5,12 +5,12 @@ use std::str::FromStr;
 
 /// The value of `--map`: a folder as Mosquitto has seen it, and its place on this machine.
 #[derive(Clone, Debug)]
-pub(super) struct Mapping(PathBuf, PathBuf);
+pub(super) struct ImportPathMapping(PathBuf, PathBuf);
 
 /// The places where files are looked for.
 #[derive(Debug)]
 pub(super) struct SearchPaths {
-    mappings: Vec<Mapping>,
+    mappings: Vec<ImportPathMapping>,
     /// The folder of `mosquitto.conf`.
     home: PathBuf,
 }
@@ -25,21 +25,21 @@ pub(super) enum PathLookup {
     Missing(PathBuf),
 }
 
-impl FromStr for Mapping {
+impl FromStr for ImportPathMapping {
     type Err = &'static str;
 
-    fn from_str(text: &str) -> Result<Mapping, &'static str> {
+    fn from_str(text: &str) -> Result<ImportPathMapping, &'static str> {
         let sides = text.split_once('=').filter(|(from, to)| !from.is_empty() && !to.is_empty());
         let (from, to) = sides.ok_or("it is not of the form THERE=HERE, such as /mosquitto=./volume")?;
         match Path::new(to).exists() {
-            true => Ok(Mapping(with_slashes(from), absolute(Path::new(to)))),
+            true => Ok(ImportPathMapping(with_slashes(from), absolute(Path::new(to)))),
             false => Err("the path behind = does not exist on this machine"),
         }
     }
 }
 
 impl SearchPaths {
-    pub fn new(configuration: &Path, mappings: Vec<Mapping>) -> SearchPaths {
+    pub fn new(configuration: &Path, mappings: Vec<ImportPathMapping>) -> SearchPaths {
         let file = absolute(configuration);
         let folder = file.parent().unwrap_or(&file);
         SearchPaths { mappings, home: folder.canonicalize().unwrap_or_else(|_| folder.to_owned()) }
@@ -49,8 +49,10 @@ impl SearchPaths {
     /// as in Mosquitto, in the current folder.
     pub fn find(&self, text: &str, named_in: &Path) -> PathLookup {
         let path = with_slashes(text);
-        let mapped =
-            self.mappings.iter().filter_map(|Mapping(from, to)| Some((path.strip_prefix(from).ok()?, to)));
+        let mapped = self
+            .mappings
+            .iter()
+            .filter_map(|ImportPathMapping(from, to)| Some((path.strip_prefix(from).ok()?, to)));
         if let Some((rest, to)) = mapped.min_by_key(|(rest, _)| rest.components().count()) {
             let path: PathBuf = to.components().chain(rest.components()).collect();
             return if is_there(&path) { PathLookup::Named(path, None) } else { PathLookup::Missing(path) };

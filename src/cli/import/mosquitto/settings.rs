@@ -4,11 +4,11 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::PathBuf;
 
-use super::access::PluginKind;
-use super::database::Database;
+use super::access::MosquittoPluginKind;
+use super::database::MosquittoDatabase;
 use super::lines::{ConfLine, ConfLines};
-use super::output::{Output, map_advice};
-use super::parts::Parts;
+use super::output::{MosquittoImportOutput, map_advice};
+use super::parts::MosquittoConfSections;
 use crate::cli::cookie;
 use crate::cli::failure::CommandFailure;
 use crate::config::{LARGEST_PACKET, Limits};
@@ -23,8 +23,8 @@ const YEAR_SECS: i64 = 365 * 86_400;
 /// Takes the limits.
 pub(super) fn translate_limits(
     lines: &mut ConfLines,
-    database: &Database<'_>,
-    to: &mut Output,
+    database: &MosquittoDatabase<'_>,
+    to: &mut MosquittoImportOutput,
 ) -> Result<(), CommandFailure> {
     make_room(database, to);
     to.set("broker", "overlapping_subscriptions", "\"each\"");
@@ -79,7 +79,7 @@ pub(super) fn translate_limits(
 }
 
 /// Raises the default limits that the content of the database exceeds.
-fn make_room(database: &Database<'_>, to: &mut Output) {
+fn make_room(database: &MosquittoDatabase<'_>, to: &mut MosquittoImportOutput) {
     let retained = || database.retained.iter().filter_map(|id| database.messages.get(id));
     let filters = || database.clients.values().flat_map(|client| &client.subscriptions).map(|it| it.filter);
     let levels = retained().map(|it| it.topic).chain(filters()).map(|it| it.split('/').count()).max();
@@ -110,7 +110,7 @@ fn seconds(line: &ConfLine) -> Result<i64, CommandFailure> {
 }
 
 /// Gives the API tokens and the cluster a cookie. Otherwise any user of the machine could read, publish, or join with a node.
-pub(super) fn add_secrets(to: &mut Output) -> Result<(), CommandFailure> {
+pub(super) fn add_secrets(to: &mut MosquittoImportOutput) -> Result<(), CommandFailure> {
     for (section, key, name) in [
         ("listen", "http_token_file", "token"),
         ("listen", "http_read_token_file", "read-token"),
@@ -130,14 +130,16 @@ pub(super) fn add_secrets(to: &mut Output) -> Result<(), CommandFailure> {
 
 /// Takes the lines about persistence. Returns the path and the content of `mosquitto.db`, if there is one and it `is_wanted`.
 pub(super) fn read_database(
-    parts: &mut Parts,
+    parts: &mut MosquittoConfSections,
     is_wanted: bool,
-    to: &mut Output,
+    to: &mut MosquittoImportOutput,
 ) -> Result<Option<(PathBuf, Vec<u8>)>, CommandFailure> {
     let lines = &mut parts.general;
     let (folder, name) = (lines.take("persistence_location"), lines.take("persistence_file"));
-    let sqlite =
-        parts.plugins.iter().find(|(load, _)| PluginKind::of(load) == Some(PluginKind::PersistSqlite));
+    let sqlite = parts
+        .plugins
+        .iter()
+        .find(|(load, _)| MosquittoPluginKind::of(load) == Some(MosquittoPluginKind::PersistSqlite));
     let line = match (lines.take_if_true("persistence")?, sqlite) {
         _ if !is_wanted => None,
         (_, Some((load, _))) => {

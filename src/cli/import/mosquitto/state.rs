@@ -8,18 +8,19 @@ use std::time::Duration;
 
 use super::bridges::ImportedBridge;
 use super::database::{
-    Database, MessageId, MosquittoMessage, MosquittoMessageStage, MosquittoQueueEntry, StoredClient,
+    MessageId, MosquittoDatabase, MosquittoMessage, MosquittoMessageStage, MosquittoQueueEntry,
+    MosquittoStoredClient,
 };
-use super::listeners::Listeners;
-use super::output::Output;
+use super::listeners::ImportedListeners;
+use super::output::MosquittoImportOutput;
 use crate::admin::view::{BackupPage, Encoded, RetainedBackup, SessionBackup};
-use crate::broker::{BRIDGE_CLIENTS, ForeignSession, SessionsBackup, retained_backup};
+use crate::broker::{BRIDGE_CLIENTS, OtherBrokerSession, SessionsBackup, retained_backup};
 use crate::cli::client::runtime;
 use crate::cli::failure::CommandFailure;
 use crate::codec;
 use crate::codec::packet::{Packet, PacketId, ProtocolVersion, Publish, QoS};
 use crate::config::Config;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 use crate::machine::spawn_blocking;
 use crate::message::{ApplicationMessage, Message, QueuedMessage};
 use crate::node::Node;
@@ -31,9 +32,9 @@ use crate::topic::{SubscriptionFilter, Topic, discouraged_character};
 const PAGE_MAX: (usize, usize) = (2000, 4 << 20);
 
 /// Makes messages and sessions, and counts what has no counterpart.
-struct Converter<'a> {
-    database: &'a Database<'a>,
-    clocks: Clocks,
+struct MosquittoStateConverter<'a> {
+    database: &'a MosquittoDatabase<'a>,
+    clocks: InstantWallConverter,
     /// The messages of the present page.
     made: HashMap<MessageId, Option<Arc<Message>>>,
     /// The QoS 2 messages that Mosquitto has acknowledged, and not yet given to their subscribers.
@@ -47,9 +48,9 @@ struct Converter<'a> {
 /// Fills the data directory of this configuration.
 pub(super) fn restore(
     config: Config,
-    database: &Database<'_>,
-    owners: (&Listeners, &[ImportedBridge]),
-    to: &mut Output,
+    database: &MosquittoDatabase<'_>,
+    owners: (&ImportedListeners, &[ImportedBridge]),
+    to: &mut MosquittoImportOutput,
 ) -> Result<(), CommandFailure> {
     let (any, max_expiry) = (SocketAddr::from((Ipv4Addr::LOCALHOST, 0)), config.limits.max_session_expiry);
     let config =
@@ -67,7 +68,7 @@ pub(super) fn restore(
         let taken = runtime.block_on(async { spawn_blocking(move || view.restore(&page)).await });
         taken.map_err(|error| error.to_string()).flatten().map(drop).map_err(CommandFailure::Usage)
     };
-    let mut converter = Converter::new(database);
+    let mut converter = MosquittoStateConverter::new(database);
     let mut fill = || {
         let retained = converter.retained_pages(take)?;
         let sessions = converter.session_pages(owners, to, (node.name().as_str(), max_expiry), take)?;
@@ -82,7 +83,7 @@ pub(super) fn restore(
     let filled = fill();
     runtime.block_on(node.stop());
     let (retained, sessions) = filled?;
-    let Converter { queued, unfit_messages, unfit_subscriptions, at_most_once, .. } = converter;
+    let MosquittoStateConverter { queued, unfit_messages, unfit_subscriptions, at_most_once, .. } = converter;
     for (count, what) in [
         (unfit_messages, "messages are left out, because their topics or properties are not valid here"),
         (unfit_subscriptions, "subscriptions are left out, because their filters are not valid here"),
@@ -96,10 +97,10 @@ pub(super) fn restore(
     Ok(())
 }
 
-impl<'a> Converter<'a> {
-    fn new(database: &'a Database<'a>) -> Converter<'a> {
-        let (clocks, made, received) = (Clocks::read(), HashMap::new(), Vec::new());
-        Converter {
+impl<'a> MosquittoStateConverter<'a> {
+    fn new(database: &'a MosquittoDatabase<'a>) -> MosquittoStateConverter<'a> {
+        let (clocks, made, received) = (InstantWallConverter::read(), HashMap::new(), Vec::new());
+        MosquittoStateConverter {
             database,
             clocks,
             made,
@@ -138,8 +139,8 @@ impl<'a> Converter<'a> {
     /// Gives the sessions to `take`, and returns their number.
     fn session_pages(
         &mut self,
-        (listeners, bridges): (&Listeners, &[ImportedBridge]),
-        to: &mut Output,
+        (listeners, bridges): (&ImportedListeners, &[ImportedBridge]),
+        to: &mut MosquittoImportOutput,
         (node, max_expiry): (&str, Duration),
         take: impl Fn(BackupPage) -> Result<(), CommandFailure>,
     ) -> Result<usize, CommandFailure> {
@@ -195,8 +196,8 @@ impl<'a> Converter<'a> {
     }
 
     /// Returns the subscriptions and the messages of a client. Those of a bridge all begin anew.
-    fn session(&mut self, client: &StoredClient<'_>, is_client: bool) -> ForeignSession {
-        let mut session = ForeignSession::after(PacketId::new(client.last_packet_id));
+    fn session(&mut self, client: &MosquittoStoredClient<'_>, is_client: bool) -> OtherBrokerSession {
+        let mut session = OtherBrokerSession::after(PacketId::new(client.last_packet_id));
         for it in client.subscriptions.iter().filter(|_| is_client) {
             let options = MatchOptions {
                 qos: QoS::from_bits(it.qos).unwrap_or(QoS::AtMostOnce),
@@ -286,8 +287,8 @@ fn with_properties<R>(properties: &[u8], read: impl FnOnce(&Publish<'_>) -> R) -
 
 /// Converts all messages and sessions.
 #[cfg(any(test, fuzzing))]
-pub(super) fn fuzz(database: &Database<'_>) {
-    let mut converter = Converter::new(database);
+pub(super) fn fuzz(database: &MosquittoDatabase<'_>) {
+    let mut converter = MosquittoStateConverter::new(database);
     let _ = converter.retained_pages(|_| Ok(()));
     database
         .clients

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use super::lines::{ConfLine, ConfLines};
 use super::listeners::ListenerSkipReason;
-use super::output::Output;
+use super::output::MosquittoImportOutput;
 use super::{TomlPairs, quoted};
 use crate::cli::failure::CommandFailure;
-use crate::pki::{self, FileError, files};
+use crate::pki::{self, PkiFileError, files};
 
 /// The TLS of a listener.
 #[derive(Default)]
@@ -24,7 +24,7 @@ pub(super) struct ImportedTls {
 pub(super) fn translate(
     lines: &mut ConfLines,
     port: u16,
-    to: &mut Output,
+    to: &mut MosquittoImportOutput,
 ) -> Result<ImportedTls, ListenerSkipReason> {
     let required = lines.take_if_true("require_certificate")?;
     let (certificate, key) = match (lines.take("certfile"), lines.take("keyfile"), &required) {
@@ -89,8 +89,8 @@ pub(super) fn translate(
 /// Reads the file that a line names. Returns its path as a value of TOML, and its content.
 fn read<T>(
     line: &ConfLine,
-    to: &mut Output,
-    read: impl Fn(&Path) -> Result<T, FileError>,
+    to: &mut MosquittoImportOutput,
+    read: impl Fn(&Path) -> Result<T, PkiFileError>,
 ) -> Result<(String, T), CommandFailure> {
     let path = to.path(line)?;
     let content = read(&path).map_err(|error| line.error(&error.to_string()))?;

@@ -4,10 +4,10 @@ use clap::ValueEnum;
 use ipnet::IpNet;
 
 use super::is_writable;
-use super::notes::{ImportLoss, Notes};
+use super::notes::{AclImportDifference, AclImportNotes};
 use crate::access::emqx_topic::EmqxTopic;
 use crate::access::parse_network;
-use crate::cli::import::terms::{Term, TermError};
+use crate::cli::import::terms::{ErlangTerm, ErlangTermError};
 
 /// Most kinds of clients that `and` results in.
 const KINDS_MAX: usize = 1000;
@@ -17,7 +17,7 @@ const ALL_TOPICS: EmqxTopic<'static> = EmqxTopic { text: "#", is_exact: false };
 
 /// The value of `EMQX_SECURITY_PROFILE`, which rules may depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(in crate::cli::import) enum SecurityProfile {
+pub(in crate::cli::import) enum EmqxSecurityProfile {
     Legacy,
     Hardened,
 }
@@ -27,14 +27,14 @@ pub(super) struct EmqxRule<'a> {
     pub line: usize,
     pub allows: bool,
     /// The kinds of clients that it applies to.
-    pub clients: Vec<EmqxClients<'a>>,
+    pub clients: Vec<EmqxClientCondition<'a>>,
     pub access: EmqxAccess,
     pub topics: Vec<EmqxTopic<'a>>,
 }
 
 /// A kind of clients.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) struct EmqxClients<'a> {
+pub(super) struct EmqxClientCondition<'a> {
     pub who: ClientSelector<'a>,
     /// Their network, if they have to be in one.
     pub from: Option<IpNet>,
@@ -63,20 +63,20 @@ pub(super) struct EmqxAccess {
 /// Reads a rule, and notes the parts that are not understood.
 pub(super) fn read<'a>(
     line: usize,
-    term: &'a Term,
-    profile: Option<SecurityProfile>,
-    notes: &mut Notes,
-) -> Result<EmqxRule<'a>, TermError> {
+    term: &'a ErlangTerm,
+    profile: Option<EmqxSecurityProfile>,
+    notes: &mut AclImportNotes,
+) -> Result<EmqxRule<'a>, ErlangTermError> {
     let (allows, parts) = match tagged(term) {
         Some(("allow", parts)) => (true, parts),
         Some(("deny", parts)) => (false, parts),
-        _ => return Err(TermError::new(line, "a rule begins with {allow, or {deny,")),
+        _ => return Err(ErlangTermError::new(line, "a rule begins with {allow, or {deny,")),
     };
     let mut reader = EmqxRuleReader { line, allows, profile, notes };
     let mut rule = EmqxRule {
         line,
         allows,
-        clients: vec![EmqxClients::ALL],
+        clients: vec![EmqxClientCondition::ALL],
         access: EmqxAccess::all(),
         topics: vec![ALL_TOPICS],
     };
@@ -103,7 +103,7 @@ pub(super) fn read<'a>(
 impl EmqxRule<'_> {
     /// Returns whether the rule applies to every client, action and topic.
     pub fn is_for_everything(&self) -> bool {
-        self.clients.contains(&EmqxClients::ALL)
+        self.clients.contains(&EmqxClientCondition::ALL)
             && self.access == EmqxAccess::all()
             && self.topics.contains(&ALL_TOPICS)
     }
@@ -112,25 +112,25 @@ impl EmqxRule<'_> {
 struct EmqxRuleReader<'n> {
     line: usize,
     allows: bool,
-    profile: Option<SecurityProfile>,
-    notes: &'n mut Notes,
+    profile: Option<EmqxSecurityProfile>,
+    notes: &'n mut AclImportNotes,
 }
 
 impl EmqxRuleReader<'_> {
     /// Notes a part that is not understood. Returns whether the part is taken to match everything, or else nothing.
     fn note_unknown(&mut self) -> bool {
-        self.notes.add(self.line, ImportLoss::Unknown { allows: self.allows });
+        self.notes.add(self.line, AclImportDifference::Unknown { allows: self.allows });
         !self.allows
     }
 
-    fn topics<'a>(&mut self, topics: &'a Term) -> Vec<EmqxTopic<'a>> {
-        let topic = |term: &'a Term| match (term, tagged(term)) {
-            (Term::Text(text), _) => Some(EmqxTopic::parse(text)),
-            (_, Some(("eq", [Term::Text(text)]))) => Some(EmqxTopic { text, is_exact: true }),
+    fn topics<'a>(&mut self, topics: &'a ErlangTerm) -> Vec<EmqxTopic<'a>> {
+        let topic = |term: &'a ErlangTerm| match (term, tagged(term)) {
+            (ErlangTerm::Text(text), _) => Some(EmqxTopic::parse(text)),
+            (_, Some(("eq", [ErlangTerm::Text(text)]))) => Some(EmqxTopic { text, is_exact: true }),
             _ => None,
         };
         let topics: Vec<Option<EmqxTopic<'a>>> = match topics {
-            Term::List(list) => list.iter().map(topic).collect(),
+            ErlangTerm::List(list) => list.iter().map(topic).collect(),
             other => vec![(atom(other) == Some("all")).then_some(ALL_TOPICS)],
         };
         topics
@@ -140,52 +140,58 @@ impl EmqxRuleReader<'_> {
     }
 
     /// Returns the kinds of clients that a condition applies to.
-    fn clients<'a>(&mut self, who: &'a Term) -> Vec<EmqxClients<'a>> {
+    fn clients<'a>(&mut self, who: &'a ErlangTerm) -> Vec<EmqxClientCondition<'a>> {
         let named = |who: Option<ClientSelector<'a>>| {
-            who.map_or(EmqxClients::SOME, |who| EmqxClients { who, ..EmqxClients::ALL })
+            who.map_or(EmqxClientCondition::SOME, |who| EmqxClientCondition {
+                who,
+                ..EmqxClientCondition::ALL
+            })
         };
         match tagged(who) {
-            Some(("or", [Term::List(ways)])) => ways.iter().flat_map(|way| self.clients(way)).collect(),
-            Some(("and", [Term::List(parts)])) => parts.iter().fold(vec![EmqxClients::ALL], |all, part| {
-                let more = self.clients(part);
-                if all.len() > 1 && more.len() > 1 && all.len() * more.len() > KINDS_MAX {
-                    return vec![EmqxClients::SOME];
-                }
-                all.iter().flat_map(|one| more.iter().filter_map(|other| one.and(*other))).collect()
-            }),
+            Some(("or", [ErlangTerm::List(ways)])) => ways.iter().flat_map(|way| self.clients(way)).collect(),
+            Some(("and", [ErlangTerm::List(parts)])) => {
+                parts.iter().fold(vec![EmqxClientCondition::ALL], |all, part| {
+                    let more = self.clients(part);
+                    if all.len() > 1 && more.len() > 1 && all.len() * more.len() > KINDS_MAX {
+                        return vec![EmqxClientCondition::SOME];
+                    }
+                    all.iter().flat_map(|one| more.iter().filter_map(|other| one.and(*other))).collect()
+                })
+            }
             Some(("ipaddr", [network])) => vec![in_network(network)],
-            Some(("ipaddrs", [Term::List(networks)])) => networks.iter().map(in_network).collect(),
+            Some(("ipaddrs", [ErlangTerm::List(networks)])) => networks.iter().map(in_network).collect(),
             Some(("user" | "username", [name])) => vec![named(only_name(name).map(ClientSelector::User))],
             Some(("client" | "clientid", [id])) => vec![named(only_name(id).map(ClientSelector::Client))],
             Some(("security_profile", [profile])) => {
-                self.has_profile(profile).then_some(EmqxClients::ALL).into_iter().collect()
+                self.has_profile(profile).then_some(EmqxClientCondition::ALL).into_iter().collect()
             }
-            _ if atom(who) == Some("all") => vec![EmqxClients::ALL],
-            _ => vec![EmqxClients::SOME],
+            _ if atom(who) == Some("all") => vec![EmqxClientCondition::ALL],
+            _ => vec![EmqxClientCondition::SOME],
         }
     }
 
     /// Returns whether EMQX ran with this profile. If that is not known, the answer is the one that allows less.
-    fn has_profile(&mut self, name: &Term) -> bool {
-        match (atom(name).and_then(|name| SecurityProfile::from_str(name, false).ok()), self.profile) {
+    fn has_profile(&mut self, name: &ErlangTerm) -> bool {
+        match (atom(name).and_then(|name| EmqxSecurityProfile::from_str(name, false).ok()), self.profile) {
             (None, _) => self.note_unknown(),
             (Some(wanted), Some(profile)) => wanted == profile,
             (Some(_), None) => {
-                self.notes.add(self.line, ImportLoss::Profile);
+                self.notes.add(self.line, AclImportDifference::Profile);
                 !self.allows
             }
         }
     }
 }
 
-impl<'a> EmqxClients<'a> {
-    const ALL: EmqxClients<'static> =
-        EmqxClients { who: ClientSelector::Everybody, from: None, is_exact: true };
+impl<'a> EmqxClientCondition<'a> {
+    const ALL: EmqxClientCondition<'static> =
+        EmqxClientCondition { who: ClientSelector::Everybody, from: None, is_exact: true };
     /// Clients that no line can name.
-    const SOME: EmqxClients<'static> = EmqxClients { is_exact: false, ..EmqxClients::ALL };
+    const SOME: EmqxClientCondition<'static> =
+        EmqxClientCondition { is_exact: false, ..EmqxClientCondition::ALL };
 
     /// Returns the clients that are of both kinds, or `None` if there are none.
-    fn and(self, other: EmqxClients<'a>) -> Option<EmqxClients<'a>> {
+    fn and(self, other: EmqxClientCondition<'a>) -> Option<EmqxClientCondition<'a>> {
         if self.who.excludes(other.who) {
             return None;
         }
@@ -198,7 +204,7 @@ impl<'a> EmqxClients<'a> {
             (ClientSelector::Everybody, who) | (who, ClientSelector::Everybody) => (who, true),
             (who, other) => (who, who == other),
         };
-        Some(EmqxClients { who, from, is_exact: is_exact && self.is_exact && other.is_exact })
+        Some(EmqxClientCondition { who, from, is_exact: is_exact && self.is_exact && other.is_exact })
     }
 }
 
@@ -228,9 +234,9 @@ impl EmqxAccess {
 }
 
 /// Returns the actions that a rule applies to, or `None` if they are not understood.
-fn access(action: &Term) -> Option<EmqxAccess> {
+fn access(action: &ErlangTerm) -> Option<EmqxAccess> {
     let (word, options) = match tagged(action) {
-        Some((word, [Term::List(options)])) => (word, &options[..]),
+        Some((word, [ErlangTerm::List(options)])) => (word, &options[..]),
         _ => (atom(action)?, &[][..]),
     };
     let (reads, writes) = match word {
@@ -244,10 +250,11 @@ fn access(action: &Term) -> Option<EmqxAccess> {
     for option in options {
         match tagged(option)? {
             ("qos", [value]) => {
-                let list = if let Term::List(list) = value { &list[..] } else { std::slice::from_ref(value) };
+                let list =
+                    if let ErlangTerm::List(list) = value { &list[..] } else { std::slice::from_ref(value) };
                 let qos = qos.get_or_insert_default();
                 for value in list {
-                    let Term::Number(value @ 0..=2) = value else { return None };
+                    let ErlangTerm::Number(value @ 0..=2) = value else { return None };
                     qos.push(*value as u8);
                 }
             }
@@ -262,17 +269,17 @@ fn access(action: &Term) -> Option<EmqxAccess> {
     Some(EmqxAccess { reads, writes, qos, retain: retain.flatten() })
 }
 
-fn in_network(network: &Term) -> EmqxClients<'static> {
-    let from = if let Term::Text(text) = network { parse_network(text) } else { None };
-    EmqxClients { from, is_exact: from.is_some(), ..EmqxClients::ALL }
+fn in_network(network: &ErlangTerm) -> EmqxClientCondition<'static> {
+    let from = if let ErlangTerm::Text(text) = network { parse_network(text) } else { None };
+    EmqxClientCondition { from, is_exact: from.is_some(), ..EmqxClientCondition::ALL }
 }
 
 /// Returns the only name that matches, if a line can have it. A regular expression may match a single name, too.
-fn only_name(name: &Term) -> Option<&str> {
+fn only_name(name: &ErlangTerm) -> Option<&str> {
     let is_plain = |name: &&str| name.chars().all(|c| c.is_alphanumeric() || matches!(c, '-' | '_' | '@'));
     let name = match (name, tagged(name)) {
-        (Term::Text(name), _) => name,
-        (_, Some(("re", [Term::Text(regex)]))) => {
+        (ErlangTerm::Text(name), _) => name,
+        (_, Some(("re", [ErlangTerm::Text(regex)]))) => {
             regex.strip_prefix('^')?.strip_suffix('$').filter(is_plain)?
         }
         _ => return None,
@@ -280,13 +287,13 @@ fn only_name(name: &Term) -> Option<&str> {
     (is_writable(name) && !name.split_whitespace().any(|word| word == "#")).then_some(name)
 }
 
-fn atom(term: &Term) -> Option<&str> {
-    if let Term::Atom(word) = term { Some(word) } else { None }
+fn atom(term: &ErlangTerm) -> Option<&str> {
+    if let ErlangTerm::Atom(word) = term { Some(word) } else { None }
 }
 
 /// Splits a tuple into the atom at its beginning and the rest.
-fn tagged(term: &Term) -> Option<(&str, &[Term])> {
-    let Term::Tuple(parts) = term else { return None };
+fn tagged(term: &ErlangTerm) -> Option<(&str, &[ErlangTerm])> {
+    let ErlangTerm::Tuple(parts) = term else { return None };
     let (tag, rest) = parts.split_first()?;
     Some((atom(tag)?, rest))
 }

@@ -3,18 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::thin::ThinSort;
+use crate::thin::SmallCodeSort;
 
 /// Most further lines that a note names.
 const LINES_MAX: usize = 10;
 
 /// The lines of `acl.conf` that cause each loss.
 #[derive(Debug, Default)]
-pub(in crate::cli::import) struct Notes(pub(super) BTreeMap<ImportLoss, BTreeSet<usize>>);
+pub(in crate::cli::import) struct AclImportNotes(pub(super) BTreeMap<AclImportDifference, BTreeSet<usize>>);
 
 /// A way in which the ACL file allows less than EMQX.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum ImportLoss {
+pub(super) enum AclImportDifference {
     /// A part of a rule is not understood.
     Unknown { allows: bool },
     /// A rule depends on the security profile, which is not known.
@@ -37,14 +37,14 @@ pub(super) enum ImportLoss {
     NoMatch,
 }
 
-impl Notes {
-    pub(super) fn add(&mut self, line: usize, loss: ImportLoss) {
+impl AclImportNotes {
+    pub(super) fn add(&mut self, line: usize, loss: AclImportDifference) {
         self.0.entry(loss).or_default().insert(line);
     }
 
     /// Returns the texts for the operator, each with its first line, in the order of these lines.
     pub fn texts(&self) -> Vec<(usize, String)> {
-        let text = |(loss, lines): (&ImportLoss, &BTreeSet<usize>)| {
+        let text = |(loss, lines): (&AclImportDifference, &BTreeSet<usize>)| {
             let others: Vec<String> = lines.iter().skip(1).take(LINES_MAX).map(usize::to_string).collect();
             let also = match lines.len() - 1 {
                 0 => String::new(),
@@ -60,54 +60,54 @@ impl Notes {
     }
 }
 
-impl fmt::Display for ImportLoss {
+impl fmt::Display for AclImportDifference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let why = |for_clients: &bool| match for_clients {
             true => "a rule of RumorMQ applies to one user name, one client identifier, or all clients",
             false => "a rule of RumorMQ for these clients cannot have this filter",
         };
         match self {
-            ImportLoss::Unknown { allows: true } => {
+            AclImportDifference::Unknown { allows: true } => {
                 f.write_str("a part of this rule is not understood, and allows nothing: write a rule for it yourself")
             }
-            ImportLoss::Unknown { allows: false } => f.write_str(
+            AclImportDifference::Unknown { allows: false } => f.write_str(
                 "a part of this rule is not understood, and is taken to match everything: correct it and import again",
             ),
-            ImportLoss::Profile => f.write_str(
+            AclImportDifference::Profile => f.write_str(
                 "this rule depends on EMQX_SECURITY_PROFILE, so it is left out if it allows, and applies if it denies: \
                  import again with --security-profile legacy or hardened",
             ),
-            ImportLoss::Invalid(topic) => write!(f, "{topic:?} is left out: it is no valid filter, so it matches nothing"),
-            ImportLoss::LeftOut { topic, for_clients } => write!(
+            AclImportDifference::Invalid(topic) => write!(f, "{topic:?} is left out: it is no valid filter, so it matches nothing"),
+            AclImportDifference::LeftOut { topic, for_clients } => write!(
                 f,
                 "{} is no longer allowed, because {}: write `topic ACCESS FILTER` below a line `user NAME` or \
                  `client ID` for each client that needs it",
                 DisplayedFilter(topic),
                 why(for_clients)
             ),
-            ImportLoss::Widened { topic, for_clients } => write!(
+            AclImportDifference::Widened { topic, for_clients } => write!(
                 f,
                 "the denial of {} applies to more {} than in EMQX, because {}: allow what is needed before it",
                 DisplayedFilter(topic),
                 if *for_clients { "clients" } else { "topics" },
                 why(for_clients)
             ),
-            ImportLoss::Names => f.write_str(
+            AclImportDifference::Names => f.write_str(
                 "a placeholder allows nothing to a client whose name is empty, has /, + or #, or would begin the topic \
                  with $, and it denies more to one with + or #: give such clients rules of their own",
             ),
-            ImportLoss::System => f.write_str(
+            AclImportDifference::System => f.write_str(
                 "a wildcard at the beginning no longer allows topics that begin with $: add a rule such as \
                  `read $SYS/#` for the clients that need them",
             ),
-            ImportLoss::SingleLevel => f.write_str(
+            AclImportDifference::SingleLevel => f.write_str(
                 "EMQX also allows a subscription that has # in place of the last +; it now brings only the topics that \
                  the rule matches",
             ),
-            ImportLoss::Withheld => f.write_str(
+            AclImportDifference::Withheld => f.write_str(
                 "EMQX delivers these topics to a wider subscription that a later rule allows; they are now withheld",
             ),
-            ImportLoss::NoMatch => f.write_str(
+            AclImportDifference::NoMatch => f.write_str(
                 "RumorMQ denies what no rule allows. EMQX allows it, unless authorization.no_match is deny: add \
                  `pattern readwrite #` at the end to allow it",
             ),

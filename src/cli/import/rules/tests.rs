@@ -4,8 +4,8 @@ use super::*;
 use crate::access::acl::Acl;
 
 /// Returns the rules of the ACL file, and the lines and kinds of the notes.
-fn convert(text: &str, profile: Option<SecurityProfile>) -> (String, String) {
-    let Translation { acl, notes } = translate(text, profile).expect("rules");
+fn convert(text: &str, profile: Option<EmqxSecurityProfile>) -> (String, String) {
+    let EmqxAclTranslation { acl, notes } = translate(text, profile).expect("rules");
     Acl::parse(&acl).expect("an ACL file");
     let lines: Vec<&str> = acl.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
     assert_eq!(lines[0], "order first-match");
@@ -25,8 +25,8 @@ fn the_last_rule_may_depend_on_the_security_profile() {
 "##;
     let rules = "user monitor|topic read $SYS/#|pattern denyread $SYS/#|pattern eq denyread #|pattern eq denyread +/#";
     for (profile, last, notes) in [
-        (Some(SecurityProfile::Legacy), "|pattern readwrite #", "4 System"),
-        (Some(SecurityProfile::Hardened), "", "4 NoMatch"),
+        (Some(EmqxSecurityProfile::Legacy), "|pattern readwrite #", "4 System"),
+        (Some(EmqxSecurityProfile::Hardened), "", "4 NoMatch"),
         (None, "", "4 Profile|4 NoMatch"),
     ] {
         assert_eq!(convert(text, profile), (format!("{rules}{last}"), notes.to_owned()), "{profile:?}");

@@ -25,7 +25,7 @@ const USERS: &str = "/api/v1/users";
 
 /// Arguments of `rumormq users`.
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Users {
+pub(in crate::cli) struct UsersArgs {
     #[command(subcommand)]
     action: UsersSubcommand,
 }
@@ -58,13 +58,13 @@ struct AddUserArgs {
     #[arg(long)]
     scram: bool,
     #[command(flatten)]
-    rights: Rights,
+    rights: UserRightsArgs,
     #[command(flatten)]
     client: ApiClient,
 }
 
 #[derive(Debug, Args)]
-struct Rights {
+struct UserRightsArgs {
     /// A role of the access rules; may be repeated. These roles replace the previous roles, and '' removes all roles
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     role: Option<Vec<String>>,
@@ -74,12 +74,12 @@ struct Rights {
 }
 
 #[derive(Debug, Args)]
-#[command(mut_group("Rights", |group| group.required(true)))]
+#[command(mut_group("UserRightsArgs", |group| group.required(true)))]
 struct SetUserArgs {
     #[command(flatten)]
     users: UserNamesArgs,
     #[command(flatten)]
-    rights: Rights,
+    rights: UserRightsArgs,
 }
 
 #[derive(Debug, Args)]
@@ -105,7 +105,7 @@ struct ListUsersArgs {
     client: ApiClient,
 }
 
-impl Users {
+impl UsersArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         match self.action {
             UsersSubcommand::Add(add) => add.execute(),
@@ -142,7 +142,7 @@ impl AddUserArgs {
     }
 }
 
-impl Rights {
+impl UserRightsArgs {
     fn change(&self) -> UserChange {
         let roles = self.role.as_ref().map(|roles| spreadsheet::roles_in(&roles.join(",")));
         UserChange { roles, max_connections: self.max_connections, ..UserChange::default() }

@@ -61,15 +61,15 @@ fn stats(secs: u64) -> StatsView {
     }
 }
 
-fn model() -> Model {
-    let mut model = Model::new("http://127.0.0.1:18083".to_owned());
+fn model() -> TopScreenModel {
+    let mut model = TopScreenModel::new("http://127.0.0.1:18083".to_owned());
     model.handle_stats(stats(10));
     model.handle_stats(stats(12));
     model
 }
 
 /// Returns the lines that a terminal of this size shows.
-fn screen(model: &mut Model, now: Instant, (width, height): (u16, u16)) -> Vec<String> {
+fn screen(model: &mut TopScreenModel, now: Instant, (width, height): (u16, u16)) -> Vec<String> {
     let mut terminal = Terminal::new(TestBackend::new(width, height)).expect("memory");
     terminal.draw(|frame| draw(frame, model, now)).expect("memory");
     let buffer = terminal.backend().buffer();
@@ -111,7 +111,7 @@ fn the_overview_fits_the_usual_terminal() {
 #[test]
 fn long_names_and_legends_fit_the_usual_terminal() {
     let long = |number: u8| format!("rumormq-{number}@rumormq-{number}.rumormq.default.svc.cluster.local");
-    let mut model = Model::new(String::new());
+    let mut model = TopScreenModel::new(String::new());
     let nodes =
         vec![node(&long(0), 1, vec![peer(&long(1), LinkKind::Direct)]), node(&long(1), 1, Vec::new())];
     model.handle_stats(StatsView { nodes, missing: Vec::new() });
@@ -149,14 +149,14 @@ fn a_silent_node_is_reported_and_its_values_stay() {
     let lines = screen(&mut model, now + Duration::from_secs(7), USUAL);
     assert_eq!(lines[1], "no answer for 7 s: no answer from http://127.0.0.1:18083");
     shows(&lines, &["n1@host", "alive"]);
-    let lines = screen(&mut Model::new("x".to_owned()), now, USUAL);
+    let lines = screen(&mut TopScreenModel::new("x".to_owned()), now, USUAL);
     shows(&lines, &["waiting for the first answer"]);
 }
 
 #[test]
 #[ignore = "slow"]
 fn hundreds_of_nodes_are_scrolled_through() {
-    let mut model = Model::new(String::new());
+    let mut model = TopScreenModel::new(String::new());
     let names: Vec<String> = (0..300).map(|i| format!("n{i:03}@host")).collect();
     let peers =
         |own: &String| names.iter().filter(|it| *it != own).map(|it| peer(it, LinkKind::Direct)).collect();

@@ -1,4 +1,4 @@
-//! The [letters](crate::cluster::wire::LettersOut) to and from a peer: numbered frames that are repeated until
+//! The [letters](crate::cluster::wire::ReliableFrameSender) to and from a peer: numbered frames that are repeated until
 //! confirmed.
 
 use std::time::Instant;
@@ -6,7 +6,7 @@ use std::time::Instant;
 use rumormq_gossip::IncarnationId;
 
 use super::{Peer, PeerState, QUEUE_MAX};
-use crate::cluster::wire::LetterHead;
+use crate::cluster::wire::ReliableFrameHead;
 
 impl Peer {
     /// Like [`Peer::send`], but the frame is kept until the peer confirms it, and is sent again if the path loses it.
@@ -34,7 +34,7 @@ impl Peer {
 
     /// Returns whether a letter (reliably sent frame) from the peer is the next in order, and the number to
     /// acknowledge.
-    pub fn admit_letter(&self, from: &IncarnationId, head: LetterHead) -> (bool, u64) {
+    pub fn admit_letter(&self, from: &IncarnationId, head: ReliableFrameHead) -> (bool, u64) {
         let letters = &mut self.state.lock().letters_in;
         (letters.admit(from, head), letters.next())
     }

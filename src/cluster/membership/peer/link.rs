@@ -11,9 +11,9 @@ use tokio::sync::Notify;
 
 use super::Peer;
 use crate::cluster::hop::HopQueue;
-use crate::cluster::link::{Pings, QUIET_PROTOCOL};
-use crate::cluster::link_state::{LinkProof, LinkTransport};
-use crate::cluster::observe::{Congestion, SentByteCounters};
+use crate::cluster::link::{LinkPingState, QUIET_PROTOCOL};
+use crate::cluster::link_state::{LinkLivenessProof, LinkTransport};
+use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;
@@ -56,7 +56,7 @@ pub struct Link {
     /// The time that its handshake has taken.
     pub handshake: Duration,
     /// When the last answered ping was sent, and when its answer came.
-    pub proof: Mutex<LinkProof>,
+    pub proof: Mutex<LinkLivenessProof>,
     /// The shortest round trip so far, in microseconds. `u64::MAX` if there was none.
     pub shortest_round_trip: AtomicU64,
     /// When something last arrived, in microseconds since the link came up.
@@ -66,7 +66,7 @@ pub struct Link {
     /// Whether the writer is in the middle of a long frame, which it sends in pieces.
     pub has_long_frame: AtomicBool,
     /// Decides when to ping, and whether the link is silent. No other lock is taken while this is held.
-    pub pings: Mutex<Pings>,
+    pub pings: Mutex<LinkPingState>,
     /// Wakes the task that runs the timers of `pings`.
     pub wake_watch: Notify,
     /// The peers whose relayed path begins with this link.
@@ -76,7 +76,7 @@ pub struct Link {
     /// The counters of the bytes that the node sends on all links.
     pub sent: SentByteCounters,
     /// The recent late answers to pings. No other lock is taken while this is held.
-    pub congestion: Mutex<Congestion>,
+    pub congestion: Mutex<LinkCongestionDetector>,
 }
 
 /// The peers that are reached through the other end of a link.
@@ -99,7 +99,7 @@ impl Link {
     /// the peer. Returns the round trip.
     pub fn handle_pong(&self, sent_micros: u64, now: Instant) -> Duration {
         let asked = self.started.checked_add(Duration::from_micros(sent_micros)).unwrap_or(now).min(now);
-        *self.proof.lock() = LinkProof { answered: now, asked };
+        *self.proof.lock() = LinkLivenessProof { answered: now, asked };
         self.pings.lock().unanswered_since = None;
         if self.has_long_frame.load(Ordering::Relaxed) {
             self.wake.notify_one();
@@ -113,7 +113,7 @@ impl Link {
 
     /// Returns the time that frames spend in queues: the latest round trip of a ping minus the shortest.
     fn queueing_delay(&self) -> Duration {
-        let LinkProof { answered, asked } = *self.proof.lock();
+        let LinkLivenessProof { answered, asked } = *self.proof.lock();
         answered.saturating_duration_since(asked).saturating_sub(self.round_trip())
     }
 
@@ -164,7 +164,7 @@ impl Link {
     }
 
     /// Applies `change` to the ping state, and wakes the writer if a ping is due.
-    pub fn with_pings<R>(&self, change: impl FnOnce(&mut Pings) -> R) -> R {
+    pub fn with_pings<R>(&self, change: impl FnOnce(&mut LinkPingState) -> R) -> R {
         let mut pings = self.pings.lock();
         let result = change(&mut pings);
         if pings.is_wanted() {

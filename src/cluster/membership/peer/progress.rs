@@ -10,7 +10,7 @@ const ADVANCES_WITHIN: Duration = Duration::from_secs(30);
 
 /// The reason why forwards to a live peer do not advance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stall {
+pub enum ForwardStallReason {
     /// The first link of the path is busy with one long message.
     LongMessage,
     /// The first link of the path was replaced during the wait, and the new link gets no answers either.
@@ -19,20 +19,20 @@ pub enum Stall {
     Unconfirmed,
 }
 
-impl Stall {
+impl ForwardStallReason {
     /// Returns the name in the HTTP API.
     pub fn label(self) -> &'static str {
         match self {
-            Stall::LongMessage => "long_message",
-            Stall::Blocked => "blocked",
-            Stall::Unconfirmed => "unconfirmed",
+            ForwardStallReason::LongMessage => "long_message",
+            ForwardStallReason::Blocked => "blocked",
+            ForwardStallReason::Unconfirmed => "unconfirmed",
         }
     }
 }
 
 impl Peer {
     /// Returns why forwards to the peer have got no acknowledgement for `patience` and some round trips, if that is so.
-    pub fn stall(&self, patience: Duration, now: Instant) -> Option<Stall> {
+    pub fn stall(&self, patience: Duration, now: Instant) -> Option<ForwardStallReason> {
         let state = self.state.lock();
         let link = state.first_link()?;
         let (patience, waiting) =
@@ -47,9 +47,11 @@ impl Peer {
         );
         Some(match () {
             // A new link counts as blocked only after some time without an answer: it may just have ended an outage.
-            () if is_new && (link.answered()..now).contains(&(link.started + patience / 4)) => Stall::Blocked,
-            () if works && link.has_long_frame.load(Ordering::Relaxed) => Stall::LongMessage,
-            () => Stall::Unconfirmed,
+            () if is_new && (link.answered()..now).contains(&(link.started + patience / 4)) => {
+                ForwardStallReason::Blocked
+            }
+            () if works && link.has_long_frame.load(Ordering::Relaxed) => ForwardStallReason::LongMessage,
+            () => ForwardStallReason::Unconfirmed,
         })
     }
 

@@ -14,12 +14,12 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use super::link::Link;
 use super::{Peer, PeerState};
 use crate::cluster::host::confirm_all;
-use crate::cluster::link_state::{Delay, PathStatus};
+use crate::cluster::link_state::{PathDelay, PathStatus};
 use crate::cluster::sites::SiteStreamPacer;
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
-use crate::cluster::wire::relay::{AskPosition, PositionReply, RoutedHead};
+use crate::cluster::wire::relay::{RoutedHead, StreamPositionReply, StreamPositionRequest};
 
 /// The peer is asked again for its position if nothing comes back for this time, besides the measured delays. The time
 /// doubles with each further question, [`RETRIES_MAX`] times.
@@ -69,7 +69,7 @@ impl Peer {
     pub fn review_route(
         self: &Arc<Peer>,
         route: Option<RelayPath>,
-        delay: Delay,
+        delay: PathDelay,
         is_alive: bool,
         now: Instant,
     ) -> bool {
@@ -135,7 +135,7 @@ impl Peer {
     }
 
     /// Returns the round trip of the path to the peer, with its further delays.
-    pub fn delay(&self) -> Delay {
+    pub fn delay(&self) -> PathDelay {
         self.state.lock().stream.delay()
     }
 
@@ -159,7 +159,7 @@ impl Peer {
     }
 
     /// Handles the peer's answer, on a relayed path, about how much of the stream it has. Sending resumes from there.
-    pub fn handle_position(&self, from: &IncarnationId, position: PositionReply, now: Instant) {
+    pub fn handle_position(&self, from: &IncarnationId, position: StreamPositionReply, now: Instant) {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
         let Some(routed) = &mut state.routed else { return };
         let is_newest = *routed.tokens.end() == position.token;
@@ -281,7 +281,11 @@ impl PeerState {
         let Some(routed) = &mut self.routed else { return };
         self.last_token += 1;
         (routed.asked, routed.tokens) = (Some((now, times)), *routed.tokens.start()..=self.last_token);
-        append_small(&mut routed.queue, kind::ASK_POSITION, &AskPosition { token: self.last_token });
+        append_small(
+            &mut routed.queue,
+            kind::ASK_POSITION,
+            &StreamPositionRequest { token: self.last_token },
+        );
         routed.route.via.wake.notify_one();
     }
 

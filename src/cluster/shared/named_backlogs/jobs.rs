@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{NamedBacklog, NamedBacklogs};
-use crate::cluster::host::GroupEntry;
+use crate::cluster::host::GroupBacklogEntry;
 use crate::message::Message;
 use crate::topic::SubscriptionFilter;
 
@@ -35,7 +35,7 @@ impl NamedBacklogs {
         }
         let (run_bytes, window) = (self.blocks.budget().run_bytes(), self.window_bytes());
         let (has_sealed, is_far_back) = self.change(share, |backlog| {
-            backlog.push(GroupEntry::new(message, key, place));
+            backlog.push(GroupBacklogEntry::new(message, key, place));
             (backlog.has_run_to_seal(window, run_bytes), backlog.has_runs())
         });
         if has_sealed {
@@ -46,7 +46,11 @@ impl NamedBacklogs {
 
     /// Takes the oldest jobs out of a queue's backlog for workers, as long as they are in memory and `takes` accepts
     /// them. The jobs stay stored.
-    pub fn lend(&mut self, share: &Arc<SubscriptionFilter>, mut takes: impl FnMut(&GroupEntry) -> bool) {
+    pub fn lend(
+        &mut self,
+        share: &Arc<SubscriptionFilter>,
+        mut takes: impl FnMut(&GroupBacklogEntry) -> bool,
+    ) {
         self.change_group(&share.into(), |NamedBacklog { backlog, lent, .. }| {
             while backlog.loaded_from(0).next().is_some_and(&mut takes) {
                 lent.extend(backlog.pop().map(|entry| (entry.place, entry)));
@@ -56,12 +60,12 @@ impl NamedBacklogs {
 
     /// Returns the job with this position that is with a worker or paused. A purge or a keeper's takeover may have
     /// removed it.
-    pub fn lent(&self, share: &SubscriptionFilter, place: u64) -> Option<&GroupEntry> {
+    pub fn lent(&self, share: &SubscriptionFilter, place: u64) -> Option<&GroupBacklogEntry> {
         self.groups.get(share)?.lent.get(&place)
     }
 
     /// Returns a queue's jobs that are with workers or paused, in order.
-    pub fn all_lent(&self, share: &SubscriptionFilter) -> impl Iterator<Item = &GroupEntry> + use<'_> {
+    pub fn all_lent(&self, share: &SubscriptionFilter) -> impl Iterator<Item = &GroupBacklogEntry> + use<'_> {
         self.groups.get(share).into_iter().flat_map(|group| group.lent.values())
     }
 
@@ -91,7 +95,7 @@ impl NamedBacklogs {
         let former = std::mem::replace(&mut entry.message, Arc::new(message));
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.add(share.into(), entry);
-            unsaved.replaced.push(GroupEntry::new(former, entry.key, place));
+            unsaved.replaced.push(GroupBacklogEntry::new(former, entry.key, place));
         }
     }
 

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::history::HistoryPart;
+use crate::history::HistoryTrackPages;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
-/// The prefix of the stored key of a history's backlog (a [`HistoryPart`]): `$history/NAME/RECORDER/TRACK/BORN/COPY`.
+/// The prefix of the stored key of a history's backlog (a [`HistoryTrackPages`]): `$history/NAME/RECORDER/TRACK/BORN/COPY`.
 const RECORDS: &str = "$history/";
 
 /// The key of a backlog. Disks, replicas and backups have it in the form of a filter.
@@ -14,7 +14,7 @@ pub enum BacklogKey {
     /// Messages that are owed to a shared subscription, a queue or a sink.
     Owed(Arc<SubscriptionFilter>),
     /// Pages of a history.
-    Records(Arc<HistoryPart>),
+    Records(Arc<HistoryTrackPages>),
 }
 
 impl BacklogKey {
@@ -25,7 +25,7 @@ impl BacklogKey {
                 stored.filter.as_str().strip_prefix(RECORDS).filter(|_| stored.share.is_none())?.split('/');
             let history = levels.next()?.into();
             let mut number = || u64::from_str_radix(levels.next()?, 16).ok();
-            Some(Arc::new(HistoryPart {
+            Some(Arc::new(HistoryTrackPages {
                 history,
                 recorder: number()?,
                 track: number()?,
@@ -38,7 +38,7 @@ impl BacklogKey {
 
     /// Returns the subscription filter as which this key is stored.
     pub fn stored(&self) -> Arc<SubscriptionFilter> {
-        let HistoryPart { history, recorder, track, born, copy } = match self {
+        let HistoryTrackPages { history, recorder, track, born, copy } = match self {
             BacklogKey::Owed(share) => return share.clone(),
             BacklogKey::Records(part) => &**part,
         };
@@ -63,8 +63,8 @@ impl From<&Arc<SubscriptionFilter>> for BacklogKey {
     }
 }
 
-impl From<&Arc<HistoryPart>> for BacklogKey {
-    fn from(part: &Arc<HistoryPart>) -> BacklogKey {
+impl From<&Arc<HistoryTrackPages>> for BacklogKey {
+    fn from(part: &Arc<HistoryTrackPages>) -> BacklogKey {
         BacklogKey::Records(part.clone())
     }
 }

@@ -17,17 +17,17 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use crate::backlog::{
-    Backlog, BacklogItem, BacklogReceiver, Blocks, Exit, LossReason, Publishes, Run, RunChanges, SavedRuns,
-    interleave,
+    Backlog, BacklogItem, BacklogReceiver, BacklogRemovalReason, BlockStore, CountedPublishIds, LossReason,
+    MessageRun, MessageRunChanges, SavedMessageRuns, interleave,
 };
-use crate::cluster::host::{DiskPlace, GroupEntry, SharedMessage};
-use crate::history::{HistoryPart, Tracks};
-use crate::machine::clock::Clocks;
-use crate::message::{DeletableMessages, OnDisk, StoredJob};
+use crate::cluster::host::{DiskEntryHandle, GroupBacklogEntry, SharedMessage};
+use crate::history::{HistoryTrackPages, HistoryTracks};
+use crate::machine::clock::InstantWallConverter;
+use crate::message::{DeletableMessages, MessageDiskCopySlot, StoredGroupBacklogEntry};
 use crate::topic::SubscriptionFilter;
 pub use jobs::AppendedJob;
 pub use key::BacklogKey;
-pub use pages::StoredPage;
+pub use pages::StoredHistoryPage;
 
 /// How many positions a backlog reserves at a time. Its positions then have few gaps, so they are stored compactly.
 const PLACES: u64 = 1 << 16;
@@ -35,24 +35,24 @@ const PLACES: u64 = 1 << 16;
 /// All of a node's backlogs that have a [`BacklogKey`].
 #[derive(Debug)]
 pub struct NamedBacklogs {
-    blocks: Arc<Blocks>,
+    blocks: Arc<BlockStore>,
     groups: BTreeMap<Arc<SubscriptionFilter>, NamedBacklog>,
-    parts: BTreeMap<Arc<HistoryPart>, NamedBacklog>,
+    parts: BTreeMap<Arc<HistoryTrackPages>, NamedBacklog>,
     /// The highest position that any backlog has reserved.
     last_place: u64,
     /// The number and the bytes of the messages in all backlogs.
     size: (usize, usize),
     /// The changes that are not saved yet. `None` if the node stores nothing.
     unsaved: Option<UnsavedBacklogs>,
-    tracks: Tracks,
+    tracks: HistoryTracks,
 }
 
 #[derive(Debug, Default)]
 struct NamedBacklog {
-    backlog: Backlog<GroupEntry>,
+    backlog: Backlog<GroupBacklogEntry>,
     /// The jobs that are with workers or paused, by their positions in the backlog.
-    lent: BTreeMap<u64, GroupEntry>,
-    saved: SavedRuns,
+    lent: BTreeMap<u64, GroupBacklogEntry>,
+    saved: SavedMessageRuns,
     free_places: Range<u64>,
     /// When the backlog is dropped, unless the group has a member by then.
     ends_at: Option<Instant>,
@@ -64,7 +64,7 @@ struct NamedBacklog {
 #[derive(Debug, Default)]
 struct UnsavedBacklogs {
     /// Messages to write, by their numbers on disk. They may be on their way to another node by now.
-    added: BTreeMap<u64, (BacklogKey, GroupEntry)>,
+    added: BTreeMap<u64, (BacklogKey, GroupBacklogEntry)>,
     /// The numbers of messages that need not be on disk any more.
     unneeded: DeletableMessages,
     /// The last number assigned to an entry on disk. `last_written` is the last one that may have been written.
@@ -78,7 +78,7 @@ struct UnsavedBacklogs {
     has_unawaited: bool,
     /// Entries that were moved into blocks or rewritten. Holding them keeps their old form on disk until the new one is
     /// saved.
-    replaced: Vec<GroupEntry>,
+    replaced: Vec<GroupBacklogEntry>,
     /// Whether the next save must include all runs (ranges of paged-out messages), because the keeper is new.
     resends_runs: bool,
 }
@@ -88,22 +88,22 @@ pub enum BacklogChange<'a> {
     /// The message with this number is written, or removed.
     Message(u64, Option<&'a SharedMessage>),
     /// Runs (ranges of paged-out messages) of this backlog are written or removed.
-    Runs(&'a SubscriptionFilter, RunChanges),
+    Runs(&'a SubscriptionFilter, MessageRunChanges),
 }
 
 /// The stored messages of one shared subscription.
 #[derive(Debug, Default)]
-pub struct StoredGroup {
+pub struct StoredGroupBacklog {
     /// The individually stored messages, by position in the backlog, each with its number on disk.
-    pub loose: BTreeMap<u64, (u64, GroupEntry)>,
+    pub loose: BTreeMap<u64, (u64, GroupBacklogEntry)>,
     /// The ranges of messages whose bodies are in blocks, in order.
-    pub runs: Vec<Run>,
+    pub runs: Vec<MessageRun>,
 }
 
 impl NamedBacklogs {
     /// Creates the backlogs of a node that has started at `started_ms`, in milliseconds since 1970. Positions are
     /// derived from that time, so that two incarnations never assign the same one.
-    pub fn new(blocks: Arc<Blocks>, started_ms: u64) -> NamedBacklogs {
+    pub fn new(blocks: Arc<BlockStore>, started_ms: u64) -> NamedBacklogs {
         let last_place = started_ms.min(1 << 42) << 20;
         NamedBacklogs {
             blocks,
@@ -127,17 +127,19 @@ impl NamedBacklogs {
     }
 
     /// Returns the backlog of a shared subscription, unless it is empty.
-    pub fn backlog(&self, share: &SubscriptionFilter) -> Option<&Backlog<GroupEntry>> {
+    pub fn backlog(&self, share: &SubscriptionFilter) -> Option<&Backlog<GroupBacklogEntry>> {
         self.groups.get(share).map(|group| &group.backlog).filter(|backlog| !backlog.is_empty())
     }
 
     /// Returns all backlogs that are not empty.
-    pub fn backlogs(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupEntry>)> {
+    pub fn backlogs(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupBacklogEntry>)> {
         self.all_backlogs().filter(|(_, backlog)| !backlog.is_empty())
     }
 
     /// Like [`NamedBacklogs::backlogs`], but includes empty backlogs, whose jobs may all be with workers.
-    pub fn all_backlogs(&self) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupEntry>)> {
+    pub fn all_backlogs(
+        &self,
+    ) -> impl Iterator<Item = (&Arc<SubscriptionFilter>, &Backlog<GroupBacklogEntry>)> {
         self.groups.iter().map(|(share, group)| (share, &group.backlog))
     }
 
@@ -177,12 +179,16 @@ impl NamedBacklogs {
     pub fn change<T>(
         &mut self,
         share: &Arc<SubscriptionFilter>,
-        change: impl FnOnce(&mut Backlog<GroupEntry>) -> T,
+        change: impl FnOnce(&mut Backlog<GroupBacklogEntry>) -> T,
     ) -> T {
         self.change_at(&share.into(), change)
     }
 
-    fn change_at<T>(&mut self, key: &BacklogKey, change: impl FnOnce(&mut Backlog<GroupEntry>) -> T) -> T {
+    fn change_at<T>(
+        &mut self,
+        key: &BacklogKey,
+        change: impl FnOnce(&mut Backlog<GroupBacklogEntry>) -> T,
+    ) -> T {
         self.change_group(key, |group| change(&mut group.backlog))
     }
 
@@ -211,10 +217,10 @@ impl NamedBacklogs {
 
     /// Reserves a backlog position and an entry on disk for a message that a member has. The caller writes the entry
     /// with the current batch.
-    pub fn reserve(&mut self, share: &Arc<SubscriptionFilter>) -> StoredJob {
+    pub fn reserve(&mut self, share: &Arc<SubscriptionFilter>) -> StoredGroupBacklogEntry {
         let place = self.next_place(&share.into());
         let unsaved = self.unsaved.get_or_insert_default();
-        StoredJob { place, on_disk: unsaved.restore(unsaved.last + 1) }
+        StoredGroupBacklogEntry { place, on_disk: unsaved.restore(unsaved.last + 1) }
     }
 
     /// Inserts a message into its backlog at its position. Returns whether that has moved messages out of memory into a
@@ -223,7 +229,7 @@ impl NamedBacklogs {
         self.insert_at(&BacklogKey::Owed(share), entry)
     }
 
-    fn insert_at(&mut self, key: &BacklogKey, mut entry: GroupEntry) -> bool {
+    fn insert_at(&mut self, key: &BacklogKey, mut entry: GroupBacklogEntry) -> bool {
         if entry.place == 0 {
             entry.place = self.next_place(key);
         }
@@ -253,7 +259,8 @@ impl NamedBacklogs {
 
     fn seal_at(&mut self, key: &BacklogKey, window: usize) {
         let blocks = self.blocks.clone();
-        let sealed = self.change_at(key, |backlog| backlog.seal((0, window), &blocks, true, Clocks::read()));
+        let sealed = self
+            .change_at(key, |backlog| backlog.seal((0, window), &blocks, true, InstantWallConverter::read()));
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.extend(sealed);
         }
@@ -298,7 +305,7 @@ impl NamedBacklogs {
                 oldest.into_iter().for_each(|range| backlog.remove_through(*range.end(), drop));
                 backlog.take_if(|entry| is_taken(entry.place));
                 let is_concerned =
-                    |run: &Run| range_from(run.first()).is_some_and(|it| *it.start() <= run.last());
+                    |run: &MessageRun| range_from(run.first()).is_some_and(|it| *it.start() <= run.last());
                 backlog.retain_stubs(is_concerned, |stub| !is_taken(stub.number));
             });
         }
@@ -306,18 +313,18 @@ impl NamedBacklogs {
 
     /// Returns how to report what [`NamedBacklogs::drop_oldest`] drops next: as a possible loss if a member may have
     /// received the oldest message, or else as a certain loss.
-    pub fn loss_of_oldest(&self, share: &SubscriptionFilter, reason: LossReason) -> Exit {
+    pub fn loss_of_oldest(&self, share: &SubscriptionFilter, reason: LossReason) -> BacklogRemovalReason {
         let has_returned =
             |it: &NamedBacklog| it.backlog.first_number().is_some_and(|first| first <= it.returned_through);
         match self.groups.get(share).is_some_and(has_returned) {
-            true => Exit::PossibleLoss(reason),
-            false => Exit::Loss(reason),
+            true => BacklogRemovalReason::PossibleLoss(reason),
+            false => BacklogRemovalReason::Loss(reason),
         }
     }
 
     /// Drops a group's oldest message, or the whole run of paged-out messages that has it. Returns the dropped
     /// publishes.
-    pub fn drop_oldest(&mut self, share: &Arc<SubscriptionFilter>) -> Publishes {
+    pub fn drop_oldest(&mut self, share: &Arc<SubscriptionFilter>) -> CountedPublishIds {
         self.change(share, |backlog| backlog.remove_oldest(drop))
     }
 
@@ -326,8 +333,8 @@ impl NamedBacklogs {
     pub fn handle_loaded(
         &mut self,
         share: &Arc<SubscriptionFilter>,
-        run: &Run,
-        mut entries: Vec<GroupEntry>,
+        run: &MessageRun,
+        mut entries: Vec<GroupBacklogEntry>,
     ) -> bool {
         let is_needed =
             self.backlog(share).and_then(|it| it.run_from(run.first())).is_some_and(|it| it.is(run));
@@ -360,11 +367,15 @@ impl NamedBacklogs {
                 },
             );
             self.blocks.note_exit(
-                Exit::PossibleLoss(LossReason::NoMember),
+                BacklogRemovalReason::PossibleLoss(LossReason::NoMember),
                 BacklogReceiver::Group(share),
                 || returned,
             );
-            self.blocks.note_exit(Exit::Loss(LossReason::NoMember), BacklogReceiver::Group(share), || lost);
+            self.blocks.note_exit(
+                BacklogRemovalReason::Loss(LossReason::NoMember),
+                BacklogReceiver::Group(share),
+                || lost,
+            );
             self.note_member(share);
         }
     }
@@ -387,13 +398,13 @@ impl NamedBacklogs {
     }
 
     /// Appends the messages that another node has had in a backlog.
-    pub fn adopt(&mut self, key: &BacklogKey, stored: StoredGroup) {
+    pub fn adopt(&mut self, key: &BacklogKey, stored: StoredGroupBacklog) {
         let key = &match key {
             BacklogKey::Owed(_) => key.clone(),
             // Adopted pages of a history get a new backlog, so that the pages within each backlog stay in order.
-            BacklogKey::Records(part) => BacklogKey::Records(Arc::new(HistoryPart {
+            BacklogKey::Records(part) => BacklogKey::Records(Arc::new(HistoryTrackPages {
                 copy: self.last_place + 1,
-                ..HistoryPart::clone(part)
+                ..HistoryTrackPages::clone(part)
             })),
         };
         let mut items =
@@ -401,7 +412,7 @@ impl NamedBacklogs {
         while let Some(item) = items.next() {
             match item {
                 BacklogItem::Loose(entry) => {
-                    _ = self.insert_at(key, GroupEntry::new(entry.message, entry.key, 0))
+                    _ = self.insert_at(key, GroupBacklogEntry::new(entry.message, entry.key, 0))
                 }
                 BacklogItem::Stub(first) => {
                     let mut stubs = first.with_following(&mut items);
@@ -413,16 +424,16 @@ impl NamedBacklogs {
     }
 
     /// Restores a group's messages from before a restart. Call this before any message gets a position.
-    pub fn restore(&mut self, key: &BacklogKey, StoredGroup { loose, runs }: StoredGroup) {
-        let last = loose.keys().copied().chain(runs.iter().map(Run::last)).max();
+    pub fn restore(&mut self, key: &BacklogKey, StoredGroupBacklog { loose, runs }: StoredGroupBacklog) {
+        let last = loose.keys().copied().chain(runs.iter().map(MessageRun::last)).max();
         self.last_place = self.last_place.max(last.unwrap_or_default());
         let unsaved = self.unsaved.get_or_insert_default();
-        let entries = loose.into_values().map(|(number, entry)| GroupEntry {
-            on_disk: Some(Arc::new(DiskPlace(unsaved.restore(number)))),
+        let entries = loose.into_values().map(|(number, entry)| GroupBacklogEntry {
+            on_disk: Some(Arc::new(DiskEntryHandle(unsaved.restore(number)))),
             ..entry
         });
         let entries = entries.collect();
-        self.group(key).saved = SavedRuns::of(&runs);
+        self.group(key).saved = SavedMessageRuns::of(&runs);
         self.change_at(key, |backlog| {
             runs.into_iter().for_each(|run| backlog.insert_run(run));
             backlog.insert_loose(entries);
@@ -494,7 +505,7 @@ impl NamedBacklogs {
 type BacklogsByKey<K> = BTreeMap<Arc<K>, NamedBacklog>;
 
 fn group_in<'a>(
-    (groups, parts): (&'a mut BacklogsByKey<SubscriptionFilter>, &'a mut BacklogsByKey<HistoryPart>),
+    (groups, parts): (&'a mut BacklogsByKey<SubscriptionFilter>, &'a mut BacklogsByKey<HistoryTrackPages>),
     key: &BacklogKey,
 ) -> &'a mut NamedBacklog {
     match key {
@@ -505,25 +516,25 @@ fn group_in<'a>(
 
 impl UnsavedBacklogs {
     /// Notes that a message is to be written, and gives it a number on disk unless it has one.
-    fn add(&mut self, key: BacklogKey, entry: &mut GroupEntry) {
+    fn add(&mut self, key: BacklogKey, entry: &mut GroupBacklogEntry) {
         let number = entry.on_disk.as_ref().and_then(|place| place.0.number()).unwrap_or_else(|| {
             self.last += 1;
-            entry.on_disk = Some(Arc::new(DiskPlace(self.place_with(self.last))));
+            entry.on_disk = Some(Arc::new(DiskEntryHandle(self.place_with(self.last))));
             self.last
         });
-        let entry = GroupEntry::new(entry.message.clone(), entry.key, entry.place);
+        let entry = GroupBacklogEntry::new(entry.message.clone(), entry.key, entry.place);
         self.added.insert(number, (key, entry));
     }
 
     /// Returns a handle for the entry on disk with this number, and counts the entry as written.
-    fn restore(&mut self, number: u64) -> OnDisk {
+    fn restore(&mut self, number: u64) -> MessageDiskCopySlot {
         self.last = self.last.max(number);
         self.last_written = self.last;
         self.place_with(number)
     }
 
-    fn place_with(&self, number: u64) -> OnDisk {
-        let on_disk = OnDisk::default();
+    fn place_with(&self, number: u64) -> MessageDiskCopySlot {
+        let on_disk = MessageDiskCopySlot::default();
         on_disk.set(number, &self.unneeded);
         on_disk
     }

@@ -7,10 +7,10 @@
 use std::sync::Arc;
 
 use super::NamedBacklogs;
-use crate::backlog::{Backlog, Run};
-use crate::cluster::host::GroupEntry;
-use crate::history::ClosedPage;
-use crate::history::{HistoryConfig, HistoryPage, HistoryPart};
+use crate::backlog::{Backlog, MessageRun};
+use crate::cluster::host::GroupBacklogEntry;
+use crate::history::ClosedHistoryPage;
+use crate::history::{HistoryConfig, HistoryPage, HistoryTrackPages};
 use crate::machine::clock;
 use crate::message::PublishId;
 use crate::message::{ApplicationMessage, Message};
@@ -20,11 +20,11 @@ const SMALL_PAGES_MAX: usize = 1024;
 
 /// A page of a history's records, as found in a backlog.
 #[derive(Debug)]
-pub struct StoredPage {
+pub struct StoredHistoryPage {
     /// The timestamp of the page's last record.
     pub last: u64,
     /// The page if it is in memory, or else a run from which only this page can be loaded.
-    pub content: Result<HistoryPage, Run>,
+    pub content: Result<HistoryPage, MessageRun>,
     place: u64,
 }
 
@@ -45,7 +45,7 @@ impl NamedBacklogs {
 
     /// Closes the open pages of all histories, and appends them to their backlogs.
     pub fn close_pages(&mut self) {
-        for ClosedPage { part: key, page, last, page_bytes } in self.tracks.close() {
+        for ClosedHistoryPage { part: key, page, last, page_bytes } in self.tracks.close() {
             self.insert_page(&key, page, last, 0);
             let is_full =
                 |it: &Backlog<_>| it.loose_bytes() >= page_bytes || it.loose().len() >= SMALL_PAGES_MAX;
@@ -56,8 +56,8 @@ impl NamedBacklogs {
     }
 
     /// Takes a history's track whose records lie in the future since the clock was set back, with the microseconds by
-    /// which it is ahead. See [`Tracks::take_misdated`](crate::history::Tracks::take_misdated).
-    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryPart>, u64)> {
+    /// which it is ahead. See [`Tracks::take_misdated`](crate::history::HistoryTracks::take_misdated).
+    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryTrackPages>, u64)> {
         self.tracks.follow_time(clock::moved_us());
         self.tracks.take_misdated(earliest, now).inspect(|_| self.close_pages())
     }
@@ -65,7 +65,7 @@ impl NamedBacklogs {
     /// Joins the small pages of the history backlogs that get no further records, and moves them into blocks.
     pub fn join_pages_of_ended_tracks(&mut self) {
         let has_small_pages =
-            |it: &Backlog<GroupEntry>| it.loose().back().is_some_and(|last| is_small(it, last));
+            |it: &Backlog<GroupBacklogEntry>| it.loose().back().is_some_and(|last| is_small(it, last));
         let ended =
             self.parts().filter(|(key, backlog)| has_small_pages(backlog) && !self.tracks.writes(key));
         let keys: Vec<_> = ended.map(|(key, _)| key.clone()).collect();
@@ -74,15 +74,15 @@ impl NamedBacklogs {
 
     /// Joins consecutive small pages of a history's backlog, and moves them into a block. A joined page gets the
     /// position of its last small page: a keeper that has taken over that position has had all of them.
-    fn join_pages(&mut self, key: &Arc<HistoryPart>) {
+    fn join_pages(&mut self, key: &Arc<HistoryTrackPages>) {
         let (small, has_tombstone) = self.change_at(&key.into(), |backlog| {
-            let sealed_through = backlog.runs().next_back().map_or(0, Run::last);
+            let sealed_through = backlog.runs().next_back().map_or(0, MessageRun::last);
             let small =
                 backlog.take_if(|entry| entry.place > sealed_through && page_of(entry).ended().is_none());
             let joined = small.chunk_by(|one, next| one.key == page_of(next).after()).map(|pages| {
                 let (others, last) =
                     (pages[1..].iter().map(|it| &it.message.payload()[..]), &pages[pages.len() - 1]);
-                GroupEntry::new(
+                GroupBacklogEntry::new(
                     message_of(HistoryPage::joined(&page_of(&pages[0]), others)),
                     last.key,
                     last.place,
@@ -98,34 +98,34 @@ impl NamedBacklogs {
     }
 
     /// Appends a page of a history from a backup, unless this node has the page or has already deleted it.
-    pub fn import_page(&mut self, part: &HistoryPart, page: HistoryPage, last: u64) {
+    pub fn import_page(&mut self, part: &HistoryTrackPages, page: HistoryPage, last: u64) {
         let later = self.parts().filter(|(key, _)| key.track == part.track);
         let is_here = later
             .filter_map(|(key, _)| self.page_after(key, last.saturating_sub(1)))
             .any(|it| it.last == last || it.content.is_ok_and(|page| page.ended().is_some()));
         // Each history backlog in the backup is imported into a separate backlog, so that its pages stay in order.
-        let key = Arc::new(HistoryPart { copy: !part.copy, ..part.clone() });
+        let key = Arc::new(HistoryTrackPages { copy: !part.copy, ..part.clone() });
         if !is_here && self.page_after(&key, last).is_none() {
             self.insert_page(&key, page, last, 0);
         }
     }
 
-    fn insert_page(&mut self, key: &Arc<HistoryPart>, page: HistoryPage, last: u64, place: u64) {
-        self.insert_at(&key.into(), GroupEntry::new(message_of(page), last, place));
+    fn insert_page(&mut self, key: &Arc<HistoryTrackPages>, page: HistoryPage, last: u64, place: u64) {
+        self.insert_at(&key.into(), GroupBacklogEntry::new(message_of(page), last, place));
     }
 
-    fn pages(&self, part: &HistoryPart) -> Option<&Backlog<GroupEntry>> {
+    fn pages(&self, part: &HistoryTrackPages) -> Option<&Backlog<GroupBacklogEntry>> {
         self.parts.get(part).map(|it| &it.backlog).filter(|it| !it.is_empty())
     }
 
     /// Returns how many records of a history's backlog are in the blocks that `counts` accepts. `counts(None)` decides
     /// about the records in memory.
-    pub fn count_records(&self, part: &HistoryPart, counts: impl Fn(Option<u64>) -> bool) -> u64 {
+    pub fn count_records(&self, part: &HistoryTrackPages, counts: impl Fn(Option<u64>) -> bool) -> u64 {
         let Some(pages) = self.pages(part) else { return 0 };
         let runs = pages.runs().filter(|run| run.blocks().iter().any(|it| counts(Some(it.name()))));
         // Pages from release 0.1.2 have no count of their records, and count as one record each.
         let sealed = runs
-            .flat_map(Run::stubs)
+            .flat_map(MessageRun::stubs)
             .filter(|it| counts(Some(it.block_name())))
             .map(|it| it.publish.map_or(1, |it| it.number));
         sealed
@@ -135,7 +135,7 @@ impl NamedBacklogs {
 
     /// Estimates the number of records in a history's backlog. A long backlog is extrapolated from its newest thousand
     /// runs.
-    pub fn estimate_records(&self, part: &HistoryPart) -> u64 {
+    pub fn estimate_records(&self, part: &HistoryTrackPages) -> u64 {
         let Some(pages) = self.pages(part) else { return 0 };
         let sealed = pages
             .runs()
@@ -148,27 +148,28 @@ impl NamedBacklogs {
     }
 
     /// Returns the backlogs of all histories that are not empty.
-    pub fn parts(&self) -> impl Iterator<Item = (&Arc<HistoryPart>, &Backlog<GroupEntry>)> {
+    pub fn parts(&self) -> impl Iterator<Item = (&Arc<HistoryTrackPages>, &Backlog<GroupBacklogEntry>)> {
         self.parts.iter().map(|(key, group)| (key, &group.backlog)).filter(|(_, backlog)| !backlog.is_empty())
     }
 
     /// Returns the first page of a history's backlog whose last record is later than `stamp`.
-    pub fn page_after(&self, key: &HistoryPart, stamp: u64) -> Option<StoredPage> {
+    pub fn page_after(&self, key: &HistoryTrackPages, stamp: u64) -> Option<StoredHistoryPage> {
         let backlog = self.pages(key)?;
         let loose = backlog.loose().get(backlog.loose().partition_point(|entry| entry.key <= stamp));
-        let loose = loose.map(|it| StoredPage { last: it.key, content: Ok(page_of(it)), place: it.place });
+        let loose =
+            loose.map(|it| StoredHistoryPage { last: it.key, content: Ok(page_of(it)), place: it.place });
         let sealed = backlog.first_run(|run| last_of(run.last_encoded_delivery()) > stamp).and_then(|run| {
             let stub = run.stubs().into_iter().find(|stub| last_of(&stub.how) > stamp)?;
             let alone =
                 if run.count() == 1 { run.clone() } else { run.without(|it| it != stub.number).pop()? };
-            Some(StoredPage { last: last_of(&stub.how), content: Err(alone), place: stub.number })
+            Some(StoredHistoryPage { last: last_of(&stub.how), content: Err(alone), place: stub.number })
         });
         loose.into_iter().chain(sealed).min_by_key(|page| page.last)
     }
 
     /// Returns the timestamps between which a history's backlog has records: from the last deleted record, or the start
     /// of the recording, to the newest record.
-    pub fn stamps_of(&self, key: &HistoryPart) -> Option<(u64, u64)> {
+    pub fn stamps_of(&self, key: &HistoryTrackPages) -> Option<(u64, u64)> {
         let backlog = self.pages(key)?;
         let sealed = backlog.runs().next_back().map(|run| last_of(run.last_encoded_delivery()));
         let last = sealed.max(backlog.loose().back().map(|entry| entry.key))?;
@@ -176,14 +177,14 @@ impl NamedBacklogs {
     }
 
     /// Returns the oldest page of a history's backlog, other than the tombstone that stands for deleted records.
-    pub fn oldest_page(&self, key: &HistoryPart) -> Option<StoredPage> {
+    pub fn oldest_page(&self, key: &HistoryTrackPages) -> Option<StoredHistoryPage> {
         self.page_after(key, tombstone_of(self.pages(key)?).unwrap_or_default())
     }
 
     /// Replaces the oldest page of a history's backlog by a tombstone dated `now`. Returns the freed bytes, which are
     /// at least 1 if there was a page.
-    pub fn end_oldest_page(&mut self, key: &Arc<HistoryPart>, now: u64) -> usize {
-        let Some(StoredPage { last, place, .. }) = self.oldest_page(key) else { return 0 };
+    pub fn end_oldest_page(&mut self, key: &Arc<HistoryTrackPages>, now: u64) -> usize {
+        let Some(StoredHistoryPage { last, place, .. }) = self.oldest_page(key) else { return 0 };
         let bytes = |shares: &NamedBacklogs| shares.pages(key).map_or(0, Backlog::bytes);
         let (before, mut ended) = (bytes(self), Vec::new());
         self.change_at(&key.into(), |backlog| backlog.remove_through(place, |entry| ended.push(entry)));
@@ -195,7 +196,7 @@ impl NamedBacklogs {
     }
 
     /// Empties a history's backlog that has only the tombstone of its deleted records left.
-    pub fn end_tombstone(&mut self, key: &Arc<HistoryPart>) {
+    pub fn end_tombstone(&mut self, key: &Arc<HistoryTrackPages>) {
         if self.oldest_page(key).is_none() {
             self.change_at(&key.into(), |backlog| backlog.remove_through(u64::MAX - 1, drop));
         }
@@ -211,17 +212,17 @@ fn message_of(page: HistoryPage) -> Arc<Message> {
     Arc::new(message)
 }
 
-fn page_of(entry: &GroupEntry) -> HistoryPage {
+fn page_of(entry: &GroupBacklogEntry) -> HistoryPage {
     HistoryPage(entry.message.payload().clone())
 }
 
 /// Returns whether a page is still to be joined with others: it is newer than all pages in blocks, and is no tombstone.
-fn is_small(backlog: &Backlog<GroupEntry>, entry: &GroupEntry) -> bool {
+fn is_small(backlog: &Backlog<GroupBacklogEntry>, entry: &GroupBacklogEntry) -> bool {
     backlog.runs().next_back().is_none_or(|run| run.last() < entry.place) && page_of(entry).ended().is_none()
 }
 
 /// Returns the timestamp up to which the records of a history's backlog were deleted, if any were.
-fn tombstone_of(backlog: &Backlog<GroupEntry>) -> Option<u64> {
+fn tombstone_of(backlog: &Backlog<GroupBacklogEntry>) -> Option<u64> {
     backlog.loose().front().filter(|first| page_of(first).ended().is_some()).map(|first| first.key)
 }
 

@@ -4,11 +4,11 @@ use std::time::Instant;
 
 use super::ForwardStream;
 use crate::backlog::Overflow;
-use crate::backlog::{BacklogEntry, BacklogReceiver, Exit, LossReason, Publishes};
+use crate::backlog::{BacklogEntry, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::host::Receipt;
 use crate::cluster::stream::limits::ForwardLimits;
 use crate::cluster::stream::log::Forward;
-use crate::message::LeaseId;
+use crate::message::JobLeaseId;
 
 /// How many messages a live peer's buffer may hold beyond twice its limit. Clients may already have sent them when it
 /// was full.
@@ -38,24 +38,24 @@ impl ForwardStream {
     }
 
     /// Drops all forwards. Returns those that were not accepted.
-    pub fn clear(&mut self, now: Instant, done: &mut Vec<Receipt>) -> Publishes {
+    pub fn clear(&mut self, now: Instant, done: &mut Vec<Receipt>) -> CountedPublishIds {
         self.handle_ack(0, u64::MAX, now, done);
         let waiting = self.log.publishes(self.first..=u64::MAX);
         self.give_up(usize::MAX, done);
-        self.dropped = Publishes::default();
+        self.dropped = CountedPublishIds::default();
         waiting
     }
 
     /// Drops at least `bytes` of the oldest forwards, including accepted ones that are still kept. Returns the dropped
     /// publishes for non-shared subscriptions. Those for shared subscriptions go to other members.
-    pub fn free(&mut self, bytes: usize, done: &mut Vec<Receipt>) -> Publishes {
+    pub fn free(&mut self, bytes: usize, done: &mut Vec<Receipt>) -> CountedPublishIds {
         let last = self.log.last_within(0, bytes).unwrap_or_default();
         let lost = self.log.publishes_if(0..=last, Forward::is_plain);
         match last >= self.first {
             true => _ = self.lose_through(last, done),
             false => self.drop_accepted(last),
         }
-        self.dropped = Publishes::default();
+        self.dropped = CountedPublishIds::default();
         lost
     }
 
@@ -63,7 +63,7 @@ impl ForwardStream {
     pub fn note_loss(&mut self, reason: LossReason, to: &str) {
         let dropped = std::mem::take(&mut self.dropped);
         self.charge.budget().blocks().note_exit(
-            Exit::PossibleLoss(reason),
+            BacklogRemovalReason::PossibleLoss(reason),
             BacklogReceiver::Node(to),
             || dropped,
         );
@@ -95,12 +95,12 @@ impl ForwardStream {
 
     /// Returns the copy numbers of the shared-subscription messages that were dropped since the last call.
     pub fn take_lost(&mut self) -> Vec<u64> {
-        self.lost.extract_if(.., |copy| LeaseId::of_copy(*copy).is_none()).collect()
+        self.lost.extract_if(.., |copy| JobLeaseId::of_copy(*copy).is_none()).collect()
     }
 
     /// Returns the lease numbers of the queue jobs that were dropped from the stream since the last call.
     pub fn take_lost_leases(&mut self) -> Vec<u64> {
-        self.lost.extract_if(.., |copy| LeaseId::of_copy(*copy).is_some()).collect()
+        self.lost.extract_if(.., |copy| JobLeaseId::of_copy(*copy).is_some()).collect()
     }
 
     /// Returns how many accepted forwards were dropped before the destination had released them, and resets that

@@ -3,9 +3,9 @@
 use std::time::{Duration, Instant};
 
 use super::ForwardStream;
-use crate::backlog::{ClockSteps, Run};
+use crate::backlog::{ClockSteps, MessageRun};
 use crate::cluster::stream::log::Forward;
-use crate::machine::clock::Clocks;
+use crate::machine::clock::InstantWallConverter;
 
 /// A destination allows a forward's deletion within this time, unless it has failed, or a session elsewhere needs the
 /// forward.
@@ -49,13 +49,13 @@ impl ForwardStream {
     }
 
     /// Returns the next run of paged-out forwards that must be loaded for sending. Each run is returned once.
-    pub fn poll_load(&mut self) -> Option<Run> {
+    pub fn poll_load(&mut self) -> Option<MessageRun> {
         let (from, window) = (self.next_to_send(), self.window());
         self.log.backlog.poll_load(from, window)
     }
 
     /// Adds the `forwards` that were loaded for a paged-out run. Returns `false` if the run is not needed any more.
-    pub fn handle_loaded(&mut self, run: &Run, forwards: Vec<Forward>) -> bool {
+    pub fn handle_loaded(&mut self, run: &MessageRun, forwards: Vec<Forward>) -> bool {
         self.has_expiring |= forwards.iter().any(|forward| forward.message.expires_at.is_some());
         let is_needed = self.log.backlog.handle_loaded(run, forwards);
         self.recount();
@@ -63,9 +63,9 @@ impl ForwardStream {
     }
 
     /// Drops each unsent run of paged-out forwards in which all messages have expired.
-    pub fn purge_runs(&mut self, clocks: Clocks, steps: &ClockSteps) {
+    pub fn purge_runs(&mut self, clocks: InstantWallConverter, steps: &ClockSteps) {
         let from = self.next_to_send();
-        let is_expired = |run: &Run| run.first() >= from && run.is_expired(clocks, steps);
+        let is_expired = |run: &MessageRun| run.first() >= from && run.is_expired(clocks, steps);
         self.expired += self.log.backlog.retain_stubs(is_expired, |_| false) as u64;
         self.recount();
     }

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use super::ForwardStream;
 use super::paging::RELEASED_WITHIN;
-use crate::backlog::Run;
+use crate::backlog::MessageRun;
 use crate::cluster::host::Receipt;
 use crate::cluster::stream::log::{Forward, ForwardLog, SavedForward};
 
@@ -15,7 +15,7 @@ impl ForwardStream {
     /// to delete it. Returns the position up to which the stream is stored once its paged-out runs are saved, too.
     pub fn save(&mut self, save: impl FnMut(u64, Option<SavedForward>)) -> u64 {
         let from = self.saved + 1;
-        let sealed = self.log.runs().next_back().map_or(0, Run::last);
+        let sealed = self.log.runs().next_back().map_or(0, MessageRun::last);
         let accepted = std::mem::take(&mut self.is_overdue).then_some(self.first - 1);
         let late = self.unsaved_late(sealed).last().map(|forward| forward.sequence);
         let released = self.log.first_number().map_or(self.last, |oldest| oldest - 1);
@@ -101,15 +101,15 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::cluster::host::Confirm;
+    use crate::cluster::host::WaitingPublisher;
     use crate::cluster::stream::budget::ForwardBudget;
-    use crate::cluster::wire::forward::Publication;
+    use crate::cluster::wire::forward::PublishNumberAndStamp;
     use crate::message::Message;
     use crate::topic::Topic;
 
     struct Publisher;
 
-    impl Confirm for Publisher {
+    impl WaitingPublisher for Publisher {
         fn confirm(&self, _: &[Receipt], _: Instant) {}
     }
 
@@ -141,7 +141,7 @@ mod tests {
         };
         let push = |stream: &mut ForwardStream, topic: &str, receipt| {
             let message = Arc::new(Message::new(Topic::new(topic).unwrap(), ""));
-            stream.push(Publication { number: 0, retained: None }, message, None, receipt, now);
+            stream.push(PublishNumberAndStamp { number: 0, retained: None }, message, None, receipt, now);
         };
         push(&mut stream, "a", None);
         push(&mut stream, "b", None);
@@ -167,7 +167,7 @@ mod tests {
         let mut stream = ForwardStream::new(ForwardLimits::default(), budget.clone());
         let mut done = Vec::new();
         let message = || Arc::new(Message::new(Topic::new("t").unwrap(), ""));
-        let publication = Publication { number: 0, retained: None };
+        let publication = PublishNumberAndStamp { number: 0, retained: None };
         stream.push(publication, message(), None, Some(receipt(1)), now);
         stream.confirm_last(&mut done);
         assert!(done.is_empty());

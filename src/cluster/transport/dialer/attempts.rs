@@ -9,7 +9,7 @@ const STABLE_LINK_AGE: Duration = Duration::from_secs(5);
 
 /// The reason for dialling a node, the least urgent first. It limits the backoff after failures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Urgency {
+pub enum DialUrgency {
     /// The node is reached already: through others, or over the less suitable transport.
     Reached,
     /// Nothing suggests that the node is there. But a network may block datagrams and still allow links.
@@ -20,17 +20,17 @@ pub enum Urgency {
     Live,
 }
 
-impl Urgency {
+impl DialUrgency {
     /// Returns the pauses between attempts. They are short for live members, so that links return soon after an
     /// outage.
     fn rests(self) -> Backoff {
         Backoff::from_millis(
             100,
             match self {
-                Urgency::Reached => 30_000,
-                Urgency::Dead => 5000,
-                Urgency::Seed => 2000,
-                Urgency::Live => 1000,
+                DialUrgency::Reached => 30_000,
+                DialUrgency::Dead => 5000,
+                DialUrgency::Seed => 2000,
+                DialUrgency::Live => 1000,
             },
         )
     }
@@ -46,7 +46,7 @@ pub struct DialAttempts {
     jitter: f64,
     /// An extra wait between attempts on a slow network. It doubles with each failure.
     pub pause: Duration,
-    urgency: Urgency,
+    urgency: DialUrgency,
     /// Whether datagrams arrived from the target when it was last checked.
     heard: bool,
     /// Number of running attempts, including one that has become a link.
@@ -59,9 +59,9 @@ pub struct DialAttempts {
 
 /// The facts about a seed or member that decide how soon it is dialled.
 #[derive(Clone, Copy, Debug)]
-pub struct TargetStatus {
+pub struct DialTargetStatus {
     /// The reason for dialling the target.
-    pub urgency: Urgency,
+    pub urgency: DialUrgency,
     /// Whether datagrams arrive from the target.
     pub heard: bool,
     /// Whether this node has dialled the current link to the target. That link still counts as a running attempt.
@@ -72,7 +72,7 @@ pub struct TargetStatus {
 
 impl DialAttempts {
     /// Creates the state of a target that was not dialled yet.
-    pub fn new(status: TargetStatus, now: Instant) -> DialAttempts {
+    pub fn new(status: DialTargetStatus, now: Instant) -> DialAttempts {
         DialAttempts {
             not_before: now + status.courtesy,
             ended: None,
@@ -89,7 +89,7 @@ impl DialAttempts {
 
     /// Records the start of an attempt that may take up to `limit`, and returns the number of earlier attempts. Returns
     /// `None` if no attempt is due.
-    pub fn begin(&mut self, status: TargetStatus, limit: Duration, now: Instant) -> Option<usize> {
+    pub fn begin(&mut self, status: DialTargetStatus, limit: Duration, now: Instant) -> Option<usize> {
         // When the target has become easier to reach, earlier failures do not count.
         if status.urgency > self.urgency || (status.heard && !self.heard) {
             self.failures = 0;
@@ -152,15 +152,15 @@ mod tests {
 
     const LIMIT: Duration = Duration::from_secs(2);
 
-    fn target(urgency: Urgency, heard: bool) -> TargetStatus {
-        TargetStatus { urgency, heard, held: false, courtesy: Duration::ZERO }
+    fn target(urgency: DialUrgency, heard: bool) -> DialTargetStatus {
+        DialTargetStatus { urgency, heard, held: false, courtesy: Duration::ZERO }
     }
 
     /// Checks every 100 ms, with attempts that fail at once. Returns the times of the attempts in milliseconds.
     fn attempts(
         attempts: &mut DialAttempts,
         start: Instant,
-        status: impl Fn(u64) -> TargetStatus,
+        status: impl Fn(u64) -> DialTargetStatus,
         until_ms: u64,
     ) -> Vec<u64> {
         let mut begun = Vec::new();
@@ -177,10 +177,10 @@ mod tests {
     #[test]
     fn pauses_grow_to_one_second_for_live_and_five_for_dead_members() {
         let start = Instant::now();
-        let live = |_| target(Urgency::Live, false);
+        let live = |_| target(DialUrgency::Live, false);
         let begun = attempts(&mut DialAttempts::new(live(0), start), start, live, 5000);
         assert_eq!(begun, [0, 100, 300, 700, 1500, 2500, 3500, 4500]);
-        let dead = |_| target(Urgency::Dead, false);
+        let dead = |_| target(DialUrgency::Dead, false);
         let begun = attempts(&mut DialAttempts::new(dead(0), start), start, dead, 20_000);
         assert_eq!(begun, [0, 100, 300, 700, 1500, 3100, 6300, 11_300, 16_300]);
     }
@@ -188,7 +188,7 @@ mod tests {
     #[test]
     fn better_news_of_a_member_ends_the_pause() {
         let start = Instant::now();
-        let back = |ms| target(if ms < 9000 { Urgency::Dead } else { Urgency::Live }, ms >= 8000);
+        let back = |ms| target(if ms < 9000 { DialUrgency::Dead } else { DialUrgency::Live }, ms >= 8000);
         let begun = attempts(&mut DialAttempts::new(back(0), start), start, back, 9000);
         assert_eq!(begun, [0, 100, 300, 700, 1500, 3100, 6300, 8000, 8100, 8300, 8700, 9000]);
     }
@@ -196,8 +196,10 @@ mod tests {
     #[test]
     fn one_attempt_at_a_time_and_one_more_beside_a_link() {
         let start = Instant::now();
-        let (free, held) =
-            (target(Urgency::Live, true), TargetStatus { held: true, ..target(Urgency::Live, true) });
+        let (free, held) = (
+            target(DialUrgency::Live, true),
+            DialTargetStatus { held: true, ..target(DialUrgency::Live, true) },
+        );
         let mut attempts = DialAttempts::new(free, start);
         assert!(attempts.begin(free, LIMIT, start).is_some());
         assert_eq!(attempts.begin(free, LIMIT, start + LIMIT), None, "it is under way");
@@ -213,8 +215,10 @@ mod tests {
     #[test]
     fn the_other_end_may_dial_first() {
         let start = Instant::now();
-        let courteous =
-            |heard| TargetStatus { courtesy: Duration::from_millis(500), ..target(Urgency::Live, heard) };
+        let courteous = |heard| DialTargetStatus {
+            courtesy: Duration::from_millis(500),
+            ..target(DialUrgency::Live, heard)
+        };
         let mut attempts = DialAttempts::new(courteous(false), start);
         assert_eq!(attempts.begin(courteous(false), LIMIT, start + Duration::from_millis(400)), None);
         assert_eq!(

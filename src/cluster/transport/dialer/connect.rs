@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::cluster::link::NodeConnection;
+use crate::cluster::link::UnauthenticatedConnection;
 use crate::cluster::link_state::{LinkTransport, TransportChoice, UNMEASURED};
 use crate::cluster::transport::ClusterTransport;
 use crate::machine::socket::{self, SocketStream};
@@ -63,7 +63,11 @@ impl ClusterTransport {
     }
 
     /// Connects to a node.
-    pub(crate) async fn connect(&self, address: SocketAddr, dial: Dial) -> io::Result<NodeConnection> {
+    pub(crate) async fn connect(
+        &self,
+        address: SocketAddr,
+        dial: Dial,
+    ) -> io::Result<UnauthenticatedConnection> {
         let first = match dial.plan {
             DialPlan::Tcp => return self.connect_by(LinkTransport::Tcp, address, dial).await,
             DialPlan::Change(transport) => return self.connect_by(transport, address, dial).await,
@@ -98,7 +102,7 @@ impl ClusterTransport {
         transport: LinkTransport,
         address: SocketAddr,
         dial: Dial,
-    ) -> io::Result<NodeConnection> {
+    ) -> io::Result<UnauthenticatedConnection> {
         let delay = self.conditions().delay.max(dial.round_trip.unwrap_or_default());
         match (transport, self.quic.get()) {
             (LinkTransport::Tcp, _) => Ok(connect_tcp(address, delay, dial).await?.into()),

@@ -20,7 +20,7 @@ const PONG: OpCode = OpCode::Control(Control::Pong);
 const CLOSE: OpCode = OpCode::Control(Control::Close);
 
 /// Returns the payload of `bytes` that arrive in pieces of this size.
-fn payload(deframer: &mut Deframer, bytes: &[u8], piece: usize) -> Vec<u8> {
+fn payload(deframer: &mut WebSocketDeframer, bytes: &[u8], piece: usize) -> Vec<u8> {
     let mut out = Vec::new();
     for piece in bytes.chunks(piece) {
         let mut piece = piece.to_vec();
@@ -46,7 +46,7 @@ fn payloads_are_a_stream_whatever_their_frames_and_pieces() {
     ];
     let expected = [b"onetwo and three", &large[..300], &large].concat();
     for piece in [1, 2, 3, 7, 13, 14, 15, 64, 1000, usize::MAX] {
-        let mut deframer = Deframer::default();
+        let mut deframer = WebSocketDeframer::default();
         assert_eq!(payload(&mut deframer, &frames.concat(), piece), expected, "in pieces of {piece}");
         assert_eq!(deframer.take_ping().as_deref(), Some(&b"are you there"[..]));
         assert!(!deframer.has_ping() && !deframer.has_ended());
@@ -55,7 +55,7 @@ fn payloads_are_a_stream_whatever_their_frames_and_pieces() {
 
 #[test]
 fn only_the_latest_ping_is_answered() {
-    let mut deframer = Deframer::default();
+    let mut deframer = WebSocketDeframer::default();
     payload(&mut deframer, &[frame(PING, true, b"1"), frame(PING, true, b"2")].concat(), 5);
     assert_eq!(deframer.take_ping().as_deref(), Some(&b"2"[..]));
 }
@@ -79,7 +79,7 @@ fn violations_end_the_connection_with_their_code() {
         (two_beginnings, 1002),
         (frame(OpCode::Data(Data::Text), true, b"text"), 1003),
     ] {
-        let mut deframer = Deframer::default();
+        let mut deframer = WebSocketDeframer::default();
         let all = [frame(BINARY, true, b"before "), bytes, frame(BINARY, true, b"after")].concat();
         let payload = payload(&mut deframer, &all, 4);
         assert!(payload == b"before " || payload == b"before ok", "{payload:?}");
@@ -98,20 +98,20 @@ fn a_close_is_answered_in_kind() {
         (&[0x03], 1002),
         (&[0x03, 0xed], 1002), // 1005 is never sent.
     ] {
-        let mut deframer = Deframer::default();
+        let mut deframer = WebSocketDeframer::default();
         let mut bytes = frame(CLOSE, true, payload);
         assert_eq!(deframer.handle_bytes(&mut bytes), 0);
         assert!(deframer.has_ended());
         assert_eq!(deframer.close_code(), code, "{payload:x?}");
     }
-    assert_eq!(Deframer::default().close_code(), 1000, "nobody has closed it");
+    assert_eq!(WebSocketDeframer::default().close_code(), 1000, "nobody has closed it");
 }
 
 proptest! {
     /// No input causes a panic, and the payload is never longer than the input.
     #[test]
     fn any_input_is_handled(bytes in proptest::collection::vec(any::<u8>(), 0..400), piece in 1..40usize) {
-        let mut deframer = Deframer::default();
+        let mut deframer = WebSocketDeframer::default();
         prop_assert!(payload(&mut deframer, &bytes, piece).len() <= bytes.len());
     }
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use super::{Findings, LATE, guide, names};
+use super::{HealthFindings, LATE, guide, names};
 use crate::admin::view::{MemberState, NodeOverview, NodeReport};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
-impl Findings<'_> {
+impl HealthFindings<'_> {
     /// Finds nodes that are in each other's way. This is the cause of other findings, so it comes first.
     pub(super) fn conflicts(&mut self) {
         if let Some(twice) = self.named(|it| &it.same_name) {

@@ -15,7 +15,7 @@ const NESTED_NAME_MAX: usize = 256;
 
 /// The keys of a sink that shape its lines.
 #[derive(Clone)]
-pub struct LineFormat {
+pub struct InfluxLineFormat {
     measurement: RowTemplate,
     /// The names in InfluxDB for fields of the row.
     field_names: BTreeMap<String, RowTemplate>,
@@ -24,8 +24,8 @@ pub struct LineFormat {
     time: Option<String>,
 }
 
-impl LineFormat {
-    pub(super) fn of(keys: &InfluxKeys, sink: &str) -> Result<LineFormat, String> {
+impl InfluxLineFormat {
+    pub(super) fn of(keys: &InfluxKeys, sink: &str) -> Result<InfluxLineFormat, String> {
         let name = keys.measurement.as_deref().unwrap_or(sink);
         let measurement = RowTemplate::parse(name)?;
         let example = measurement.example("x");
@@ -40,7 +40,7 @@ impl LineFormat {
                 .map_err(|it| format!("field_names: {it}"))?;
             Ok((field.clone(), template))
         });
-        Ok(LineFormat {
+        Ok(InfluxLineFormat {
             measurement,
             field_names: renamed.collect::<Result<_, String>>()?,
             tags: keys.tags.clone().unwrap_or_default(),

@@ -8,7 +8,7 @@ use hyper::Method;
 use hyper::header::{CONTENT_TYPE, HeaderValue};
 use percent_encoding::utf8_percent_encode;
 
-use self::line::LineFormat;
+use self::line::InfluxLineFormat;
 use super::service::{HttpErrorResponse, SinkHttpService, check_url};
 use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RuleFailure};
@@ -16,13 +16,13 @@ use crate::sink::SinkConfig;
 use crate::sink::credentials::{RESERVED, SinkSecrets};
 use crate::sink::keys::{InfluxKeys, ServerKeys};
 use crate::sink::writing::{SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose};
-use crate::thin::ThinCollect;
+use crate::thin::CollectBTree;
 
 #[derive(Clone)]
 pub struct InfluxConfig {
     url: ServiceUrl,
     version: u8,
-    pub(in crate::sink) format: LineFormat,
+    pub(in crate::sink) format: InfluxLineFormat,
 }
 
 pub struct InfluxDb {
@@ -55,7 +55,7 @@ impl InfluxConfig {
             _ => return Err("version is 1, 2 or 3, and 2 alone has an org".to_owned()),
         };
         let url = check_url("influxdb", &format!("{base}/{path}"), server)?;
-        Ok(InfluxConfig { url, version, format: LineFormat::of(keys, sink)? })
+        Ok(InfluxConfig { url, version, format: InfluxLineFormat::of(keys, sink)? })
     }
 }
 

@@ -30,7 +30,7 @@ static FILE_PARAMETER: LazyLock<Regex> = LazyLock::new(|| {
 
 /// The address of a sink.
 #[derive(Clone)]
-pub(super) struct Servers(Config);
+pub(super) struct PostgresServers(Config);
 
 /// Moves libpq's parameters for certificates from the address to the keys that mean the same.
 pub(in crate::sink) fn move_files_to_keys(
@@ -57,8 +57,8 @@ pub(in crate::sink) fn move_files_to_keys(
     Ok(())
 }
 
-impl Servers {
-    pub fn of(keys: &PostgresKeys, server: &ServerKeys) -> Result<Servers, String> {
+impl PostgresServers {
+    pub fn of(keys: &PostgresKeys, server: &ServerKeys) -> Result<PostgresServers, String> {
         // The certificate and the name of a server are checked with any TLS.
         let url = keys.postgres.as_deref().unwrap_or_default();
         let url = url
@@ -90,7 +90,7 @@ impl Servers {
             // A standby takes no rows.
             all.target_session_attrs(TargetSessionAttrs::ReadWrite);
         }
-        Ok(Servers(all))
+        Ok(PostgresServers(all))
     }
 
     /// Connects to the first server that takes the login. The task serves the connection.

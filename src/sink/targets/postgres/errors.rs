@@ -5,32 +5,32 @@ use std::error::Error;
 use tokio_postgres::error::DbError;
 
 use crate::rules::parse_rfc3339;
-use crate::sink::writing::Blame;
+use crate::sink::writing::WriteFailureBlame;
 
 const DAY_NS: i128 = 86_400 * 1_000_000_000;
 /// A time is the present if it is this near to the making of its row.
 const PRESENT_NS: i128 = DAY_NS / 24;
 
 /// Returns the party at fault for an error. The first row of the statement was made at `made_ns`.
-pub(super) fn blame(error: &tokio_postgres::Error, made_ns: u64) -> Blame {
-    let Some(error) = error.as_db_error() else { return Blame::NoAnswer };
+pub(super) fn blame(error: &tokio_postgres::Error, made_ns: u64) -> WriteFailureBlame {
+    let Some(error) = error.as_db_error() else { return WriteFailureBlame::NoAnswer };
     match error.code().code().split_at_checked(2).unwrap_or_default() {
         // Rows with older times may still pass, and yet those of the present are not at fault.
         _ if error.routine() == Some("ExecFindPartition") => {
             match lacks_present_partition(error, made_ns.into()) {
-                true => Blame::Target,
-                false => Blame::Unclear,
+                true => WriteFailureBlame::Target,
+                false => WriteFailureBlame::Unclear,
             }
         }
         // A sequence is used up, or the statement has taken too long.
-        ("22", "00H") | ("57", "014") => Blame::Unclear,
+        ("22", "00H") | ("57", "014") => WriteFailureBlame::Unclear,
         // Wrong data, a broken constraint, a check of a view, a value beyond a limit, or an exception of a trigger.
-        ("22" | "23" | "44" | "54" | "P0", _) => Blame::Data,
+        ("22" | "23" | "44" | "54" | "P0", _) => WriteFailureBlame::Data,
         // A policy for rows has the code of a missing right.
-        ("42", "501") if error.routine() == Some("ExecWithCheckOptions") => Blame::Data,
+        ("42", "501") if error.routine() == Some("ExecWithCheckOptions") => WriteFailureBlame::Data,
         // The connection, the login, the transaction, a lock, or the server's resources and files.
-        ("08" | "25" | "28" | "3D" | "40" | "53" | "55" | "57" | "58" | "F0", _) => Blame::Target,
-        _ => Blame::Unclear,
+        ("08" | "25" | "28" | "3D" | "40" | "53" | "55" | "57" | "58" | "F0", _) => WriteFailureBlame::Target,
+        _ => WriteFailureBlame::Unclear,
     }
 }
 

@@ -6,7 +6,7 @@ use super::table::{ColumnKind, TableSchema};
 use crate::rules::{Row, RuleFailure, Value, rfc3339};
 use crate::sink::targets::times::nanoseconds;
 
-pub struct PostgresItem {
+pub struct EncodedPostgresRow {
     pub(super) shape: RowShape,
     /// An object with the names of the columns.
     pub(super) json: Vec<u8>,
@@ -23,13 +23,13 @@ pub(super) struct RowShape {
     pub own_id: Option<usize>,
 }
 
-impl PostgresItem {
+impl EncodedPostgresRow {
     /// Encodes a row. Appends to `left_out` the fields that a rule has named, and that have no column.
     pub(super) fn of<'a>(
         row: &'a Row,
         table: &TableSchema,
         left_out: &mut Vec<&'a str>,
-    ) -> Result<PostgresItem, RuleFailure> {
+    ) -> Result<EncodedPostgresRow, RuleFailure> {
         let (own_id, mut shape, mut json) =
             (Value::from(row.id.to_string()), RowShape::default(), Vec::with_capacity(256));
         let mut keys = 0;
@@ -64,7 +64,7 @@ impl PostgresItem {
         match shape.columns.len() {
             0 => Err("the table has a column for none of the row's fields".into()),
             _ if keys < table.keys().len() => Err("the row has no value for a column of update_on".into()),
-            _ => Ok(PostgresItem { shape, json, made_ns: row.id.at_ns }),
+            _ => Ok(EncodedPostgresRow { shape, json, made_ns: row.id.at_ns }),
         }
     }
 }

@@ -24,11 +24,11 @@ use tokio::task::JoinSet;
 use tokio_postgres::Client;
 use tokio_postgres::types::Type;
 
-use self::address::Servers;
+use self::address::PostgresServers;
 pub(in crate::sink) use self::address::move_files_to_keys;
 use self::errors::{blame, cause};
-use self::item::{PostgresItem, RowShape};
-use self::table::{TableConfig, TableSchema};
+use self::item::{EncodedPostgresRow, RowShape};
+use self::table::{PostgresTableConfig, TableSchema};
 use crate::machine::clock;
 use crate::rules::{Row, RuleFailure};
 use crate::sink::SinkConfig;
@@ -43,15 +43,15 @@ const REPORTED_MAX: usize = 256;
 
 #[derive(Clone)]
 pub struct PostgresConfig {
-    servers: Servers,
-    table: TableConfig,
+    servers: PostgresServers,
+    table: PostgresTableConfig,
 }
 
 pub struct PostgresTable {
     client: Client,
     _connection: JoinSet<()>,
     sink: String,
-    config: TableConfig,
+    config: PostgresTableConfig,
     /// The statements that begin a transaction.
     begin: String,
     table: TableSchema,
@@ -62,7 +62,10 @@ pub struct PostgresTable {
 
 impl PostgresConfig {
     pub(in crate::sink) fn of(keys: &PostgresKeys, server: &ServerKeys) -> Result<PostgresConfig, String> {
-        Ok(PostgresConfig { servers: Servers::of(keys, server)?, table: TableConfig::of(keys)? })
+        Ok(PostgresConfig {
+            servers: PostgresServers::of(keys, server)?,
+            table: PostgresTableConfig::of(keys)?,
+        })
     }
 }
 
@@ -142,13 +145,13 @@ impl PostgresTable {
 }
 
 impl SinkTarget for PostgresTable {
-    type Item = PostgresItem;
+    type Item = EncodedPostgresRow;
 
     const REHEARSES: bool = true;
 
-    fn encode(&mut self, row: &Row) -> Result<PostgresItem, RuleFailure> {
+    fn encode(&mut self, row: &Row) -> Result<EncodedPostgresRow, RuleFailure> {
         let mut left_out = Vec::new();
-        let item = PostgresItem::of(row, &self.table, &mut left_out);
+        let item = EncodedPostgresRow::of(row, &self.table, &mut left_out);
         for field in left_out {
             if self.is_new_remark(field) {
                 tracing::warn!(
@@ -169,7 +172,7 @@ impl SinkTarget for PostgresTable {
 
     async fn send(
         &mut self,
-        items: &[PostgresItem],
+        items: &[EncodedPostgresRow],
         purpose: WritePurpose,
     ) -> Result<TargetConfirmation, WriteFailure> {
         // Neighbours with the same columns share a statement.

@@ -31,7 +31,7 @@ const ID_AHEAD_MAX_NS: u64 = 3600 * 1_000_000_000;
 
 /// The keys of a sink that concern its table.
 #[derive(Clone)]
-pub(super) struct TableConfig {
+pub(super) struct PostgresTableConfig {
     name: String,
     update_on: Vec<String>,
     newer_by: Option<String>,
@@ -66,14 +66,14 @@ pub(super) enum ColumnKind {
     Other,
 }
 
-impl TableConfig {
-    pub fn of(keys: &PostgresKeys) -> Result<TableConfig, String> {
+impl PostgresTableConfig {
+    pub fn of(keys: &PostgresKeys) -> Result<PostgresTableConfig, String> {
         let name = keys.table.clone().ok_or("postgres needs table")?;
         match (&keys.update_on, &keys.newer_by) {
             _ if name.contains("${") => Err("table has a ${...}: rows cannot choose the table".to_owned()),
             (Some(keys), _) if keys.is_empty() => Err("update_on names no column".to_owned()),
             (None, Some(_)) => Err("newer_by needs update_on".to_owned()),
-            (keys, newer_by) => Ok(TableConfig {
+            (keys, newer_by) => Ok(PostgresTableConfig {
                 name,
                 update_on: keys.clone().unwrap_or_default(),
                 newer_by: newer_by.clone(),
@@ -83,7 +83,10 @@ impl TableConfig {
 }
 
 impl TableSchema {
-    pub async fn read(client: &Client, config: &TableConfig) -> Result<TableSchema, TargetUnavailable> {
+    pub async fn read(
+        client: &Client,
+        config: &PostgresTableConfig,
+    ) -> Result<TableSchema, TargetUnavailable> {
         let away = |error| TargetUnavailable::because(cause(&error));
         let found = client.query_typed(COLUMNS, &[(&config.name, Type::TEXT)]).await.map_err(away)?;
         let first = found.first().ok_or_else(|| TargetUnavailable::because("the table has no column"))?;

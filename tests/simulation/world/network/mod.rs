@@ -13,7 +13,7 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::task::{Poll, Waker};
 
-use rumormq::emulation::{self, Emulator, EndId, StreamEvent};
+use rumormq::emulation::{self, EndId, NetworkEmulator, StreamEvent};
 use rumormq::machine::mdns::MdnsService;
 use support::random::Random;
 
@@ -97,7 +97,7 @@ pub struct Network {
     arrivals: BTreeMap<(Millis, u64), (HostId, Arrival)>,
     count: u64,
     ends: Vec<End>,
-    emulator: Option<Emulator<(HostId, Arrival)>>,
+    emulator: Option<NetworkEmulator<(HostId, Arrival)>>,
     /// The machines of the cluster's nodes. Only the traffic between them is on the named network.
     pub nodes: BTreeSet<HostId>,
     listeners: BTreeMap<(HostId, u16), Inbox<EndId>>,
@@ -197,7 +197,7 @@ impl Network {
 
     /// Returns when something arrives next, or the named network has work.
     pub fn next_arrival(&self) -> Option<Millis> {
-        let timeout = self.emulator.as_ref().and_then(Emulator::poll_timeout);
+        let timeout = self.emulator.as_ref().and_then(NetworkEmulator::poll_timeout);
         let timeout = timeout.map(|at| (at.as_nanos().div_ceil(1_000_000) as Millis).max(self.now + 1));
         self.arrivals.first_key_value().map(|((at, _), _)| *at).into_iter().chain(timeout).min()
     }

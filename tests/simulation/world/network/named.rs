@@ -1,4 +1,4 @@
-//! The traffic between nodes on a named network, which an [`Emulator`] carries.
+//! The traffic between nodes on a named network, which an [`NetworkEmulator`] carries.
 //!
 //! Cuts, walls and the loss of a [`Line`](super::Line) apply on top of it. The delay and the rate of a network link do
 //! not.
@@ -8,14 +8,16 @@ use std::io;
 use std::task::{Poll, Waker};
 use std::time::Duration;
 
-use rumormq::emulation::{Emulator, EmulatorOutput, EndId, EthernetBytes, NetworkProfile, StreamEvent};
+use rumormq::emulation::{
+    EmulatorOutput, EndId, EthernetBytes, NetworkEmulator, NetworkProfile, StreamEvent,
+};
 
 use super::{Arrival, HostId, Network, wake};
 
 impl Network {
     /// Puts the [nodes](Network::nodes) on a named network. Call this before they start.
     pub fn emulate(&mut self, profile: NetworkProfile) {
-        self.emulator = Some(Emulator::new(profile, self.random.number()));
+        self.emulator = Some(NetworkEmulator::new(profile, self.random.number()));
     }
 
     /// Changes the loss of the named network.
@@ -63,7 +65,7 @@ impl Network {
     /// Calls `call` with the emulator and its time.
     pub(super) fn with_emulator<T>(
         &mut self,
-        call: impl FnOnce(&mut Emulator<(HostId, Arrival)>, Duration) -> T,
+        call: impl FnOnce(&mut NetworkEmulator<(HostId, Arrival)>, Duration) -> T,
     ) -> T {
         call(self.emulator.as_mut().expect("a named network"), Duration::from_millis(self.now))
     }

@@ -6,12 +6,12 @@
 use std::sync::Arc;
 
 use crate::access::Identity;
-use crate::access::acl::{Acl, Refusal};
-use crate::access::actions::Actions;
-use crate::access::origin::ClientOrigin;
+use crate::access::acl::{Acl, AclRefusal};
+use crate::access::actions::TopicActionSet;
+use crate::access::origin::ClientConnectionInfo;
 use crate::access::rules::ClientAccessRules;
-use crate::cli::import::rules::notes::ImportLoss;
-use crate::cli::import::rules::{Translation, translate};
+use crate::cli::import::rules::notes::AclImportDifference;
+use crate::cli::import::rules::{EmqxAclTranslation, translate};
 use crate::topic::{Topic, TopicFilter};
 
 #[derive(Clone, Copy, Debug)]
@@ -128,7 +128,7 @@ fn levels_match(wanted: &[&str], rule: &[&str]) -> bool {
 struct Case {
     rules: Vec<Rule>,
     text: String,
-    translation: Translation,
+    translation: EmqxAclTranslation,
     acl: Arc<Acl>,
 }
 
@@ -141,7 +141,7 @@ struct Counts {
 }
 
 impl Case {
-    fn random(random: &mut impl FnMut(usize) -> usize, spoil: fn(&mut Translation)) -> Case {
+    fn random(random: &mut impl FnMut(usize) -> usize, spoil: fn(&mut EmqxAclTranslation)) -> Case {
         let rule = |_| Rule {
             allows: random(5) < 3,
             who: WHO[random(WHO.len())],
@@ -166,9 +166,16 @@ impl Case {
 
     /// Returns whether a note explains a refusal. The note has to be about the rule that allows the request in EMQX or
     /// about the one that denies it here, and its kind has to fit the request.
-    fn is_noted(&self, client: Client, wanted: &str, topic: &str, allowing: usize, refusal: Refusal) -> bool {
+    fn is_noted(
+        &self,
+        client: Client,
+        wanted: &str,
+        topic: &str,
+        allowing: usize,
+        refusal: AclRefusal,
+    ) -> bool {
         let denying = match refusal {
-            Refusal::Denied(line) | Refusal::FilterDenied(line) => {
+            AclRefusal::Denied(line) | AclRefusal::FilterDenied(line) => {
                 let before = self.translation.acl.lines().take(line as usize);
                 before.filter_map(|text| text.strip_prefix("# Line ")?.parse().ok()).last()
             }
@@ -187,27 +194,29 @@ impl Case {
                 self.rules[allowing - 1].topics.iter().any(|it| it.strip_prefix("eq ") == Some(wanted));
             let beats_eq = is_eq && is_earlier;
             match loss {
-                ImportLoss::LeftOut { .. } => allows,
-                ImportLoss::Widened { .. } => denies || beats_eq,
-                ImportLoss::Profile => allows || may_deny || beats_eq,
-                ImportLoss::Names => {
+                AclImportDifference::LeftOut { .. } => allows,
+                AclImportDifference::Widened { .. } => denies || beats_eq,
+                AclImportDifference::Profile => allows || may_deny || beats_eq,
+                AclImportDifference::Names => {
                     (allows || denies || beats_eq)
                         && client.user.into_iter().chain([client.id]).any(is_unusual)
                 }
-                ImportLoss::System => allows && topic.starts_with('$'),
-                ImportLoss::SingleLevel => allows && wanted.ends_with('#'),
-                ImportLoss::Withheld => denies && wanted != topic,
-                ImportLoss::Unknown { .. } | ImportLoss::Invalid(_) | ImportLoss::NoMatch => false,
+                AclImportDifference::System => allows && topic.starts_with('$'),
+                AclImportDifference::SingleLevel => allows && wanted.ends_with('#'),
+                AclImportDifference::Withheld => denies && wanted != topic,
+                AclImportDifference::Unknown { .. }
+                | AclImportDifference::Invalid(_)
+                | AclImportDifference::NoMatch => false,
             }
         })
     }
 
     fn compare(&self, client: Client, qos: u8, counts: &mut Counts) {
         let mut identity = client.user.map_or(Identity::ANONYMOUS, |name| Identity::user(name.into()));
-        let origin = ClientOrigin { address: client.address.parse().ok(), certificate: None };
+        let origin = ClientConnectionInfo { address: client.address.parse().ok(), certificate: None };
         identity.meet_conditions(Some(&self.acl), client.id, |_| Default::default(), || Some(origin));
         let rules = ClientAccessRules::of(Some(&self.acl), &identity).expect("rules");
-        let mut judge = |request: Request, wanted: &str, topic: &str, checked: Result<(), Refusal>| {
+        let mut judge = |request: Request, wanted: &str, topic: &str, checked: Result<(), AclRefusal>| {
             let case = || {
                 format!(
                     "{client:?} {request:?} {wanted} {topic}\n{}{:#?}\n{}",
@@ -234,7 +243,7 @@ impl Case {
         for name in TOPICS {
             let topic = Topic::new(name).expect("a topic");
             for retain in [false, true] {
-                let checked = rules.check_publish(client.id, topic, Actions::publish(qos, retain));
+                let checked = rules.check_publish(client.id, topic, TopicActionSet::publish(qos, retain));
                 judge(Request { publishes: true, qos, retain }, name, name, checked);
             }
             for wanted in WIDE_FILTERS.into_iter().chain([name]) {
@@ -255,7 +264,7 @@ impl Case {
 }
 
 /// Compares this number of files, after `spoil` has changed each result. The environment variable `SEED` chooses others.
-fn compare_files(count: usize, spoil: fn(&mut Translation)) {
+fn compare_files(count: usize, spoil: fn(&mut EmqxAclTranslation)) {
     let seed: u64 = std::env::var("SEED").map_or(1, |text| text.parse().expect("SEED is a number"));
     println!("SEED={seed}");
     let mut state = seed;
@@ -292,7 +301,7 @@ fn the_comparison_finds_a_rule_that_allows_more() {
 #[test]
 #[should_panic(expected = "less without a note: ")]
 fn the_comparison_finds_a_missing_note() {
-    compare_files(500, |it| drop(it.notes.0.remove(&ImportLoss::Withheld)));
+    compare_files(500, |it| drop(it.notes.0.remove(&AclImportDifference::Withheld)));
 }
 
 #[test]
