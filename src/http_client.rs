@@ -28,15 +28,15 @@ pub use connector::ServerConnector;
 pub use headers::{HeaderError, ServiceHeaders};
 
 /// How long a connection is kept without a request.
-const IDLE_MAX: Duration = Duration::from_secs(60);
+const HTTP_IDLE_CONNECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Most redirects that a request follows.
 const REDIRECTS_MAX: usize = 5;
 /// Longest body of a redirect that is read, in bytes.
-const REDIRECT_LENGTH_MAX: usize = 64 << 10;
+const REDIRECT_BODY_BYTES_MAX: usize = 64 << 10;
 
 /// The firewalls of many providers refuse requests without a User-Agent.
-pub(crate) const AGENT: &str = concat!("rumormq/", env!("CARGO_PKG_VERSION"));
+pub(crate) const HTTP_USER_AGENT: &str = concat!("rumormq/", env!("CARGO_PKG_VERSION"));
 
 /// A service, and the headers that it is sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -143,7 +143,7 @@ impl HttpClient {
 
     fn with(tls: HttpsConnectorBuilder<WantsSchemes>, connector: ServerConnector) -> HttpClient {
         let mut builder = Client::builder(TokioExecutor::new());
-        builder.pool_idle_timeout(IDLE_MAX).pool_timer(TokioTimer::new());
+        builder.pool_idle_timeout(HTTP_IDLE_CONNECTION_TIMEOUT).pool_timer(TokioTimer::new());
         HttpClient {
             client: builder.build(tls.https_or_http().enable_http1().wrap_connector(connector)),
             follows_open: false,
@@ -195,7 +195,7 @@ impl HttpClient {
             let mut request = Request::new(Full::new(body.clone()));
             (*request.method_mut(), *request.uri_mut()) = (method.clone(), url.0.clone());
             let headers = request.headers_mut();
-            headers.insert(USER_AGENT, HeaderValue::from_static(AGENT));
+            headers.insert(USER_AGENT, HeaderValue::from_static(HTTP_USER_AGENT));
             headers.insert(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.1"));
             if method != Method::GET {
                 headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
@@ -208,7 +208,7 @@ impl HttpClient {
             })?;
             let (status, location) = (response.status(), response.headers().get(LOCATION).cloned());
             let Some(location) = location.filter(|_| status.is_redirection()) else { return Ok(response) };
-            let _ = read_body(response.into_body(), REDIRECT_LENGTH_MAX).await; // This keeps the connection.
+            let _ = read_body(response.into_body(), REDIRECT_BODY_BYTES_MAX).await; // This keeps the connection.
             let location = String::from_utf8_lossy(location.as_bytes());
             url = redirect::follow(&method, &url, status, &location, self.follows_open)?;
             credentials = credentials.filter(|_| url.has_origin_of(first_url));

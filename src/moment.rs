@@ -6,7 +6,7 @@ use jiff::tz::TimeZone;
 
 use crate::unit::duration;
 
-const FORMS: &str = "write an age such as 1h30m, today, yesterday, or a time such as 2027-01-31, 2027-01-31 08:00 or 2027-01-31T08:00:00Z";
+const TIME_FORMATS_HINT: &str = "write an age such as 1h30m, today, yesterday, or a time such as 2027-01-31, 2027-01-31 08:00 or 2027-01-31T08:00:00Z";
 
 /// Returns the microseconds since 1970 that a text stands for, at the time `now_us`. A time without a zone is in `zone`.
 ///
@@ -21,7 +21,8 @@ pub fn parse(text: &str, now_us: u64, zone: &TimeZone) -> Result<u64, &'static s
     if let (Ok(number), digits @ (10 | 13 | 16)) = (text.parse::<u64>(), text.len()) {
         return Ok(number * 10_u64.pow(16 - digits as u32));
     }
-    let today = zone.to_datetime(Timestamp::from_microsecond(now_us as i64).map_err(|_| FORMS)?).date();
+    let today =
+        zone.to_datetime(Timestamp::from_microsecond(now_us as i64).map_err(|_| TIME_FORMATS_HINT)?).date();
     let local = |time: DateTime| {
         let candidates = zone.to_ambiguous_timestamp(time);
         // In some zones, a day does not begin at midnight when the clocks change.
@@ -29,7 +30,7 @@ pub fn parse(text: &str, now_us: u64, zone: &TimeZone) -> Result<u64, &'static s
             if time.time() == Time::midnight() { candidates.compatible() } else { candidates.unambiguous() };
         exact.map_err(|_| "this local time is skipped or occurs twice, because the clocks change: add its offset, or write it in UTC with Z")
     };
-    let yesterday = today.yesterday().map_err(|_| FORMS)?;
+    let yesterday = today.yesterday().map_err(|_| TIME_FORMATS_HINT)?;
     let text = text.replace("today", &today.to_string()).replace("yesterday", &yesterday.to_string());
     let at = match &*text {
         "now" => return Ok(now_us),
@@ -48,7 +49,7 @@ pub fn parse(text: &str, now_us: u64, zone: &TimeZone) -> Result<u64, &'static s
                 "this date is ambiguous, because the day or the month may come first: write YYYY-MM-DD",
             );
         }
-        _ => return Err(FORMS),
+        _ => return Err(TIME_FORMATS_HINT),
     };
     Ok(at.as_microsecond().max(0) as u64)
 }

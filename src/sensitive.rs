@@ -5,13 +5,14 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 /// The beginnings of API tokens, invitations, enrolment tokens and JWTs.
-const CREDENTIALS: [&str; 4] = ["rumormq-operator.", "rumormq-invitation-1.", "rumormq-edge-1.", "eyJ"];
+const SECRET_TOKEN_PREFIXES: [&str; 4] =
+    ["rumormq-operator.", "rumormq-invitation-1.", "rumormq-edge-1.", "eyJ"];
 
 /// The characters of 256 random bits in Base64.
 const COOKIE_LEN: usize = 43;
 
 /// Phrases that name the cause of a failure, in lower case. A summary repeats them from this list.
-const CAUSES: [&str; 22] = [
+const FAILURE_CAUSE_PHRASES: [&str; 22] = [
     "connection refused",
     "connection reset",
     "no route to host",
@@ -87,7 +88,7 @@ impl Sensitive {
                 .iter()
                 .flatten()
                 .map(String::as_str)
-                .chain(CAUSES.into_iter().filter(|it| text.contains(it))),
+                .chain(FAILURE_CAUSE_PHRASES.into_iter().filter(|it| text.contains(it))),
         );
         let causes = if causes.is_empty() { "an error".to_owned() } else { causes.join(", ") };
         format!("{causes} (only an admin sees the whole text)")
@@ -112,7 +113,9 @@ impl Sensitive {
 
     fn without(&self, is_secret: impl Fn(&str) -> bool) -> String {
         let is_credential = |word: &str| {
-            CREDENTIALS.iter().any(|it| word.split_once(it).is_some_and(|(_, rest)| rest.len() >= 20))
+            SECRET_TOKEN_PREFIXES
+                .iter()
+                .any(|it| word.split_once(it).is_some_and(|(_, rest)| rest.len() >= 20))
         };
         Vec::from_iter(
             self.0

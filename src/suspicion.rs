@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::backoff::Backoff;
 
 /// The pauses for a receiver to which a further attempt costs little.
-pub const SHORT_PAUSES: Backoff = Backoff::from_millis(100, 5000);
+pub const CHEAP_RETRY_BACKOFF: Backoff = Backoff::from_millis(100, 5000);
 
 /// The failures that count against one item.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +41,8 @@ mod tests {
     #[test]
     fn pauses_begin_after_the_grace_and_double_up_to_the_longest() {
         let mut suspicion = ItemFailureCount::default();
-        let pauses: Vec<_> = (0..99).map(|_| suspicion.handle_failure(2, SHORT_PAUSES).as_millis()).collect();
+        let pauses: Vec<_> =
+            (0..99).map(|_| suspicion.handle_failure(2, CHEAP_RETRY_BACKOFF).as_millis()).collect();
         assert_eq!(pauses[..9], [0, 0, 100, 200, 400, 800, 1600, 3200, 5000]);
         assert_eq!((pauses[98], suspicion.failures()), (5000, 99));
     }

@@ -15,12 +15,12 @@ pub struct Element(ElementStorage);
 /// The key followed by the value.
 #[derive(Clone)]
 enum ElementStorage {
-    Inline { bytes: [u8; INLINE], len: u8, key_len: u8 },
+    Inline { bytes: [u8; INLINE_ELEMENT_BYTES_MAX], len: u8, key_len: u8 },
     Shared { bytes: Arc<[u8]>, key_len: u32 },
 }
 
 /// Most bytes of a short element. It then takes 40 bytes, where a pointer and its allocation would take up to 88.
-const INLINE: usize = 37;
+const INLINE_ELEMENT_BYTES_MAX: usize = 37;
 
 impl Element {
     /// Creates an element by copying key and value.
@@ -31,13 +31,13 @@ impl Element {
     /// Creates an element whose value is `head` followed by `tail`.
     pub(crate) fn of_parts(key: &[u8], head: &[u8], tail: &[u8]) -> Element {
         let parts = [key, head, tail];
-        if key.len() + head.len() + tail.len() > INLINE {
+        if key.len() + head.len() + tail.len() > INLINE_ELEMENT_BYTES_MAX {
             // Messages are bounded, so no peer can send a key of more than 4 GiB. A longer local key is cut short, not
             // wrapped.
             let key_len = u32::try_from(key.len()).unwrap_or(u32::MAX);
             return Element(ElementStorage::Shared { bytes: parts.concat().into(), key_len });
         }
-        let (mut bytes, mut len) = ([0; INLINE], 0);
+        let (mut bytes, mut len) = ([0; INLINE_ELEMENT_BYTES_MAX], 0);
         for part in parts {
             bytes[len..len + part.len()].copy_from_slice(part);
             len += part.len();
@@ -138,7 +138,7 @@ mod tests {
 
     #[test]
     fn short_and_long_elements_keep_key_and_value_apart() {
-        let bytes: Vec<u8> = (0..2 * INLINE as u8).collect();
+        let bytes: Vec<u8> = (0..2 * INLINE_ELEMENT_BYTES_MAX as u8).collect();
         for len in 0..bytes.len() {
             for (key, value) in (0..=len).map(|key_len| bytes[..len].split_at(key_len)) {
                 let element = Element::new(key, value);

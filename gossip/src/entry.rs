@@ -14,8 +14,8 @@ use crate::element::Element;
 use crate::incarnation_id::{Incarnation, IncarnationId, NodeName};
 use crate::stamp::Stamp;
 
-const TOMBSTONE: u8 = 1;
-const WRITER: u8 = 2;
+const ENTRY_FLAG_TOMBSTONE: u8 = 1;
+const ENTRY_FLAG_HAS_WRITER: u8 = 2;
 
 /// One version of a key in a stamped set. Cheap to clone: the bytes are shared with the lane.
 #[derive(Clone, PartialEq, Eq)]
@@ -42,7 +42,7 @@ impl Entry {
         stamp: Stamp,
         writer: Option<&IncarnationId>,
     ) -> Element {
-        let flags = if value.is_none() { TOMBSTONE } else { 0 };
+        let flags = if value.is_none() { ENTRY_FLAG_TOMBSTONE } else { 0 };
         Entry::write_parts(key, flags, value.unwrap_or_default(), stamp, writer)
     }
 
@@ -53,12 +53,12 @@ impl Entry {
         stamp: Stamp,
         writer: Option<&IncarnationId>,
     ) -> Element {
-        Entry::write_parts(key, TOMBSTONE, remark, stamp, writer)
+        Entry::write_parts(key, ENTRY_FLAG_TOMBSTONE, remark, stamp, writer)
     }
 
     /// Encodes this entry for the lane of an incarnation other than its writer.
     pub(crate) fn adopted(&self, writer: &IncarnationId) -> Element {
-        let flags = if self.is_tombstone { TOMBSTONE } else { 0 };
+        let flags = if self.is_tombstone { ENTRY_FLAG_TOMBSTONE } else { 0 };
         Entry::write_parts(self.key(), flags, self.body(), self.stamp, Some(writer))
     }
 
@@ -71,7 +71,7 @@ impl Entry {
     ) -> Element {
         let mut head = Vec::with_capacity(9);
         head.extend(stamp.0.to_be_bytes());
-        head.push(flags | if writer.is_some() { WRITER } else { 0 });
+        head.push(flags | if writer.is_some() { ENTRY_FLAG_HAS_WRITER } else { 0 });
         if let Some(writer) = writer {
             let name = writer.name.as_str();
             // Names have at most 255 bytes.
@@ -141,7 +141,7 @@ impl<'a> EntryHeader<'a> {
         let (stamp, rest) = all.split_first_chunk::<8>()?;
         let (flags, mut rest) = rest.split_first()?;
         let mut writer = None;
-        if flags & WRITER != 0 {
+        if flags & ENTRY_FLAG_HAS_WRITER != 0 {
             let (name_len, more) = rest.split_first()?;
             let (name, more) = more.split_at_checked(usize::from(*name_len))?;
             let (incarnation, more) = more.split_first_chunk::<8>()?;
@@ -149,7 +149,7 @@ impl<'a> EntryHeader<'a> {
             rest = more;
         }
         let stamp = Stamp(u64::from_be_bytes(*stamp));
-        let is_tombstone = flags & TOMBSTONE != 0;
+        let is_tombstone = flags & ENTRY_FLAG_TOMBSTONE != 0;
         // At most 9 + 1 + 255 + 8.
         Some(EntryHeader { stamp, is_tombstone, writer, len: (all.len() - rest.len()) as u32 })
     }

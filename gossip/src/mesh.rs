@@ -26,7 +26,7 @@ use crate::incarnation_id::NodeName;
 
 /// Average number of nodes at the crossing of a row and a column. A higher number makes more links; a lower one leaves
 /// more pairs without a node in between, which then link directly.
-const PER_CROSSING: usize = 2;
+const NODES_PER_MESH_GRID_CELL: usize = 2;
 
 /// The nodes that one node is to be linked to.
 #[derive(Clone, Debug)]
@@ -110,7 +110,7 @@ struct MeshGridPosition {
 
 impl MeshGridSize {
     fn of(nodes: usize) -> MeshGridSize {
-        let crossings = (nodes / PER_CROSSING).max(1) as u32;
+        let crossings = (nodes / NODES_PER_MESH_GRID_CELL).max(1) as u32;
         let rows = crossings.isqrt();
         MeshGridSize { rows, columns: if crossings >= rows * (rows + 1) { rows + 1 } else { rows } }
     }

@@ -68,9 +68,9 @@ pub use status::{LaneStatus, LinkState, MemberStatus};
 pub use wan_links::LineSets;
 
 /// The event queue keeps room for this many events. Memory above that, which a large lane took on arrival, is released.
-const MANY_EVENTS: usize = 4096;
+const EVENT_QUEUE_KEPT_CAPACITY: usize = 4096;
 /// If a tick comes this much later than it was due, the process did not run. Timers are late by less.
-const PAUSE: Duration = Duration::from_millis(200);
+const TICK_STALL_THRESHOLD: Duration = Duration::from_millis(200);
 
 /// One node's replicated sets, and what it knows of the other nodes. The documentation of `node.rs` says how to drive
 /// it.
@@ -523,7 +523,7 @@ impl Node {
     fn note_pause(&mut self, now: Instant) {
         let (ran, due) = self.last_tick;
         let pause = now.saturating_duration_since(ran.max(due));
-        if pause > PAUSE {
+        if pause > TICK_STALL_THRESHOLD {
             self.graph.handle_pause(pause, now);
             self.last_tick = (now, now);
         }
@@ -576,7 +576,7 @@ impl Node {
     /// Returns the next event for the application.
     pub fn poll_event(&mut self) -> Option<Event> {
         let event = self.events.pop_front();
-        if event.is_none() && self.events.capacity() > MANY_EVENTS {
+        if event.is_none() && self.events.capacity() > EVENT_QUEUE_KEPT_CAPACITY {
             self.events = VecDeque::new();
         }
         event

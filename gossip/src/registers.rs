@@ -62,7 +62,7 @@ pub(crate) struct StampedSetIndex {
     /// All entries of all lanes and all orphans, by the hash of the key. It holds no keys, because those are in the
     /// lanes.
     locations: HashTable<EntryLocation>,
-    /// The owner of the copy that each slot stands for, beginning with [`FIRST_COPY`].
+    /// The owner of the copy that each slot stands for, beginning with [`FIRST_LANE_COPY_SLOT`].
     slots: Vec<Option<IncarnationId>>,
     orphans: BTreeMap<u64, OrphanedEntry>,
     next_orphan: u64,
@@ -86,9 +86,9 @@ struct EntryLocation {
     dot: u64,
 }
 
-const ORPHAN: u32 = 0;
-const OWN: u32 = 1;
-const FIRST_COPY: u32 = 2;
+const ORPHAN_ENTRIES_SLOT: u32 = 0;
+const OWN_LANE_SLOT: u32 = 1;
+const FIRST_LANE_COPY_SLOT: u32 = 2;
 
 /// Spreads the stored part of a hash over all bits that the table uses.
 fn spread(hash: u32) -> u64 {
@@ -209,7 +209,8 @@ impl StampedSetIndex {
             let slot = self.slot_of(set, owner);
             lane.all_counting().filter_map(move |(dot, element)| Some((slot?, dot, element)))
         });
-        let orphans = self.orphans.iter().map(|(number, orphan)| (ORPHAN, *number, &orphan.element));
+        let orphans =
+            self.orphans.iter().map(|(number, orphan)| (ORPHAN_ENTRIES_SLOT, *number, &orphan.element));
         in_lanes.chain(orphans).filter_map(move |(slot, dot, element)| {
             if !wanted(element.key()) {
                 return None;
@@ -226,10 +227,10 @@ impl StampedSetIndex {
 
     fn slot_of(&self, set: &ReplicatedSet, owner: &IncarnationId) -> Option<u32> {
         if owner == set.me() {
-            return Some(OWN);
+            return Some(OWN_LANE_SLOT);
         }
         let index = self.slots.iter().position(|slot| slot.as_ref() == Some(owner))?;
-        Some(index as u32 + FIRST_COPY)
+        Some(index as u32 + FIRST_LANE_COPY_SLOT)
     }
 
     fn hash(&self, key: &[u8]) -> u32 {
@@ -238,10 +239,10 @@ impl StampedSetIndex {
 
     fn version<'a>(&'a self, set: &'a ReplicatedSet, location: EntryLocation) -> Option<RankedEntry<'a>> {
         match location.slot {
-            ORPHAN => RankedEntry::of_orphan(location, self.orphans.get(&location.dot)?),
-            OWN => RankedEntry::in_lane(location, set.me(), set.own().element(location.dot)?),
+            ORPHAN_ENTRIES_SLOT => RankedEntry::of_orphan(location, self.orphans.get(&location.dot)?),
+            OWN_LANE_SLOT => RankedEntry::in_lane(location, set.me(), set.own().element(location.dot)?),
             copy => {
-                let owner = self.slots.get((copy - FIRST_COPY) as usize)?.as_ref()?;
+                let owner = self.slots.get((copy - FIRST_LANE_COPY_SLOT) as usize)?.as_ref()?;
                 RankedEntry::in_lane(location, owner, set.lane(owner)?.counting(location.dot)?)
             }
         }
@@ -329,7 +330,7 @@ impl StampedSetIndex {
             if let Some(rest) = rest.as_ref().filter(|rest| rest.write() >= gone.write()) {
                 // An own entry that has lost only to the same write in this lane is the last one now.
                 let location = rest.location;
-                if location.slot == OWN && rest.write() == gone.write() {
+                if location.slot == OWN_LANE_SLOT && rest.write() == gone.write() {
                     self.known_losers.remove(&location.dot);
                 }
                 continue;
@@ -348,7 +349,7 @@ impl StampedSetIndex {
                 }
             }
         }
-        if let Some(free) = self.slots.get_mut((slot - FIRST_COPY) as usize) {
+        if let Some(free) = self.slots.get_mut((slot - FIRST_LANE_COPY_SLOT) as usize) {
             *free = None;
         }
     }
@@ -365,7 +366,7 @@ impl StampedSetIndex {
             self.slots[index] = Some(incarnation_id.clone());
             index
         });
-        index as u32 + FIRST_COPY
+        index as u32 + FIRST_LANE_COPY_SLOT
     }
 
     // ---- The own lane ----
@@ -381,7 +382,7 @@ impl StampedSetIndex {
         let key = element.key();
         let hash = self.hash(key);
         let before = self.best(set, hash, key).and_then(|best| best.winner());
-        let own = self.versions(set, hash, key).find(|version| version.location.slot == OWN);
+        let own = self.versions(set, hash, key).find(|version| version.location.slot == OWN_LANE_SLOT);
         let superseded = own.map(|own| (own.location, own.header.is_tombstone));
         if let Some((location, is_tombstone)) = superseded {
             self.take(location);
@@ -390,7 +391,7 @@ impl StampedSetIndex {
         let is_tombstone = EntryHeader::read(&element).is_some_and(|header| header.is_tombstone);
         self.tombstones.added(is_tombstone);
         let seq = set.write(element.clone(), superseded.map(|(location, _)| location.dot));
-        self.put(EntryLocation { hash, slot: OWN, dot: seq });
+        self.put(EntryLocation { hash, slot: OWN_LANE_SLOT, dot: seq });
         let after = self.update_winner(set, hash, element.key(), prune_at);
         self.report_change(before.clone(), after, &mut |_, _| ());
         (seq, before.filter(Winner::is_value))
@@ -401,7 +402,7 @@ impl StampedSetIndex {
         let Some(element) = set.own().element(dot).cloned() else { return false };
         let (key, hash) = (element.key(), self.hash(element.key()));
         let before = self.best(set, hash, key).and_then(|best| best.winner());
-        self.take(EntryLocation { hash, slot: OWN, dot });
+        self.take(EntryLocation { hash, slot: OWN_LANE_SLOT, dot });
         self.tombstones.removed(EntryHeader::read(&element).is_some_and(|header| header.is_tombstone));
         set.erase(dot);
         let after = self.best(set, hash, key).and_then(|best| best.winner());
@@ -412,7 +413,7 @@ impl StampedSetIndex {
     /// Returns whether the winner of a key is a value in the own lane.
     pub fn holds(&self, set: &ReplicatedSet, key: &[u8]) -> bool {
         let best = self.best(set, self.hash(key), key);
-        best.is_some_and(|best| best.location.slot == OWN && !best.header.is_tombstone)
+        best.is_some_and(|best| best.location.slot == OWN_LANE_SLOT && !best.header.is_tombstone)
     }
 
     /// Removes beaten entries from the own lane. An entry that has lost stays beaten, whatever happens to the winner.
@@ -425,7 +426,7 @@ impl StampedSetIndex {
         now: Instant,
         sink: WinnerCallback<'_>,
     ) {
-        for _ in 0..MAX_AT_ONCE {
+        for _ in 0..MAINTENANCE_BATCH_ENTRIES_MAX {
             let Some((_, dot)) = self.losers.front().copied().filter(|(due, _)| *due <= now) else { return };
             self.losers.pop_front();
             let Some(element) = set.own().element(dot).filter(|_| self.known_losers.contains(&dot)) else {
@@ -434,14 +435,14 @@ impl StampedSetIndex {
             };
             let best = self.best(set, self.hash(element.key()), element.key());
             let may_go = best.is_none_or(|best| {
-                best.location.slot == OWN
+                best.location.slot == OWN_LANE_SLOT
                     || best.owner.is_some_and(|owner| is_everywhere(owner, best.location.dot))
             });
             if may_go {
                 self.known_losers.remove(&dot);
                 self.erase(set, dot, sink);
             } else {
-                self.losers.push_back((now + 10 * PAUSE, dot));
+                self.losers.push_back((now + 10 * MAINTENANCE_BATCH_PAUSE, dot));
             }
         }
     }
@@ -449,11 +450,11 @@ impl StampedSetIndex {
     /// Begins the own lane anew under another incarnation id.
     pub fn restart(&mut self, set: &mut ReplicatedSet, me: IncarnationId) {
         let renumbered: BTreeMap<u64, u64> = set.restart(me).into_iter().collect();
-        self.locations.retain(|location| location.slot != OWN);
+        self.locations.retain(|location| location.slot != OWN_LANE_SLOT);
         for dot in renumbered.values() {
             let Some(element) = set.own().element(*dot) else { continue };
             if EntryHeader::read(element).is_some() {
-                self.put(EntryLocation { hash: self.hash(element.key()), slot: OWN, dot: *dot });
+                self.put(EntryLocation { hash: self.hash(element.key()), slot: OWN_LANE_SLOT, dot: *dot });
             }
         }
         self.tombstones.renumber(&renumbered);
@@ -464,7 +465,7 @@ impl StampedSetIndex {
             let Some(dot) = renumbered.get(&dot).copied() else { continue };
             let Some(element) = set.own().element(dot) else { continue };
             let best = self.best(set, self.hash(element.key()), element.key());
-            if best.is_some_and(|best| best.location.slot != OWN) && self.known_losers.insert(dot) {
+            if best.is_some_and(|best| best.location.slot != OWN_LANE_SLOT) && self.known_losers.insert(dot) {
                 self.losers.push_back((due, dot));
             }
         }
@@ -507,11 +508,13 @@ impl StampedSetIndex {
             .collect();
         for other in beaten {
             match other.slot {
-                ORPHAN => {
+                ORPHAN_ENTRIES_SLOT => {
                     self.take(other);
                     self.orphans.remove(&other.dot);
                 }
-                OWN if self.known_losers.insert(other.dot) => self.losers.push_back((prune_at, other.dot)),
+                OWN_LANE_SLOT if self.known_losers.insert(other.dot) => {
+                    self.losers.push_back((prune_at, other.dot))
+                }
                 _ => {}
             }
         }
@@ -538,9 +541,9 @@ impl StampedSetIndex {
 }
 
 /// Most entries that one round of maintenance handles.
-const MAX_AT_ONCE: usize = 1024;
+const MAINTENANCE_BATCH_ENTRIES_MAX: usize = 1024;
 /// Time until the next round, if there is more to do.
-const PAUSE: Duration = Duration::from_millis(50);
+const MAINTENANCE_BATCH_PAUSE: Duration = Duration::from_millis(50);
 
 #[cfg(test)]
 mod tests;

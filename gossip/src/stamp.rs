@@ -40,7 +40,7 @@ impl Stamp {
 /// How far stamps of other nodes can push this node's stamps ahead of its wall clock. A wrong time zone is less. Stamps
 /// that are further ahead are compared as usual, but not followed: a clock that shows the end of time would bring all
 /// nodes there.
-const MAX_AHEAD_MS: u64 = 24 * 60 * 60 * 1000;
+const STAMP_AHEAD_OF_CLOCK_MS_MAX: u64 = 24 * 60 * 60 * 1000;
 
 /// Makes stamps. If it absorbs a stamp that is ahead of this node's clock, its time stands still until the clock
 /// catches up, and only the counter grows. A stamp that is more than a day ahead affects only the key it was written
@@ -74,7 +74,7 @@ impl HybridClock {
     /// Notes a stamp that another node has made.
     pub fn absorb(&mut self, stamp: Stamp) {
         if self.wall_ms.is_none_or(|wall_ms| {
-            stamp.ms() <= wall_ms.saturating_add(self.lead_max_ms.unwrap_or(MAX_AHEAD_MS))
+            stamp.ms() <= wall_ms.saturating_add(self.lead_max_ms.unwrap_or(STAMP_AHEAD_OF_CLOCK_MS_MAX))
         }) {
             self.last = self.last.max(stamp);
         }
@@ -123,7 +123,7 @@ mod tests {
     fn a_clock_far_ahead_is_only_followed_for_its_own_keys() {
         let mut clock = HybridClock::default();
         clock.look(1000);
-        let (far, end) = (Stamp::at_ms(1001 + MAX_AHEAD_MS), Stamp(u64::MAX));
+        let (far, end) = (Stamp::at_ms(1001 + STAMP_AHEAD_OF_CLOCK_MS_MAX), Stamp(u64::MAX));
         clock.absorb(far);
         clock.absorb(end);
         assert_eq!(clock.tick(1000, None), Stamp::at_ms(1000));
@@ -132,7 +132,7 @@ mod tests {
         assert!(clock.tick(1000, Some(outdone)) > outdone, "again and again");
         assert_eq!(clock.tick(1000, Some(end)), end, "nothing is higher, and nothing breaks");
         assert_eq!((clock.tick(2000, None), clock.ahead_ms(2000)), (Stamp::at_ms(2000), 0));
-        clock.absorb(Stamp::at_ms(2000 + MAX_AHEAD_MS));
-        assert_eq!(clock.ahead_ms(2000), MAX_AHEAD_MS, "a day is borne");
+        clock.absorb(Stamp::at_ms(2000 + STAMP_AHEAD_OF_CLOCK_MS_MAX));
+        assert_eq!(clock.ahead_ms(2000), STAMP_AHEAD_OF_CLOCK_MS_MAX, "a day is borne");
     }
 }

@@ -11,17 +11,17 @@
 //! mountpoint. For all other clients the two identifiers are equal.
 
 /// The beginning of whole identifiers that contain a mountpoint.
-const PREFIX: &str = "$mount/";
+const MOUNTED_CLIENT_ID_PREFIX: &str = "$mount/";
 
 /// Returns the whole identifier of a client with this mountpoint.
 pub fn whole_id(mountpoint: &str, own_id: &str) -> String {
-    format!("{PREFIX}{mountpoint}#{own_id}")
+    format!("{MOUNTED_CLIENT_ID_PREFIX}{mountpoint}#{own_id}")
 }
 
 /// Returns the mountpoint and the client's own identifier, if the identifier contains a mountpoint.
 #[inline]
 pub fn split_id(id: &str) -> Option<(&str, &str)> {
-    id.strip_prefix(PREFIX)?.split_once('#')
+    id.strip_prefix(MOUNTED_CLIENT_ID_PREFIX)?.split_once('#')
 }
 
 /// Returns the identifier that the client itself uses.

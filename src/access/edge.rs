@@ -11,26 +11,26 @@ use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
 use crate::unit::{ByteSize, ConfigDuration};
 
 /// The beginning of the client identifier and of the user name of an edge. No other client may have such an identifier.
-pub const EDGE_CLIENTS: &str = "$edge/";
+pub const EDGE_CLIENT_ID_PREFIX: &str = "$edge/";
 /// The level of a prefix that stands for the name of the edge.
-const NAME: &str = "${edge}";
+const EDGE_NAME_PLACEHOLDER: &str = "${edge}";
 /// The most grants, and the most filters of each.
 const GRANTS_MAX: usize = 100;
-const FILTERS_MAX: usize = 100;
+const FILTERS_PER_GRANT_MAX: usize = 100;
 /// The most bytes of a prefix, and of a filter.
-const TEXT_MAX: usize = 256;
+const GRANT_TOPIC_BYTES_MAX: usize = 256;
 /// The longest time for which a hub waits for an edge.
-const AWAY_MAX_SECS: u64 = 3650 * 24 * 3600;
+const EDGE_OFFLINE_SECS_MAX: u64 = 3650 * 24 * 3600;
 
 /// Returns the name of the edge that has this client identifier.
 #[inline]
 pub fn edge_name(client_id: &str) -> Option<&str> {
-    client_id.strip_prefix(EDGE_CLIENTS).map(|rest| EdgePriorityLane::of_session(rest).1)
+    client_id.strip_prefix(EDGE_CLIENT_ID_PREFIX).map(|rest| EdgePriorityLane::of_session(rest).1)
 }
 
 /// Returns the client identifier of one of an edge's sessions at its hub.
 pub fn edge_session(name: &str, lane: EdgePriorityLane) -> String {
-    lane.session(&format!("{EDGE_CLIENTS}{name}"))
+    lane.session(&format!("{EDGE_CLIENT_ID_PREFIX}{name}"))
 }
 
 /// A table `[[grant]]`: the topics and the limits of some edges. A program makes one by deserializing such a table.
@@ -38,7 +38,7 @@ pub fn edge_session(name: &str, lane: EdgePriorityLane) -> String {
 #[serde(try_from = "GrantFields")]
 pub struct GrantConfig {
     pub(crate) name: String,
-    /// The topics of its edges. Their prefix has [`NAME`] in place of a name.
+    /// The topics of its edges. Their prefix has [`EDGE_NAME_PLACEHOLDER`] in place of a name.
     topics: EdgeTopics,
     /// How long the hub keeps messages for an edge that is away.
     pub(crate) max_away: Duration,
@@ -90,7 +90,7 @@ struct GrantFields {
 impl GrantConfig {
     /// Returns the topics of the edge with this name.
     pub(crate) fn topics_of(&self, edge: &str) -> EdgeTopics {
-        EdgeTopics { prefix: self.topics.prefix.replace(NAME, edge), ..self.topics.clone() }
+        EdgeTopics { prefix: self.topics.prefix.replace(EDGE_NAME_PLACEHOLDER, edge), ..self.topics.clone() }
     }
 
     /// Checks that no edge of any of these grants can read or write the topics of another edge.
@@ -124,7 +124,7 @@ impl GrantConfig {
 
     /// Returns the filter for all topics of all its edges.
     fn space(&self) -> Result<TopicFilter, String> {
-        TopicFilter::parse(&format!("{}#", self.topics.prefix.replace(NAME, "+")))
+        TopicFilter::parse(&format!("{}#", self.topics.prefix.replace(EDGE_NAME_PLACEHOLDER, "+")))
             .map_err(|error| error.to_string())
     }
 }
@@ -149,13 +149,19 @@ impl TryFrom<GrantFields> for GrantConfig {
         };
         let check = || {
             let prefix = &grant.topics.prefix;
-            if prefix.matches(NAME).count() != 1 || !prefix.split('/').any(|level| level == NAME) {
-                return Err(format!("prefix needs {NAME} as one of its levels, as in \"shops/{NAME}/\""));
+            if prefix.matches(EDGE_NAME_PLACEHOLDER).count() != 1
+                || !prefix.split('/').any(|level| level == EDGE_NAME_PLACEHOLDER)
+            {
+                return Err(format!(
+                    "prefix needs {EDGE_NAME_PLACEHOLDER} as one of its levels, as in \"shops/{EDGE_NAME_PLACEHOLDER}/\""
+                ));
             }
-            if !(1..=AWAY_MAX_SECS).contains(&grant.max_away.as_secs()) || grant.max_backlog_bytes == 0 {
+            if !(1..=EDGE_OFFLINE_SECS_MAX).contains(&grant.max_away.as_secs())
+                || grant.max_backlog_bytes == 0
+            {
                 return Err(format!(
                     "max_away is from 1s to {}d, and max_backlog_bytes at least 1",
-                    AWAY_MAX_SECS / (24 * 3600)
+                    EDGE_OFFLINE_SECS_MAX / (24 * 3600)
                 ));
             }
             grant.topics_of("x").check()
@@ -170,23 +176,25 @@ impl EdgeTopics {
     pub fn check(&self) -> Result<(), String> {
         let is_plain = |text: &str| !text.starts_with('$') && discouraged_character(text).is_none();
         let prefix = &self.prefix;
-        let is_topic = Topic::new(prefix).is_ok() && prefix.len() <= TEXT_MAX + 64 && !prefix.contains("${");
+        let is_topic = Topic::new(prefix).is_ok()
+            && prefix.len() <= GRANT_TOPIC_BYTES_MAX + 64
+            && !prefix.contains("${");
         if !is_topic || !is_plain(prefix) || !prefix.ends_with('/') {
             return Err("prefix is a short topic that ends with /, and does not begin with $".to_owned());
         }
         let lists = [("up", &self.up), ("down", &self.down), ("common", &self.common)];
         let all: Vec<_> =
             lists.iter().flat_map(|(list, filters)| filters.iter().map(move |it| (*list, it))).collect();
-        if !(1..=FILTERS_MAX).contains(&all.len()) {
-            return Err(format!("up, down and common together have 1 to {FILTERS_MAX} filters"));
+        if !(1..=FILTERS_PER_GRANT_MAX).contains(&all.len()) {
+            return Err(format!("up, down and common together have 1 to {FILTERS_PER_GRANT_MAX} filters"));
         }
         for (list, filter) in all.iter().copied().chain(self.urgent.iter().map(|it| ("urgent", it))) {
             if !is_plain(filter.as_str())
-                || filter.as_str().len() > TEXT_MAX
+                || filter.as_str().len() > GRANT_TOPIC_BYTES_MAX
                 || filter.as_str().contains("${")
             {
                 return Err(format!(
-                    "{list} has {:?}: write a plain filter of up to {TEXT_MAX} bytes",
+                    "{list} has {:?}: write a plain filter of up to {GRANT_TOPIC_BYTES_MAX} bytes",
                     filter.as_str()
                 ));
             }

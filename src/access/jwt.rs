@@ -24,7 +24,7 @@ use super::method::{AuthExchange, AuthMethod, AuthStep};
 use super::{AccessVerdict, ClientCredentials, ConnectDenial, Identity};
 use claims::JwtClaims;
 
-use keys::{JwtKey, TRIED_MAX};
+use keys::{JwtKey, KEYS_TRIED_PER_JWT_MAX};
 
 use crate::machine::clock;
 pub use claims::ClaimedGroups;
@@ -32,13 +32,13 @@ pub use keys::{JwtKeyError, JwtKeys};
 pub use remote_keys::RemoteJwtKeys;
 
 /// From this number on, `exp` is in milliseconds. In seconds it would be after the year 33,000, and never come.
-const MILLISECONDS_FROM: f64 = 1e12;
+const JWT_EXP_MILLIS_THRESHOLD: f64 = 1e12;
 
 /// The difference between the clocks of the issuer and the node for which a new token is accepted.
-const CLOCK_DIFFERENCE: Duration = Duration::from_secs(60);
+const JWT_CLOCK_SKEW_MAX: Duration = Duration::from_secs(60);
 
 /// Longest wait of a client for a key that its token names and the node does not have.
-const KEYS_WAIT: Duration = Duration::from_secs(5);
+const JWT_MISSING_KEY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The configuration of tokens.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -117,7 +117,7 @@ impl JwtCheck {
     /// Creates the check for a configuration.
     pub fn new(config: &JwtConfig) -> JwtCheck {
         let JwtConfig { keys, remote, issuer, audience, username_claim } = config;
-        let leeway = CLOCK_DIFFERENCE.as_secs();
+        let leeway = JWT_CLOCK_SKEW_MAX.as_secs();
         let mut validation = Validation { leeway, validate_nbf: true, ..Validation::default() };
         validation.required_spec_claims.clear();
         if let Some(issuer) = issuer {
@@ -149,7 +149,7 @@ impl JwtCheck {
         };
         let (check, token, client_id) = (self.clone(), token.to_vec(), credentials.client_id.to_owned());
         Some(AccessVerdict::Hashing(Box::pin(async move {
-            let _ = timeout(KEYS_WAIT, remote.answer()).await;
+            let _ = timeout(JWT_MISSING_KEY_TIMEOUT, remote.answer()).await;
             check.identity(&token, &header, &client_id).map_err(|fault| check.denial(fault, &header))
         })))
     }
@@ -175,7 +175,7 @@ impl JwtCheck {
     /// Waits while the issuer's keys are being fetched, but not for long.
     pub async fn keys_fetched(&self) {
         if let Some(remote) = &self.remote {
-            let _ = timeout(KEYS_WAIT, remote.answer()).await;
+            let _ = timeout(JWT_MISSING_KEY_TIMEOUT, remote.answer()).await;
         }
     }
 
@@ -226,7 +226,7 @@ impl JwtCheck {
     ) -> Result<(JwtClaims, Option<SystemTime>), JwtRejection> {
         let claims = self.verify(token, header)?;
         // The library accepts a token for a while after it has expired. The connection would end at once.
-        let exp = claims.exp.map(|exp| if exp >= MILLISECONDS_FROM { exp / 1000.0 } else { exp });
+        let exp = claims.exp.map(|exp| if exp >= JWT_EXP_MILLIS_THRESHOLD { exp / 1000.0 } else { exp });
         let ends_at = exp.map(|exp| UNIX_EPOCH.checked_add(Duration::try_from_secs_f64(exp).ok()?));
         let ends_at = ends_at.flatten();
         if ends_at.is_some_and(|ends_at| ends_at <= clock::wall()) {
@@ -248,7 +248,7 @@ impl JwtCheck {
         let tried = sources().flat_map(|keys| {
             // The key with the token's Key ID comes before those without one.
             let (named, others): (Vec<_>, Vec<_>) = keys.filter(fits).partition(|key| key.id == header.kid);
-            named.into_iter().chain(others).take(TRIED_MAX)
+            named.into_iter().chain(others).take(KEYS_TRIED_PER_JWT_MAX)
         });
         for key in tried {
             let mut validation = Validation::clone(&self.validation);

@@ -4,9 +4,9 @@
 use crate::topic::{Topic, TopicFilter};
 
 /// The end of the client identifiers of urgent sessions. No name of an edge or of a bridge has a `$`.
-const URGENT_SUFFIX: &str = "/$urgent";
+const URGENT_CLIENT_ID_SUFFIX: &str = "/$urgent";
 /// The most urgent filters, and the most subscriptions that they make.
-const URGENT_MAX: usize = 100;
+const URGENT_FILTERS_MAX: usize = 100;
 
 /// One of the two lanes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -33,13 +33,13 @@ impl EdgePriorityLane {
 
     /// Returns the client identifier of this lane's session, from that of the ordinary one.
     pub fn session(self, ordinary: &str) -> String {
-        format!("{ordinary}{}", if self == EdgePriorityLane::Urgent { URGENT_SUFFIX } else { "" })
+        format!("{ordinary}{}", if self == EdgePriorityLane::Urgent { URGENT_CLIENT_ID_SUFFIX } else { "" })
     }
 
     /// Returns the lane of a session, and the client identifier of the ordinary one.
     pub fn of_session(client_id: &str) -> (EdgePriorityLane, &str) {
         client_id
-            .strip_suffix(URGENT_SUFFIX)
+            .strip_suffix(URGENT_CLIENT_ID_SUFFIX)
             .map_or((EdgePriorityLane::Ordinary, client_id), |rest| (EdgePriorityLane::Urgent, rest))
     }
 }
@@ -58,9 +58,9 @@ pub fn check_urgent(urgent: &[TopicFilter], shared: &[TopicFilter]) -> Result<()
         return Err(format!("urgent has {futile}, which matches none of the topics that are shared"));
     }
     match urgent.iter().map(parts).sum::<usize>() {
-        0..=URGENT_MAX => Ok(()),
+        0..=URGENT_FILTERS_MAX => Ok(()),
         _ => Err(format!(
-            "urgent may overlap the other filters {URGENT_MAX} times: write fewer or narrower ones"
+            "urgent may overlap the other filters {URGENT_FILTERS_MAX} times: write fewer or narrower ones"
         )),
     }
 }

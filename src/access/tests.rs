@@ -7,8 +7,11 @@ fn passwords() -> Option<Arc<PasswordFile>> {
     let content = format!(
         "alice:{hash}\nbob:{scram}\n",
         hash = "$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQxMjM$FHbg11hZxV5vd6C5JDpfFg",
-        scram =
-            super::password::scram::ScramVerifier::new("pencil", b"salt", super::password::scram::ITERATIONS)
+        scram = super::password::scram::ScramVerifier::new(
+            "pencil",
+            b"salt",
+            super::password::scram::NEW_SCRAM_VERIFIER_ITERATIONS
+        )
     );
     Some(Arc::new(PasswordFile::parse(&content).expect("a password file")))
 }

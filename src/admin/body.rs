@@ -11,13 +11,13 @@ use super::refusal::ApiError;
 use crate::text_file::without_rust_type;
 
 /// Most bytes of a request's body.
-const MAX: usize = 2 << 20;
+const REQUEST_BODY_BYTES_MAX: usize = 2 << 20;
 /// Longest time for receiving a request's body.
-const RECEIVE_MAX: Duration = Duration::from_secs(30);
+const REQUEST_BODY_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Returns the whole body.
 pub(super) async fn whole(body: Body) -> Result<Bytes, ApiError> {
-    whole_of(body, MAX).await
+    whole_of(body, REQUEST_BODY_BYTES_MAX).await
 }
 
 /// Returns the whole body, which has at most `max` bytes.
@@ -27,7 +27,7 @@ pub(super) async fn whole_of(body: Body, max: usize) -> Result<Bytes, ApiError> 
         let why = format!("the body cannot be read, or has more than {max} bytes");
         ApiError(StatusCode::PAYLOAD_TOO_LARGE, why)
     };
-    timeout(RECEIVE_MAX, to_bytes(body, max)).await.map_err(late)?.map_err(too_large)
+    timeout(REQUEST_BODY_TIMEOUT, to_bytes(body, max)).await.map_err(late)?.map_err(too_large)
 }
 
 /// Parses a body in JSON.

@@ -9,9 +9,9 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use ring::digest::{SHA256, digest};
 
-const MARKUP: &str = include_str!("console/page.html");
-const STYLE: &str = include_str!("console/built/console.css");
-const SCRIPT: &str = include_str!("console/built/console.js");
+const CONSOLE_HTML: &str = include_str!("console/page.html");
+const CONSOLE_CSS: &str = include_str!("console/built/console.css");
+const CONSOLE_JAVASCRIPT: &str = include_str!("console/built/console.js");
 
 static PAGE: LazyLock<ConsolePage> = LazyLock::new(ConsolePage::make);
 
@@ -23,13 +23,17 @@ struct ConsolePage {
 
 impl ConsolePage {
     fn make() -> ConsolePage {
-        let html = MARKUP.replacen("/* STYLE */", STYLE, 1).replacen("/* SCRIPT */", SCRIPT, 1);
+        let html = CONSOLE_HTML.replacen("/* STYLE */", CONSOLE_CSS, 1).replacen(
+            "/* SCRIPT */",
+            CONSOLE_JAVASCRIPT,
+            1,
+        );
         let hash = |text: &str| BASE64_STANDARD.encode(digest(&SHA256, text.as_bytes()));
         let policy = format!(
             "default-src 'none'; script-src 'sha256-{}'; style-src 'sha256-{}'; connect-src 'self'; img-src data:; \
              base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-            hash(SCRIPT),
-            hash(STYLE),
+            hash(CONSOLE_JAVASCRIPT),
+            hash(CONSOLE_CSS),
         );
         ConsolePage { html, policy }
     }
@@ -61,10 +65,10 @@ mod tests {
     #[test]
     fn the_page_needs_nothing_from_elsewhere() {
         let ConsolePage { html, policy } = ConsolePage::make();
-        assert!(html.contains(STYLE) && html.contains(SCRIPT));
+        assert!(html.contains(CONSOLE_CSS) && html.contains(CONSOLE_JAVASCRIPT));
         // The hashes cover exactly the bytes between these tags.
-        assert!(html.contains(&format!("<style>{STYLE}</style>")));
-        assert!(html.contains(&format!("<script type=\"module\">{SCRIPT}</script>")));
+        assert!(html.contains(&format!("<style>{CONSOLE_CSS}</style>")));
+        assert!(html.contains(&format!("<script type=\"module\">{CONSOLE_JAVASCRIPT}</script>")));
         for elsewhere in ["src=\"http", "href=\"http", "//cdn", "@import", "eval("] {
             assert!(!html.contains(elsewhere), "{elsewhere}");
         }

@@ -4,14 +4,15 @@ use axum::extract::Request;
 use axum::http::{HeaderMap, Method, Uri, Version};
 
 /// The headers in which proxies name themselves or their clients.
-const HEADERS: [&str; 4] = ["forwarded", "via", "cdn-loop", "x-remote-addr"];
+const PROXY_HEADER_NAMES: [&str; 4] = ["forwarded", "via", "cdn-loop", "x-remote-addr"];
 /// The beginnings of more such headers.
-const BEGINNINGS: [&str; 5] = ["x-forwarded", "forwarded-", "x-original-", "x-envoy-", "tailscale-"];
+const PROXY_HEADER_PREFIXES: [&str; 5] =
+    ["x-forwarded", "forwarded-", "x-original-", "x-envoy-", "tailscale-"];
 /// The ends of more such headers, as in `X-Real-IP` and `CF-Connecting-IP`.
-const ENDS: [&str; 4] = ["-real-ip", "-client-ip", "-clientip", "-connecting-ip"];
+const PROXY_HEADER_SUFFIXES: [&str; 4] = ["-real-ip", "-client-ip", "-clientip", "-connecting-ip"];
 
 /// The paths that have an identifier, each with the words that may follow that in a GET.
-const WITH_IDENTIFIER: [(&str, &[&str]); 3] = [
+const API_PATHS_WITH_IDENTIFIER: [(&str, &[&str]); 3] = [
     ("/api/v1/clients/", &["/diagnosis", "/messages"]),
     ("/api/v1/users/", &[]),
     ("/api/v1/operators/", &[]),
@@ -20,9 +21,9 @@ const WITH_IDENTIFIER: [(&str, &[&str]); 3] = [
 /// Returns whether a request shows that a proxy has passed it on. A client can add such signs, and cannot remove them.
 pub(super) fn is_forwarded(version: Version, headers: &HeaderMap) -> bool {
     let is_of_proxy = |name: &str| {
-        HEADERS.contains(&name)
-            || BEGINNINGS.iter().any(|beginning| name.starts_with(beginning))
-            || ENDS.iter().any(|end| name.ends_with(end))
+        PROXY_HEADER_NAMES.contains(&name)
+            || PROXY_HEADER_PREFIXES.iter().any(|beginning| name.starts_with(beginning))
+            || PROXY_HEADER_SUFFIXES.iter().any(|end| name.ends_with(end))
     };
     // A bare `proxy_pass` of nginx adds no such header, but speaks HTTP/1.0.
     version == Version::HTTP_10 || headers.keys().any(|name| is_of_proxy(name.as_str()))
@@ -37,7 +38,7 @@ pub(super) async fn encode_identifier(mut request: Request) -> Request {
 }
 
 fn with_encoded_identifier(method: &Method, uri: &Uri) -> Option<Uri> {
-    let (start, ends) = WITH_IDENTIFIER.iter().find(|(start, _)| uri.path().starts_with(start))?;
+    let (start, ends) = API_PATHS_WITH_IDENTIFIER.iter().find(|(start, _)| uri.path().starts_with(start))?;
     let rest = &uri.path()[start.len()..];
     let is_read = matches!(*method, Method::GET | Method::HEAD);
     let end = ends.iter().find(|end| is_read && rest.ends_with(**end)).unwrap_or(&"");

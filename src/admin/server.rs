@@ -36,23 +36,23 @@ pub(crate) struct RunningHttpServer {
 }
 
 /// Time for a TLS handshake.
-const HANDSHAKE_MAX: Duration = Duration::from_secs(10);
+const ADMIN_TLS_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Most connections that are served at a time at each address. Further ones wait to be accepted.
-const MAX_CONNECTIONS: usize = 256;
+const HTTP_CONNECTIONS_MAX: usize = 256;
 /// Time for the head of a request, and between two requests of a connection.
-const REQUEST_MAX: Duration = Duration::from_secs(30);
-/// Longest duration of a connection. It ends between two requests. A request that is running gets [`GRACE`] more.
-const CONNECTION_MAX: Duration = Duration::from_secs(300);
+const HTTP_REQUEST_HEAD_TIMEOUT: Duration = Duration::from_secs(30);
+/// Longest duration of a connection. It ends between two requests. A request that is running gets [`HTTP_CONNECTION_CLOSE_GRACE`] more.
+const HTTP_CONNECTION_LIFETIME_MAX: Duration = Duration::from_secs(300);
 /// Time for a running answer when its connection must end.
-const GRACE: Duration = Duration::from_secs(10);
+const HTTP_CONNECTION_CLOSE_GRACE: Duration = Duration::from_secs(10);
 /// Time for running answers when the server stops.
-const STOP_MAX: Duration = Duration::from_secs(1);
+const HTTP_SERVER_STOP_TIMEOUT: Duration = Duration::from_secs(1);
 /// Most headers of a request.
 const MAX_HEADERS: usize = 64;
 /// Most bytes of a request's head.
-const MAX_HEAD: usize = 256 << 10;
+const HTTP_REQUEST_HEAD_BYTES_MAX: usize = 256 << 10;
 /// Pause after an accept failed for lack of memory or file descriptors.
-const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+const HTTP_ACCEPT_ERROR_BACKOFF: Duration = Duration::from_millis(100);
 
 impl HttpServer {
     /// Binds `address`. Port 0 is any free one.
@@ -118,7 +118,7 @@ async fn accept(
     stopping: &watch::Receiver<()>,
     connections: &mut JoinSet<()>,
 ) {
-    let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS.min(crate::machine::files_for_port())));
+    let permits = Arc::new(Semaphore::new(HTTP_CONNECTIONS_MAX.min(crate::machine::files_for_port())));
     loop {
         let Ok(permit) = permits.clone().acquire_owned().await else { return };
         match listener.accept().await {
@@ -133,7 +133,7 @@ async fn accept(
                 spawn_in(connections, async move {
                     let _permit = permit;
                     let Some(acceptor) = acceptor else { return serve(stream, router, stopping).await };
-                    match timeout(HANDSHAKE_MAX, acceptor.accept(stream))
+                    match timeout(ADMIN_TLS_HANDSHAKE_TIMEOUT, acceptor.accept(stream))
                         .await
                         .map_err(io::Error::from)
                         .flatten()
@@ -148,7 +148,7 @@ async fn accept(
             }
             Err(error) => {
                 tracing::warn!(%error, "cannot accept an HTTP connection: raise the limit of open files (ulimit -n, LimitNOFILE=)");
-                sleep(ACCEPT_PAUSE).await;
+                sleep(HTTP_ACCEPT_ERROR_BACKOFF).await;
             }
         }
         while connections.try_join_next().is_some() {}
@@ -156,11 +156,11 @@ async fn accept(
 }
 
 impl RunningHttpServer {
-    /// Stops the server when the running answers are written, or after [`STOP_MAX`]. These include the answer to the
+    /// Stops the server when the running answers are written, or after [`HTTP_SERVER_STOP_TIMEOUT`]. These include the answer to the
     /// request that ends the node, and the last message to watchers of events.
     pub async fn stop(&mut self) {
         self.stop.send_replace(());
-        let _ = timeout(STOP_MAX, &mut self.task).await;
+        let _ = timeout(HTTP_SERVER_STOP_TIMEOUT, &mut self.task).await;
     }
 }
 
@@ -177,16 +177,16 @@ async fn serve(
 ) {
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
-        .header_read_timeout(REQUEST_MAX)
+        .header_read_timeout(HTTP_REQUEST_HEAD_TIMEOUT)
         .max_headers(MAX_HEADERS)
-        .max_buf_size(MAX_HEAD)
+        .max_buf_size(HTTP_REQUEST_HEAD_BYTES_MAX)
         .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
     let mut connection = pin!(connection);
     tokio::select! {
         // It does not matter how the client ends the connection.
         _ = connection.as_mut() => return,
-        _ = timeout(CONNECTION_MAX, stopping.changed()) => {}
+        _ = timeout(HTTP_CONNECTION_LIFETIME_MAX, stopping.changed()) => {}
     }
     connection.as_mut().graceful_shutdown();
-    let _ = timeout(GRACE, connection).await;
+    let _ = timeout(HTTP_CONNECTION_CLOSE_GRACE, connection).await;
 }

@@ -11,7 +11,7 @@ use super::NodeView;
 use super::handlers::team::login::LoginChecks;
 
 /// Most watchers at a time.
-pub(super) const MAX_WATCHERS: usize = 16;
+pub(super) const EVENT_WATCHERS_MAX: usize = 16;
 
 /// The data that all handlers share.
 #[derive(Clone)]
@@ -39,7 +39,7 @@ impl EventWatcherPermits {
     /// Takes a place until the returned value is dropped.
     ///
     /// # Errors
-    /// There are [`MAX_WATCHERS`].
+    /// There are [`EVENT_WATCHERS_MAX`].
     pub fn enter(&self) -> Result<OwnedSemaphorePermit, TryAcquireError> {
         self.0.clone().try_acquire_owned()
     }
@@ -47,6 +47,6 @@ impl EventWatcherPermits {
 
 impl Default for EventWatcherPermits {
     fn default() -> Self {
-        EventWatcherPermits(Arc::new(Semaphore::new(MAX_WATCHERS)))
+        EventWatcherPermits(Arc::new(Semaphore::new(EVENT_WATCHERS_MAX)))
     }
 }

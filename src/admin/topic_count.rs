@@ -6,7 +6,7 @@ use super::view::{RankingView, TopTopicView};
 use crate::observation::top_topics::{Counted, TopicRanking};
 
 /// Most bytes of a ranking that is sent between nodes.
-const RANKING_MAX: usize = 400 << 10;
+const TOPIC_RANKING_BYTES_MAX: usize = 400 << 10;
 
 /// The result of a node's count.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -33,7 +33,7 @@ pub(super) fn portable(ranking: TopicRanking) -> RankingView {
     for topic in topics {
         // In JSON, a character may take six times its length.
         bytes += 6 * topic.text.len() + 64;
-        if bytes > RANKING_MAX {
+        if bytes > TOPIC_RANKING_BYTES_MAX {
             unlisted_max = unlisted_max.max(topic.weight);
             break;
         }

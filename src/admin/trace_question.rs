@@ -10,11 +10,11 @@ use super::view::TraceEvent;
 use crate::observation::trace::{Order, TraceSelector, TraceSelectorError};
 
 /// Longest duration of a trace, in seconds.
-pub(super) const SECONDS_MAX: u64 = 86_400;
+pub(super) const TRACE_DURATION_SECS_MAX: u64 = 86_400;
 /// Most bytes of a payload in an event.
-pub(super) const PAYLOAD_MAX: usize = 65_536;
+pub(super) const TRACE_PAYLOAD_BYTES_MAX: usize = 65_536;
 /// How long nodes keep a trace after its end, so that its reader can take the last events.
-pub(super) const GRACE: Duration = Duration::from_secs(5);
+pub(super) const ENDED_TRACE_RETENTION: Duration = Duration::from_secs(5);
 
 /// The question about a trace that nodes send to each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -42,8 +42,8 @@ impl TraceQuestion {
         Ok(Order {
             id: self.trace.clone(),
             selector: TraceSelector::new(self.client.as_deref(), self.topic.as_deref())?,
-            payload_max: self.payload.min(PAYLOAD_MAX),
-            time: Duration::from_secs(self.seconds.min(SECONDS_MAX)) + GRACE,
+            payload_max: self.payload.min(TRACE_PAYLOAD_BYTES_MAX),
+            time: Duration::from_secs(self.seconds.min(TRACE_DURATION_SECS_MAX)) + ENDED_TRACE_RETENTION,
         })
     }
 

@@ -4,17 +4,17 @@ use super::{Backlog, BacklogEntry};
 use crate::machine::clock::InstantWallConverter;
 pub use crate::unit::UNLIMITED;
 /// The size in bytes of a run: a group of backlog messages that leaves memory together. A small budget lowers it.
-const RUN_BYTES: usize = 256 << 10;
+const MESSAGE_RUN_BYTES: usize = 256 << 10;
 /// The most bytes of messages that backlogs hold individually, outside of blocks. A starting node reads all of them,
 /// and they take more memory than blocks.
-const LOOSE_MAX: usize = 48 << 20;
+const BYTES_OUTSIDE_BLOCKS_MAX: usize = 48 << 20;
 /// When more bytes of blocks than this wait to be written to disk, publishers have to wait.
-const UNWRITTEN_MAX: usize = 16 << 20;
+const UNWRITTEN_BLOCK_BYTES_MAX: usize = 16 << 20;
 
 /// The percentage of a budget at which publishes are refused, if that is the overflow policy.
-const REFUSE_AT: usize = 95;
+const REFUSE_AT_BUDGET_PERCENT: usize = 95;
 /// The bytes that other nodes may acknowledge until they learn that this one refuses publishes.
-const UNDER_WAY: usize = 256 << 20;
+const IN_TRANSIT_RESERVE_BYTES: usize = 256 << 20;
 
 /// The memory and disk space that all backlogs of a node may take, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,7 +82,7 @@ impl Default for BacklogBudget {
 impl BacklogBudget {
     /// Returns the size in bytes of a run: a group of backlog messages that leaves memory together.
     pub fn run_bytes(&self) -> usize {
-        (self.memory.min(self.disk.unwrap_or(usize::MAX)) / 256).clamp(512, RUN_BYTES)
+        (self.memory.min(self.disk.unwrap_or(usize::MAX)) / 256).clamp(512, MESSAGE_RUN_BYTES)
     }
 
     /// Returns the bytes of entries that are kept in memory for a receiver that takes messages now.
@@ -92,7 +92,7 @@ impl BacklogBudget {
 
     /// Returns the bytes of individually held messages beyond which even short backlogs are moved into blocks.
     pub fn loose_max(&self) -> usize {
-        (self.memory / 4).min(LOOSE_MAX)
+        (self.memory / 4).min(BYTES_OUTSIDE_BLOCKS_MAX)
     }
 
     /// Returns the share of [`BacklogBudget::loose_max`] for the in-memory messages of offline sessions that are kept in
@@ -102,19 +102,21 @@ impl BacklogBudget {
     }
 
     pub(super) fn unwritten_max(&self) -> usize {
-        (self.memory / 4).min(UNWRITTEN_MAX)
+        (self.memory / 4).min(UNWRITTEN_BLOCK_BYTES_MAX)
     }
 
     /// Returns whether publishes that would have to wait are refused.
     pub fn refuses(&self, usage: BacklogUsage) -> bool {
-        self.overflow == Overflow::Refuse && self.excess(usage, REFUSE_AT) > 0
+        self.overflow == Overflow::Refuse && self.excess(usage, REFUSE_AT_BUDGET_PERCENT) > 0
     }
 
     /// Returns how many bytes have to be dropped. A node that refuses publishes leaves room for those that other nodes
     /// have acknowledged before they knew of that.
     pub fn to_drop(&self, usage: BacklogUsage) -> usize {
-        let (memory, disk) =
-            (usage.memory.saturating_sub(UNDER_WAY / 4), usage.disk.saturating_sub(UNDER_WAY));
+        let (memory, disk) = (
+            usage.memory.saturating_sub(IN_TRANSIT_RESERVE_BYTES / 4),
+            usage.disk.saturating_sub(IN_TRANSIT_RESERVE_BYTES),
+        );
         match self.overflow {
             Overflow::DropOldest => self.excess(usage, 100),
             Overflow::Refuse => self.excess(BacklogUsage { memory, disk, ..usage }, 150),

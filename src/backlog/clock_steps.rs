@@ -9,9 +9,9 @@ use super::MessageRun;
 use crate::machine::clock::InstantWallConverter;
 
 /// A jump of the wall clock by less than this is ignored.
-const STEP_MIN_MS: u64 = 30_000;
+const CLOCK_STEP_MIN_MS: u64 = 30_000;
 /// The most clock jumps that are remembered.
-const STEPS_MAX: usize = 16;
+const REMEMBERED_CLOCK_STEPS_MAX: usize = 16;
 
 /// The forward jumps of the wall clock, oldest first: the time after each jump, and its size, in milliseconds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +39,7 @@ impl ClockSteps {
     fn skipped_since(&self, wall_ms: u64) -> u64 {
         self.0
             .iter()
-            .filter(|(after, by)| wall_ms <= after.saturating_sub(*by) + STEP_MIN_MS)
+            .filter(|(after, by)| wall_ms <= after.saturating_sub(*by) + CLOCK_STEP_MIN_MS)
             .fold(0, |sum, (_, by)| sum.saturating_add(*by))
     }
 
@@ -58,14 +58,14 @@ impl ClockSteps {
     /// Notes that the clock shows `shown` in place of `expected`. A step back undoes the last steps forward.
     fn handle_step(&mut self, expected: u64, shown: u64) {
         let mut back = expected.saturating_sub(shown);
-        while back >= STEP_MIN_MS
+        while back >= CLOCK_STEP_MIN_MS
             && let Some((after, by)) = self.0.pop()
         {
-            self.0.extend((by >= back + STEP_MIN_MS).then(|| (after - back, by - back)));
+            self.0.extend((by >= back + CLOCK_STEP_MIN_MS).then(|| (after - back, by - back)));
             back = back.saturating_sub(by);
         }
         self.0.extend((shown > expected).then(|| (shown, shown - expected)));
-        self.0.drain(..self.0.len().saturating_sub(STEPS_MAX));
+        self.0.drain(..self.0.len().saturating_sub(REMEMBERED_CLOCK_STEPS_MAX));
     }
 }
 
@@ -76,7 +76,7 @@ impl ClockStepDetector {
         let ClockStepDetectorState { steps, last, is_unsaved } = &mut *self.0.lock();
         let clocks = InstantWallConverter::read();
         let expected = last.replace(clocks).map_or(clocks.wall_ms, |last| last.to_wall_ms(clocks.now));
-        if expected.abs_diff(clocks.wall_ms) >= STEP_MIN_MS {
+        if expected.abs_diff(clocks.wall_ms) >= CLOCK_STEP_MIN_MS {
             steps.handle_step(expected, clocks.wall_ms);
             *is_unsaved = true;
         }

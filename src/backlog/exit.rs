@@ -16,7 +16,7 @@ use super::{BlockStore, CountedPublishIds, LossReason};
 use crate::message::PublishId;
 use crate::topic::SubscriptionFilter;
 
-const TARGET: &str = "rumormq::custody";
+const BACKLOG_REMOVAL_LOG_TARGET: &str = "rumormq::custody";
 
 /// The reason why acknowledged messages are removed from a backlog or buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,7 +76,7 @@ impl BlockStore {
         publishes: impl FnOnce() -> CountedPublishIds,
     ) {
         if matches!(exit, BacklogRemovalReason::Loss(_) | BacklogRemovalReason::PossibleLoss(_))
-            || tracing::enabled!(target: TARGET, Level::TRACE)
+            || tracing::enabled!(target: BACKLOG_REMOVAL_LOG_TARGET, Level::TRACE)
         {
             std::hint::cold_path();
             self.report_exit(exit, receiver, &publishes());
@@ -99,10 +99,10 @@ impl BlockStore {
                 let certain = matches!(exit, BacklogRemovalReason::Loss(_));
                 self.losses.add((reason, certain), receiver.to_string(), publishes);
                 let (exit, reason) = ("loss", reason.label());
-                return tracing::debug!(target: TARGET, exit, reason, certain, kind, %receiver, messages, %publishes);
+                return tracing::debug!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, certain, kind, %receiver, messages, %publishes);
             }
         };
-        tracing::trace!(target: TARGET, exit, reason, kind, %receiver, messages, %publishes);
+        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, kind, %receiver, messages, %publishes);
     }
 }
 
@@ -113,9 +113,9 @@ pub fn trace_name(publish: PublishId, topic: &str, payload: &[u8]) {
     #[cold]
     fn trace(PublishId { origin, number }: PublishId, topic: &str, payload: &[u8]) {
         let crc32 = crc32fast::hash(payload);
-        tracing::trace!(target: TARGET, publish = %format_args!("{origin:x}:{number}"), topic, crc32);
+        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, publish = %format_args!("{origin:x}:{number}"), topic, crc32);
     }
-    if tracing::enabled!(target: TARGET, Level::TRACE) {
+    if tracing::enabled!(target: BACKLOG_REMOVAL_LOG_TARGET, Level::TRACE) {
         trace(publish, topic, payload);
     }
 }

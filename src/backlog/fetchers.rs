@@ -6,9 +6,9 @@
 use std::sync::Arc;
 
 /// Up to this many clients can load backlogs from disk with a full window each. More clients get smaller windows.
-const WHOLE_WINDOWS: usize = 2;
+const FULL_WINDOW_LOADERS_MAX: usize = 2;
 /// The largest divisor of a client's window, however many clients load their backlogs from disk at once.
-const PARTS_MAX: usize = 8;
+const LOAD_WINDOW_DIVISOR_MAX: usize = 8;
 
 /// Counts the clients of a node that are loading their backlogs from disk.
 #[derive(Debug, Default)]
@@ -29,7 +29,7 @@ impl BacklogLoadShare {
     /// Returns this client's share of `window` (bytes or messages). It shrinks as more clients load backlogs from disk.
     pub fn part_of(&self, window: usize) -> usize {
         let fetchers = Arc::strong_count(&self.0) - 1;
-        window.div_ceil(fetchers.div_ceil(WHOLE_WINDOWS).clamp(1, PARTS_MAX))
+        window.div_ceil(fetchers.div_ceil(FULL_WINDOW_LOADERS_MAX).clamp(1, LOAD_WINDOW_DIVISOR_MAX))
     }
 }
 

@@ -9,9 +9,9 @@ use super::CountedPublishIds;
 use crate::machine::clock::InstantWallConverter;
 
 /// The most receivers that are named at a time. The losses of others are counted without a name.
-const NAMED_MAX: usize = 16;
+const LOSS_NAMED_RECEIVERS_MAX: usize = 16;
 /// The most bytes of a receiver's name in a report.
-const NAME_LEN_MAX: usize = 128;
+const LOSS_RECEIVER_NAME_LEN_MAX: usize = 128;
 
 /// The reason why acknowledged messages are lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,7 +77,7 @@ pub struct LossReport {
     pub node: String,
     /// The total of lost messages, and the time of the last loss.
     pub unseen: UnclearedLosses,
-    /// The losses by receiver and reason, for the first `NAMED_MAX` of them.
+    /// The losses by receiver and reason, for the first `LOSS_NAMED_RECEIVERS_MAX` of them.
     pub named: Vec<LossReportEntry>,
 }
 
@@ -112,7 +112,7 @@ impl LossReport {
                 None => self.named.push(loss),
             }
         }
-        self.named.truncate(NAMED_MAX);
+        self.named.truncate(LOSS_NAMED_RECEIVERS_MAX);
     }
 }
 
@@ -224,7 +224,7 @@ impl Losses {
     ) {
         let (LossLedger { new, unshared, is_unsaved, .. }, messages) =
             (&mut *self.0.lock(), publishes.count());
-        let name = receiver[..receiver.floor_char_boundary(NAME_LEN_MAX)].to_owned();
+        let name = receiver[..receiver.floor_char_boundary(LOSS_RECEIVER_NAME_LEN_MAX)].to_owned();
         unshared.add(LossReport {
             unseen: UnclearedLosses {
                 messages,
@@ -237,7 +237,11 @@ impl Losses {
         // The count of lost messages is saved in the same batch that deletes the messages.
         *is_unsaved = true;
         let named = (reason, Some(receiver));
-        let key = if new.len() < NAMED_MAX || new.contains_key(&named) { named } else { (reason, None) };
+        let key = if new.len() < LOSS_NAMED_RECEIVERS_MAX || new.contains_key(&named) {
+            named
+        } else {
+            (reason, None)
+        };
         new.entry(key).or_default().add(publishes);
     }
 

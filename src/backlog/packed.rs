@@ -8,8 +8,8 @@ use crate::machine::clock::InstantWallConverter;
 
 /// The most in-memory entries (and, below, runs) with which a backlog is packed into compact form. Each costs packing
 /// time.
-pub(super) const LOOSE_MAX: usize = 64;
-const RUNS_MAX: usize = 32;
+pub(super) const PACKED_BACKLOG_ENTRIES_MAX: usize = 64;
+const PACKED_BACKLOG_RUNS_MAX: usize = 32;
 
 /// A short backlog in compact, encoded form, for an offline client. It can only be appended to.
 #[derive(Debug)]
@@ -28,7 +28,9 @@ impl<T: BacklogEntry> Backlog<T> {
     /// Returns whether the backlog can be put into compact form: it is short, and no stored message is loaded or
     /// requested.
     pub fn may_pack(&self) -> bool {
-        self.loose.len() <= LOOSE_MAX && self.runs().nth(RUNS_MAX).is_none() && self.is_unloaded()
+        self.loose.len() <= PACKED_BACKLOG_ENTRIES_MAX
+            && self.runs().nth(PACKED_BACKLOG_RUNS_MAX).is_none()
+            && self.is_unloaded()
     }
 }
 
@@ -62,7 +64,7 @@ impl<T: BacklogEntry> PackedBacklog<T> {
 
     /// Returns whether a further entry leaves the backlog short, with less than `run_bytes` in memory.
     pub fn has_room(&self, entry: &T, run_bytes: usize) -> bool {
-        self.loose.len() < LOOSE_MAX && self.loose_bytes() + entry.size() < run_bytes
+        self.loose.len() < PACKED_BACKLOG_ENTRIES_MAX && self.loose_bytes() + entry.size() < run_bytes
     }
 
     /// Appends an entry, and charges the budget only this backlog's share of a message that has `holders` holders so

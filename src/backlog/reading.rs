@@ -16,10 +16,10 @@ use crate::message::PortableMessageRef;
 use crate::store::StoreError;
 
 /// The time after which a block is read again that the system has refused to read.
-const READ_AGAIN: Duration = Duration::from_secs(1);
+const BLOCK_READ_RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// The most blocks that are read at a time. Each read takes a thread, and the allocator keeps memory for each thread.
-const READS_MAX: usize = 4;
+const CONCURRENT_BLOCK_READS_MAX: usize = 4;
 
 /// The permits to read a block from the disk.
 #[derive(Debug)]
@@ -27,7 +27,7 @@ pub(super) struct BlockReadPermits(Semaphore);
 
 impl Default for BlockReadPermits {
     fn default() -> BlockReadPermits {
-        BlockReadPermits(Semaphore::new(READS_MAX))
+        BlockReadPermits(Semaphore::new(CONCURRENT_BLOCK_READS_MAX))
     }
 }
 
@@ -86,7 +86,10 @@ impl BlockStore {
                 _ => match self.read_here(name).await {
                     Some(bytes) => return Some(bytes),
                     // Retry the failed read after a pause, or as soon as another node has sent the block.
-                    None => _ = timeout(READ_AGAIN, self.wait_while(name, BlockLocation::is_on_disk)).await,
+                    None => {
+                        _ = timeout(BLOCK_READ_RETRY_AFTER, self.wait_while(name, BlockLocation::is_on_disk))
+                            .await
+                    }
                 },
             }
         }

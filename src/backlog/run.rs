@@ -10,7 +10,7 @@ use super::{BlockRef, BlockStore};
 use crate::message::{BLOCK_MESSAGES_MAX, PublishId};
 
 /// The most blocks of message bodies that one run (stored group of messages) refers to. Loading the run reads them all.
-const BLOCKS_MAX: usize = 4;
+const BLOCKS_PER_RUN_MAX: usize = 4;
 
 /// The delivery options of a message in one backlog, encoded by the backlog's [entry type](super::BacklogEntry).
 pub type EncodedDelivery = SmallVec<[u8; 16]>;
@@ -263,7 +263,8 @@ struct MessageRunBuilder {
 impl MessageRunBuilder {
     fn has_room(&self, stub: &MessageStub) -> bool {
         let has_block = || self.links.iter().any(|block| block.name() == stub.block.name());
-        (self.head.count as usize) < BLOCK_MESSAGES_MAX && (self.links.len() < BLOCKS_MAX || has_block())
+        (self.head.count as usize) < BLOCK_MESSAGES_MAX
+            && (self.links.len() < BLOCKS_PER_RUN_MAX || has_block())
     }
 
     fn push(&mut self, stub: MessageStub) {

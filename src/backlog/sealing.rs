@@ -5,18 +5,18 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::packed::LOOSE_MAX;
+use super::packed::PACKED_BACKLOG_ENTRIES_MAX;
 use super::run::MessageRunTimes;
 use super::{Backlog, BacklogEntry, BlockRef, BlockStore, MessageRun, MessageStub};
 use crate::machine::clock::InstantWallConverter;
 use crate::message::{BLOCK_MESSAGES_MAX, Message, PortableMessage};
 
-/// A backlog reuses another backlog's block only if its messages make up at least 1/`SHARED_PART` of the block.
+/// A backlog reuses another backlog's block only if its messages make up at least 1/`BLOCK_REUSE_SHARE_DIVISOR` of the block.
 /// Otherwise a few old messages would keep many blocks alive.
-const SHARED_PART: usize = 4;
+const BLOCK_REUSE_SHARE_DIVISOR: usize = 4;
 
 /// The bytes after which a [`SharedBlockBuilder`] is full. One message may keep all of it on the disk.
-const SHARED_BYTES: usize = 16 << 10;
+const SHARED_BLOCK_FULL_BYTES: usize = 16 << 10;
 
 /// Collects the message bodies of several short backlogs into one block. The backlogs refer to that block when they
 /// move their messages out of memory next.
@@ -34,7 +34,9 @@ impl<'a> SharedBlockBuilder<'a> {
     /// Adds the bodies of a backlog's entries, unless these are worth a block of their own.
     pub fn add<T: BacklogEntry>(&mut self, entries: &[T]) {
         let messages = || entries.iter().filter_map(T::sealable);
-        if messages().map(|it| body_bytes(it)).sum::<usize>() * SHARED_PART >= shared_bytes(self.blocks) {
+        if messages().map(|it| body_bytes(it)).sum::<usize>() * BLOCK_REUSE_SHARE_DIVISOR
+            >= shared_bytes(self.blocks)
+        {
             return;
         }
         for message in messages() {
@@ -63,7 +65,7 @@ impl<'a> SharedBlockBuilder<'a> {
 }
 
 fn shared_bytes(blocks: &BlockStore) -> usize {
-    SHARED_BYTES.min(blocks.budget().run_bytes() / 2)
+    SHARED_BLOCK_FULL_BYTES.min(blocks.budget().run_bytes() / 2)
 }
 
 /// Returns whether a short backlog may refer to a block for a single message.
@@ -150,8 +152,8 @@ fn stubs_of<'a, T: BacklogEntry>(
     }
     let is_worth_it = |(name, bytes): (u64, usize)| {
         let block = blocks.find(name, is_shared)?;
-        let is_short = entries.len() <= LOOSE_MAX && is_small(&block, blocks);
-        (is_short || bytes * SHARED_PART >= block.size()).then_some((name, block))
+        let is_short = entries.len() <= PACKED_BACKLOG_ENTRIES_MAX && is_small(&block, blocks);
+        (is_short || bytes * BLOCK_REUSE_SHARE_DIVISOR >= block.size()).then_some((name, block))
     };
     let known: BTreeMap<u64, BlockRef> = used.into_iter().filter_map(is_worth_it).collect();
     let (mut bodies, mut taken) = (Vec::new(), HashSet::new());

@@ -4,11 +4,11 @@ use super::BlockStore;
 
 /// Publishes are refused while the free space is below both this and a quarter of the space available to the node. The
 /// reserve holds the messages that were already acknowledged.
-const FREE_MIN: u64 = 64 << 20;
+const FREE_DISK_BYTES_MIN: u64 = 64 << 20;
 /// The most that the files of blocks take beyond one and a half times their content.
-const SLACK: u64 = 20 << 20;
+const BLOCK_FILE_OVERHEAD_MAX: u64 = 20 << 20;
 /// The deletion of fewer bytes than this frees no file.
-const NEGLIGIBLE: u64 = 1 << 20;
+const RECLAIMABLE_DISK_BYTES_MIN: u64 = 1 << 20;
 
 /// The free and used bytes of the file system with the data directory, at one moment.
 #[derive(Clone, Copy, Debug)]
@@ -27,24 +27,25 @@ impl DiskSpace {
 
     /// Returns how many bytes of message blocks fit on the volume without causing publishes to be refused.
     pub fn room(self) -> usize {
-        let spared = self.needed() / 4 * 5 + SLACK.min(self.capacity() / 8);
+        let spared = self.needed() / 4 * 5 + BLOCK_FILE_OVERHEAD_MAX.min(self.capacity() / 8);
         let room = self.free.saturating_add(self.blocks).saturating_sub(spared) / 3 * 2;
-        usize::try_from(room.max(NEGLIGIBLE)).unwrap_or(usize::MAX)
+        usize::try_from(room.max(RECLAIMABLE_DISK_BYTES_MIN)).unwrap_or(usize::MAX)
     }
 
     /// Returns whether free space is so short that publishes have to be refused. Blocks take `used` bytes, of which
     /// `records` bytes are history records that can be deleted to make room.
     pub fn is_short(self, used: usize, records: usize) -> bool {
         let coming = if records > 0 {
-            self.blocks.saturating_sub(used.saturating_sub(records) as u64 + NEGLIGIBLE)
+            self.blocks.saturating_sub(used.saturating_sub(records) as u64 + RECLAIMABLE_DISK_BYTES_MIN)
         } else {
             0
         };
-        self.free.saturating_add(coming) < self.needed() || self.free < self.needed().min(NEGLIGIBLE)
+        self.free.saturating_add(coming) < self.needed()
+            || self.free < self.needed().min(RECLAIMABLE_DISK_BYTES_MIN)
     }
 
     fn needed(self) -> u64 {
-        FREE_MIN.min(self.capacity() / 4)
+        FREE_DISK_BYTES_MIN.min(self.capacity() / 4)
     }
 }
 

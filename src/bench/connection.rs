@@ -19,13 +19,13 @@ use crate::machine::socket;
 use crate::net::packet_stream::Stream;
 
 /// Buffer space for one read.
-const READ: usize = 64 * 1024;
+const READ_BUFFER_BYTES: usize = 64 * 1024;
 /// Buffer space for one read on an idle connection.
-const READ_IDLE: usize = 512;
+const IDLE_READ_BUFFER_BYTES: usize = 512;
 /// The largest packet that a broker may send.
-const PACKET_MAX: u32 = 268_435_460;
+const INCOMING_PACKET_BYTES_MAX: u32 = 268_435_460;
 /// Longest time for connecting, and for an answer.
-const ANSWER_MAX: Duration = Duration::from_secs(30);
+const BROKER_RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The longest Keep Alive, so that pings add no load. Some brokers refuse clients that have none.
 const KEEP_ALIVE_SECS: u16 = u16::MAX;
 
@@ -113,8 +113,9 @@ impl BenchConnection {
             };
             Ok(stream)
         };
-        let stream =
-            timeout(ANSWER_MAX, opening).await.map_err(|_| BenchClientError::Silent(address.to_owned()))?;
+        let stream = timeout(BROKER_RESPONSE_TIMEOUT, opening)
+            .await
+            .map_err(|_| BenchClientError::Silent(address.to_owned()))?;
         let (read, write) = split(stream.map_err(failed)?);
         let mut connection = BenchConnection {
             read,
@@ -123,7 +124,7 @@ impl BenchConnection {
             output: Vec::new(),
             written: 0,
             unflushed: false,
-            read_size: if idle { READ_IDLE } else { READ },
+            read_size: if idle { IDLE_READ_BUFFER_BYTES } else { READ_BUFFER_BYTES },
             pings: None,
             version: plan.version,
             address: address.to_owned(),
@@ -228,7 +229,7 @@ impl BenchConnection {
             }
             Ok(())
         };
-        let answered = timeout(ANSWER_MAX, waiting).await;
+        let answered = timeout(BROKER_RESPONSE_TIMEOUT, waiting).await;
         answered.unwrap_or_else(|_| Err(BenchClientError::Silent(self.address.clone())))
     }
 
@@ -268,7 +269,7 @@ impl BenchConnection {
                 Ok(false)
             }
             _ = ping => {
-                codec::encode(&Packet::PingReq, self.version, PACKET_MAX, output)?;
+                codec::encode(&Packet::PingReq, self.version, INCOMING_PACKET_BYTES_MAX, output)?;
                 Ok(false)
             }
         }
@@ -296,7 +297,7 @@ impl BenchConnection {
         mut handle: impl FnMut(&Packet<'_>, &mut Vec<u8>) -> Result<bool, BenchClientError>,
     ) -> Result<bool, BenchClientError> {
         let (mut at, mut is_done) = (0, false);
-        while !is_done && let Some(length) = codec::frame_len(&self.input[at..], PACKET_MAX)? {
+        while !is_done && let Some(length) = codec::frame_len(&self.input[at..], INCOMING_PACKET_BYTES_MAX)? {
             let Some(frame) = self.input.get(at..at + length) else { break };
             match codec::decode(frame, self.version)? {
                 Packet::PingResp => {}
@@ -316,7 +317,7 @@ impl BenchConnection {
     /// # Errors
     /// The packet cannot be encoded.
     pub fn append(&mut self, packet: &Packet<'_>) -> Result<(), BenchClientError> {
-        Ok(codec::encode(packet, self.version, PACKET_MAX, &mut self.output)?)
+        Ok(codec::encode(packet, self.version, INCOMING_PACKET_BYTES_MAX, &mut self.output)?)
     }
 
     /// Sends DISCONNECT, and waits until the broker has closed the connection, which frees this side's port at once. Passes

@@ -20,7 +20,7 @@ use crate::machine::spawn_in;
 use crate::topic::Topic;
 
 /// How often a device tries to connect to a broker that says it is busy.
-const ATTEMPTS: u32 = 10;
+const BUSY_CONNECT_ATTEMPTS_MAX: u32 = 10;
 
 /// A step of a fleet's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, clap::ValueEnum)]
@@ -162,7 +162,7 @@ impl FleetBench {
         let address = &plan.subscribe_at[broker % plan.subscribe_at.len()];
         // In 3.1.1, a session that starts clean does not last.
         let clean_start = is_new && plan.version == ProtocolVersion::V500;
-        for attempt in 1..ATTEMPTS {
+        for attempt in 1..BUSY_CONNECT_ATTEMPTS_MAX {
             match BenchConnection::open_session(plan, address, &id, true, clean_start).await {
                 Err(BenchClientError::Refused(_, ReasonCode::ServerBusy | ReasonCode::ServerUnavailable)) => {
                     tokio::time::sleep(attempt * Duration::from_millis(200)).await;

@@ -18,9 +18,9 @@ use crate::codec::packet::{Ack, Packet, PacketId, Properties, Publish, QoS, Reas
 use crate::topic::Topic;
 
 /// Most bytes in one write.
-const BATCH: usize = 64 * 1024;
+const WRITE_BATCH_BYTES_MAX: usize = 64 * 1024;
 /// After this time without a delivery, a publisher no longer waits for undelivered messages.
-const STALL: Duration = Duration::from_secs(1);
+const DELIVERY_STALL_TIMEOUT: Duration = Duration::from_secs(1);
 /// How late a timer of the runtime may fire on an idle machine. It rounds up to a millisecond twice.
 const TIMER_SLACK: Duration = Duration::from_millis(2);
 
@@ -151,7 +151,7 @@ impl BenchPublisher {
                     }
                 },
                 () = self.flow.room.notified(), if stalls => {}
-                () = sleep(STALL), if stalls => {
+                () = sleep(DELIVERY_STALL_TIMEOUT), if stalls => {
                     if self.flow.delivered.load(Ordering::Relaxed) == delivered {
                         self.written_off = (self.sent * self.limits.receivers).saturating_sub(delivered);
                     }
@@ -215,7 +215,7 @@ impl BenchPublisher {
     fn send(&mut self, most: u64, start: Instant, slack: Duration, now: Instant) {
         let before = self.sent;
         let now_nanos = self.clock.unix_nanos(now);
-        while self.sent - before < most && self.connection.output.len() < BATCH {
+        while self.sent - before < most && self.connection.output.len() < WRITE_BATCH_BYTES_MAX {
             // With a rate, the age of a message counts from the time when it was due.
             let sent = match self.next_time(start) {
                 Some(due) => self.clock.unix_nanos((due + slack).min(now)),

@@ -24,9 +24,9 @@ use crate::machine::spawn_in;
 /// How often progress is reported.
 const PROGRESS_EVERY: Duration = Duration::from_secs(1);
 /// How often it is checked whether all messages have arrived.
-const CHECK_EVERY: Duration = Duration::from_millis(10);
+const COMPLETION_CHECK_EVERY: Duration = Duration::from_millis(10);
 /// Most filters in one SUBSCRIBE.
-const FILTERS_MAX: usize = 1000;
+const FILTERS_PER_SUBSCRIBE_MAX: usize = 1000;
 
 /// The progress of a run.
 #[derive(Clone, Debug, Default)]
@@ -215,7 +215,7 @@ impl BenchRun {
         let mut ticks = interval(PROGRESS_EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         ticks.reset();
-        let mut looks = interval(CHECK_EVERY);
+        let mut looks = interval(COMPLETION_CHECK_EVERY);
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let end = sleep_until((start + plan.duration).into());
         let mut end = pin!(end);
@@ -253,7 +253,7 @@ impl BenchRun {
         }
         // Everything has arrived. Wait for duplicates and misdirected messages, which may follow.
         if !self.tallies.is_empty() && received > 0 {
-            tokio::time::sleep(10 * CHECK_EVERY).await;
+            tokio::time::sleep(10 * COMPLETION_CHECK_EVERY).await;
         }
         self.counts.receiving = last_news - start;
         let _ = end_all.send(true);
@@ -351,7 +351,7 @@ async fn open(plan: &BenchPlan, role: BenchRole, number: usize) -> Result<BenchC
     let idle = plan.shape == BenchTopology::Idle;
     let mut connection = BenchConnection::open(plan, address, &plan.client_id(name, number), idle).await?;
     if matches!(role, BenchRole::Subscriber) {
-        for filters in plan.filters_of(number).chunks(FILTERS_MAX) {
+        for filters in plan.filters_of(number).chunks(FILTERS_PER_SUBSCRIBE_MAX) {
             connection.subscribe(filters, plan.qos).await?;
         }
     }

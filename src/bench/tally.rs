@@ -1,7 +1,7 @@
 //! Counts received messages, and finds missing, repeated and reordered ones.
 //!
 //! The messages of each publisher are numbered. A subscriber stores the next expected number, and which of the last
-//! [`WINDOW`] numbers are missing. So its memory is limited, however many messages are lost.
+//! [`DUPLICATE_DETECTION_WINDOW`] numbers are missing. So its memory is limited, however many messages are lost.
 
 use std::time::Duration;
 
@@ -10,11 +10,11 @@ use super::stamp::PayloadStamp;
 
 /// In this many of the last numbers, a late message is distinguished from a repeated one. Older numbers count as late
 /// while any of them is missing.
-pub const WINDOW: u64 = 4096;
-const WORDS: usize = (WINDOW / 64) as usize;
+pub const DUPLICATE_DETECTION_WINDOW: u64 = 4096;
+const MISSING_BITMAP_WORDS: usize = (DUPLICATE_DETECTION_WINDOW / 64) as usize;
 
 /// Most publishers of another process that are distinguished. Messages from more are unexpected.
-const OTHERS_MAX: u32 = 65_536;
+const EXTERNAL_PUBLISHERS_MAX: u32 = 65_536;
 
 /// The messages from one publisher to one subscriber.
 #[derive(Clone, Debug, Default)]
@@ -26,7 +26,7 @@ pub struct PublisherSubscriberTally {
     /// Number of missing messages that are older than the window.
     missing_before: u64,
     /// The missing numbers of the window, if there are any. Each is a bit, at the number modulo the window.
-    missing: Option<Box<[u64; WORDS]>>,
+    missing: Option<Box<[u64; MISSING_BITMAP_WORDS]>>,
 }
 
 impl PublisherSubscriberTally {
@@ -47,7 +47,7 @@ impl PublisherSubscriberTally {
             self.received += 1;
             return true;
         }
-        let is_late = if self.next - number > WINDOW {
+        let is_late = if self.next - number > DUPLICATE_DETECTION_WINDOW {
             let late = self.missing_before > 0;
             self.missing_before -= u64::from(late);
             late
@@ -69,9 +69,9 @@ impl PublisherSubscriberTally {
 
     /// Marks as missing all numbers from the next expected one to the one before `number`.
     fn skip_to(&mut self, number: u64) {
-        let missing = self.missing.get_or_insert_with(|| Box::new([0; WORDS]));
+        let missing = self.missing.get_or_insert_with(|| Box::new([0; MISSING_BITMAP_WORDS]));
         // Two windows replace all earlier entries. Numbers before them need not be entered.
-        let far = (number - self.next).saturating_sub(2 * WINDOW);
+        let far = (number - self.next).saturating_sub(2 * DUPLICATE_DETECTION_WINDOW);
         self.missing_before += far;
         self.next += far;
         for skipped in self.next..number {
@@ -86,8 +86,8 @@ impl PublisherSubscriberTally {
 }
 
 /// Sets the bit of a number. Returns its previous value.
-fn set(missing: &mut [u64; WORDS], number: u64, to: bool) -> bool {
-    let bit = number % WINDOW;
+fn set(missing: &mut [u64; MISSING_BITMAP_WORDS], number: u64, to: bool) -> bool {
+    let bit = number % DUPLICATE_DETECTION_WINDOW;
     let (word, mask) = (&mut missing[(bit / 64) as usize], 1 << (bit % 64));
     let was = *word & mask != 0;
     *word = if to { *word | mask } else { *word & !mask };
@@ -172,7 +172,7 @@ impl SubscriberTally {
     fn meet(&mut self, stamp: PayloadStamp) {
         self.run = Some(stamp.run);
         let index = stamp.publisher as usize;
-        if index >= self.streams.len() && stamp.publisher < OTHERS_MAX {
+        if index >= self.streams.len() && stamp.publisher < EXTERNAL_PUBLISHERS_MAX {
             self.streams.resize(index + 1, PublisherSubscriberTally::default());
         }
         if let Some(stream) = self.streams.get_mut(index).filter(|stream| stream.received == 0) {
@@ -245,7 +245,7 @@ mod tests {
 
     #[test]
     fn an_old_number_counts_as_late_while_any_is_missing() {
-        let far = 3 * WINDOW;
+        let far = 3 * DUPLICATE_DETECTION_WINDOW;
         assert_eq!(counts(&stream([0, far, 1])), (3, 0, 1));
         assert_eq!(counts(&stream((0..far).chain([5]))), (far, 1, 0));
         assert_eq!(counts(&stream([0].into_iter().chain(2..far).chain([1, 1]))), (far, 1, 1));
@@ -253,7 +253,7 @@ mod tests {
 
     #[test]
     fn closed_gaps_need_no_memory() {
-        let stream = stream([0, 2, 1].into_iter().chain(3..2 * WINDOW));
+        let stream = stream([0, 2, 1].into_iter().chain(3..2 * DUPLICATE_DETECTION_WINDOW));
         assert!(stream.missing.is_none());
     }
 

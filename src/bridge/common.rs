@@ -7,9 +7,9 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::local::BridgeLocalSession;
-use super::{BridgeConfig, BridgeContext, OptionsByBridge, WAIT_MAX, run};
+use super::{BRIDGE_START_STOP_TIMEOUT, BridgeConfig, BridgeContext, OptionsByBridge, run};
 use crate::access::lane::EdgePriorityLane;
-use crate::broker::BRIDGE_CLIENTS;
+use crate::broker::BRIDGE_CLIENT_ID_PREFIX;
 use crate::machine::spawn_in;
 
 /// The bridges of the cluster's configuration that run on this node. They end when this value is dropped.
@@ -33,11 +33,11 @@ impl ClusterConfigBridges {
 
     /// Returns the client identifier of a bridge's session.
     pub fn session_of(&self, bridge: &str) -> String {
-        format!("{BRIDGE_CLIENTS}{bridge}/{}", self.node.name)
+        format!("{BRIDGE_CLIENT_ID_PREFIX}{bridge}/{}", self.node.name)
     }
 
     /// Runs the bridges in `configs`, and stops all others. Waits until their sessions queue messages, at most for
-    /// `WAIT_MAX`. Returns an error text for each bridge that cannot start.
+    /// `BRIDGE_START_STOP_TIMEOUT`. Returns an error text for each bridge that cannot start.
     pub async fn run_only(&mut self, configs: &[&BridgeConfig], options: &OptionsByBridge) -> Vec<String> {
         let show = |config: &BridgeConfig| format!("{config:?} {:?}", options.get(&config.name));
         let stays = |name: &str, running: &mut RunningBridge| {
@@ -67,7 +67,7 @@ impl ClusterConfigBridges {
             }
         }
         drop(preparing);
-        let _ = tokio::time::timeout(WAIT_MAX, prepared.recv()).await;
+        let _ = tokio::time::timeout(BRIDGE_START_STOP_TIMEOUT, prepared.recv()).await;
         faults
     }
 
@@ -77,7 +77,7 @@ impl ClusterConfigBridges {
         for id in broker.sessions.bridge_sessions_here() {
             let (lane, ordinary) = EdgePriorityLane::of_session(&id);
             let name = ordinary
-                .strip_prefix(BRIDGE_CLIENTS)
+                .strip_prefix(BRIDGE_CLIENT_ID_PREFIX)
                 .and_then(|rest| rest.strip_suffix(node)?.strip_suffix('/'));
             let Some(name) = name.filter(|name| configs.iter().all(|config| config.name != *name)) else {
                 continue;

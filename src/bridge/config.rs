@@ -340,7 +340,7 @@ impl TryFrom<RawBridgeConfig> for BridgeConfigEntry {
     }
 }
 
-const EITHER_FORM: &str =
+const FILTER_OR_TOPIC_PAIR_ERROR: &str =
     "a topic has either a filter, with or without prefixes, or local_topic and remote_topic";
 
 impl TryFrom<RawBridgeTopicConfig> for RenamedTopic {
@@ -348,8 +348,11 @@ impl TryFrom<RawBridgeTopicConfig> for RenamedTopic {
 
     fn try_from(fields: RawBridgeTopicConfig) -> Result<RenamedTopic, String> {
         let has_no_prefix = fields.local_prefix.is_empty() && fields.remote_prefix.is_empty();
-        let (local, remote) =
-            fields.local_topic.zip(fields.remote_topic).filter(|_| has_no_prefix).ok_or(EITHER_FORM)?;
+        let (local, remote) = fields
+            .local_topic
+            .zip(fields.remote_topic)
+            .filter(|_| has_no_prefix)
+            .ok_or(FILTER_OR_TOPIC_PAIR_ERROR)?;
         Ok(RenamedTopic {
             local,
             remote,
@@ -365,7 +368,7 @@ impl TryFrom<RawBridgeTopicConfig> for BridgeTopic {
 
     fn try_from(fields: RawBridgeTopicConfig) -> Result<BridgeTopic, String> {
         let has_no_name = fields.local_topic.is_none() && fields.remote_topic.is_none();
-        let text = fields.filter.filter(|_| has_no_name).ok_or(EITHER_FORM)?;
+        let text = fields.filter.filter(|_| has_no_name).ok_or(FILTER_OR_TOPIC_PAIR_ERROR)?;
         let filter = TopicFilter::parse(&text).map_err(|error| format!("filter {text:?}: {error}"))?;
         let topic = BridgeTopic {
             filter,

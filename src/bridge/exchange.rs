@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use super::gate::{BridgeOutboundGate, OutboundPacketOutcome, OutboundPacketSummary};
 use super::relay::{BridgeRelay, BridgeRelayError};
 use super::retained::{
-    BridgeRetainedDigests, IncomingRetained, IncomingRetainedOutcome, LocalRetained, NONE,
+    BridgeRetainedDigests, IncomingRetained, IncomingRetainedOutcome, LocalRetained, NO_RETAINED_DIGEST,
     RemoteBacklogStatus, RetainedCatchUp, RetainedSourceConnection, digest,
 };
 use super::send_window::{AckVerdict, BridgeSendWindow};
@@ -27,7 +27,7 @@ use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
 use crate::topic::Topic;
 
 /// The polling interval while the gate or the comparison of retained messages has unfinished work.
-const TICK: Duration = Duration::from_millis(50);
+const BRIDGE_PENDING_POLL_EVERY: Duration = Duration::from_millis(50);
 
 /// The state of a bridge that outlasts its connections.
 pub struct BridgeStateAcrossReconnects {
@@ -110,7 +110,8 @@ impl BridgeProtocolState {
         {
             // The topic now belongs to the bridge's other lane (urgent or ordinary). Only a deletion that is still
             // current keeps its retain flag, because that lane does not know of the deleted topic.
-            *retain = !self.relay.peer().is_hub && payload.is_empty() && near.value(*topic) == NONE;
+            *retain =
+                !self.relay.peer().is_hub && payload.is_empty() && near.value(*topic) == NO_RETAINED_DIGEST;
         }
         match &packet {
             Packet::PingResp => self.catch_up.handle_stored(&mut bridge_state.ledger, near),
@@ -213,7 +214,8 @@ impl BridgeProtocolState {
         // A message that the gate postpones or drops makes room in the send window, so another poll is due at once.
         let has_more = has_more || !self.gate.events.is_empty();
         self.handle_events(bridge_state, now);
-        let tick = (self.gate.is_busy() || self.catch_up.is_busy()).then_some(now + TICK);
+        let tick =
+            (self.gate.is_busy() || self.catch_up.is_busy()).then_some(now + BRIDGE_PENDING_POLL_EVERY);
         [has_more.then_some(now), held_until, paused_until, tick].into_iter().flatten().min()
     }
 

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use super::retained::{PayloadDigest, digest};
 use super::suspects::{
-    DisconnectSuspectPackets, FAILING_MESSAGES_MAX, PendingAtDisconnect, SuspectPacketSendPlan,
+    DisconnectSuspectPackets, FAILING_BRIDGE_MESSAGES_MAX, PendingAtDisconnect, SuspectPacketSendPlan,
 };
 use crate::codec;
 use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
@@ -22,13 +22,13 @@ const PINGREQ: [u8; 2] = [0xC0, 0];
 /// The retain flag in the first byte of a PUBLISH.
 const RETAIN: u8 = 1;
 /// Most unanswered PINGREQs while the bridge tests a connection with a burst of pings.
-const PINGS_MAX: u64 = 16 << 10;
+const UNANSWERED_TEST_PINGS_MAX: u64 = 16 << 10;
 /// Most QoS 0 messages that are postponed because the other broker disconnects on them. The session's in-flight limit
 /// bounds the postponed QoS 1 and 2 messages.
-const HELD_MAX: usize = 8;
+const POSTPONED_QOS0_MESSAGES_MAX: usize = 8;
 /// How long the gate waits for missing acknowledgements from a broker that answers PINGREQ, while it tests whether a
 /// packet causes disconnects. All later messages wait meanwhile.
-const ANSWER_MAX: Duration = Duration::from_secs(10);
+const SUSPECT_TEST_ACK_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The last stage of the packets for the other broker. It tracks which packets are unanswered, and sends a packet alone
 /// if that packet may cause disconnects.
@@ -242,7 +242,10 @@ impl BridgeOutboundGate {
 
     /// Sends, postpones or drops the next waiting packet, or advances its test. Returns whether to call again at once.
     fn advance(&mut self, suspects: &mut DisconnectSuspectPackets, now: Instant) -> bool {
-        if self.trial.is_some() && self.is_ping_answered() && now >= self.answered_at + ANSWER_MAX {
+        if self.trial.is_some()
+            && self.is_ping_answered()
+            && now >= self.answered_at + SUSPECT_TEST_ACK_TIMEOUT
+        {
             self.unanswered.drain(..).for_each(|(subject, _)| suspects.forget(subject.key));
         }
         if let Some(SuspectPacketTestStep::Sent { .. }) = self.trial {
@@ -265,7 +268,8 @@ impl BridgeOutboundGate {
                 SuspectPacketSendPlan::Alone { .. },
                 Some(SuspectPacketTestStep::ConnectionTest { pings, until }),
             ) if pings > 0 => {
-                let count = pings.min(PINGS_MAX.saturating_sub(self.pings_sent - self.pings_answered));
+                let count = pings
+                    .min(UNANSWERED_TEST_PINGS_MAX.saturating_sub(self.pings_sent - self.pings_answered));
                 (0..count).for_each(|_| self.ping());
                 self.trial = Some(SuspectPacketTestStep::ConnectionTest { pings: pings - count, until });
                 return false;
@@ -340,10 +344,13 @@ impl BridgeOutboundGate {
         let in_window = || self.held.iter().filter(|item| is_in_window(item));
         let (count, bytes) = (in_window().count(), in_window().map(|item| item.frame.len()).sum::<usize>());
         let is_full = count >= self.window.messages || bytes >= self.window.bytes / 2;
-        let oldest = if self.held.iter().filter(|item| is_qos_0(item)).count() > HELD_MAX {
+        let oldest = if self.held.iter().filter(|item| is_qos_0(item)).count() > POSTPONED_QOS0_MESSAGES_MAX {
             self.held.iter().position(is_qos_0)
         } else {
-            self.held.iter().position(is_in_window).filter(|_| is_full && count <= FAILING_MESSAGES_MAX)
+            self.held
+                .iter()
+                .position(is_in_window)
+                .filter(|_| is_full && count <= FAILING_BRIDGE_MESSAGES_MAX)
         };
         if let Some(oldest) = oldest {
             let oldest = self.held.remove(oldest);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::relay::RemoteBroker;
 use super::subscriptions::BridgeSubscribeOptions;
-use crate::broker::BRIDGE_MARK;
+use crate::broker::BRIDGE_CLUSTER_PROPERTY;
 use crate::codec;
 use crate::codec::packet::{
     ConnAck, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode,
@@ -13,11 +13,11 @@ use crate::codec::packet::{
 };
 
 /// The number of unacknowledged messages for a broker that does not state its limit.
-const RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
+const ASSUMED_RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
 
 /// The number of unfinished QoS 2 messages for a broker of 3.1.1. By default, Mosquitto acknowledges further ones and
 /// discards them.
-const EXACTLY_ONCE_MAX: NonZeroU16 = NonZeroU16::new(20).unwrap();
+const V311_QOS2_IN_FLIGHT_MAX: NonZeroU16 = NonZeroU16::new(20).unwrap();
 
 /// The limits and features of the other broker, from its CONNACK.
 pub struct ConnAckLimits {
@@ -44,7 +44,7 @@ impl ConnAckLimits {
         let said = &connack.properties;
         let cluster = mark(connack).filter(|name| !name.is_empty());
         let server_keep_alive = said.server_keep_alive_secs.map(|secs| Duration::from_secs(secs.into()));
-        let receive_maximum = said.receive_maximum.unwrap_or(RECEIVE_MAXIMUM);
+        let receive_maximum = said.receive_maximum.unwrap_or(ASSUMED_RECEIVE_MAXIMUM);
         ConnAckLimits {
             peer: RemoteBroker {
                 version,
@@ -69,8 +69,8 @@ impl ConnAckLimits {
     /// excess.
     pub fn expect_exactly_once(&mut self) {
         if self.peer.version < ProtocolVersion::V500 {
-            self.receive_maximum = EXACTLY_ONCE_MAX;
-            self.peer.window = self.peer.window.min(EXACTLY_ONCE_MAX.get().into());
+            self.receive_maximum = V311_QOS2_IN_FLIGHT_MAX;
+            self.peer.window = self.peer.window.min(V311_QOS2_IN_FLIGHT_MAX.get().into());
         }
     }
 }
@@ -79,7 +79,7 @@ impl ConnAckLimits {
 /// may be empty. Returns `None` for other brokers.
 pub fn mark<'a>(connack: &ConnAck<'a>) -> Option<&'a str> {
     let users = &connack.properties.user_properties;
-    users.iter().find(|(name, _)| *name == BRIDGE_MARK).map(|(_, cluster)| *cluster)
+    users.iter().find(|(name, _)| *name == BRIDGE_CLUSTER_PROPERTY).map(|(_, cluster)| *cluster)
 }
 
 /// Returns a DISCONNECT after which no will is published.
@@ -119,7 +119,7 @@ mod tests {
             ConnAckLimits::of(&connack, ProtocolVersion::V311, Duration::from_secs(9), NonZeroU16::MAX);
         assert_eq!(
             (accepted.receive_maximum, accepted.peer.maximum_qos),
-            (RECEIVE_MAXIMUM, QoS::ExactlyOnce)
+            (ASSUMED_RECEIVE_MAXIMUM, QoS::ExactlyOnce)
         );
         assert_eq!(accepted.keep_alive, Duration::from_secs(9));
         assert!(accepted.peer.retain && accepted.peer.cluster.is_none());

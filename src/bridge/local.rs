@@ -7,12 +7,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::greeting::subscribe;
-use super::relay::LOCAL_VERSION;
-use super::retained::{LocalRetained, NONE, PayloadDigest, digest};
+use super::relay::BRIDGE_LOCAL_MQTT_VERSION;
+use super::retained::{LocalRetained, NO_RETAINED_DIGEST, PayloadDigest, digest};
 use super::state_topic;
 use super::subscriptions::BridgeSubscribeOptions;
 use crate::access::lane::EdgePriorityLane;
-use crate::broker::{BRIDGE_CLIENTS, Broker, Capabilities, KEEP_ORDER, Kick};
+use crate::broker::{BRIDGE_CLIENT_ID_PREFIX, BRIDGE_KEEP_ORDER_PROPERTY, Broker, Capabilities, Kick};
 use crate::codec;
 use crate::codec::encoded;
 use crate::codec::packet::{
@@ -24,9 +24,9 @@ use crate::net::pipe;
 use crate::topic::{Topic, TopicFilter};
 
 /// Longest time for this node to take the last packets of a connection.
-const CLOSE_MAX: Duration = Duration::from_secs(1);
+const BRIDGE_LOCAL_CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Longest wait for the messages that other nodes have for the session of a removed bridge.
-const REPLAY_MAX: Duration = Duration::from_secs(10);
+const REMOVED_BRIDGE_REPLAY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The session through which a bridge is a client of this node. It queues the messages for the other broker.
 #[derive(Clone)]
@@ -61,7 +61,7 @@ impl BridgeLocalSession {
     pub fn new(broker: Arc<Broker>, name: &str, node: &str, lane: EdgePriorityLane) -> BridgeLocalSession {
         BridgeLocalSession {
             broker,
-            id: lane.session(&format!("{BRIDGE_CLIENTS}{name}/{node}")),
+            id: lane.session(&format!("{BRIDGE_CLIENT_ID_PREFIX}{name}/{node}")),
             filters: Vec::new(),
             diverted: Vec::new(),
             state_topic: None,
@@ -80,7 +80,10 @@ impl BridgeLocalSession {
         let mut unanswered = self.filters.len();
         while unanswered > 0 {
             let frame = stream.ask(&[]).await?;
-            unanswered -= usize::from(matches!(codec::decode(&frame, LOCAL_VERSION), Ok(Packet::SubAck(_))));
+            unanswered -= usize::from(matches!(
+                codec::decode(&frame, BRIDGE_LOCAL_MQTT_VERSION),
+                Ok(Packet::SubAck(_))
+            ));
         }
         if EdgePriorityLane::of_session(&self.id).0 == EdgePriorityLane::Ordinary {
             self.unsubscribe_others();
@@ -153,7 +156,7 @@ impl BridgeLocalSession {
         stream.output.extend_from_slice(&state_topic::connected(
             self.state_topic.as_deref(),
             retain,
-            LOCAL_VERSION,
+            BRIDGE_LOCAL_MQTT_VERSION,
         ));
     }
 
@@ -173,7 +176,7 @@ impl BridgeLocalSession {
         let Capabilities { max_qos, retain_available, .. } = self.broker.context.limits().capabilities;
         let mut stream = PacketStream::new(Box::new(pipe::connect(&self.broker)), u32::MAX);
         let connect = Connect {
-            version: LOCAL_VERSION,
+            version: BRIDGE_LOCAL_MQTT_VERSION,
             clean_start,
             keep_alive_secs: 0,
             client_id: &self.id,
@@ -187,13 +190,14 @@ impl BridgeLocalSession {
             properties: PropertySet {
                 session_expiry_interval_secs: Some(u32::MAX),
                 receive_maximum: Some(receive_maximum),
-                user_properties: vec![KEEP_ORDER],
+                user_properties: vec![BRIDGE_KEEP_ORDER_PROPERTY],
                 ..PropertySet::EMPTY
             }
             .into(),
         };
-        let answer = stream.ask(&encoded(&Packet::Connect(Box::new(connect)), LOCAL_VERSION)).await?;
-        match codec::decode(&answer, LOCAL_VERSION) {
+        let answer =
+            stream.ask(&encoded(&Packet::Connect(Box::new(connect)), BRIDGE_LOCAL_MQTT_VERSION)).await?;
+        match codec::decode(&answer, BRIDGE_LOCAL_MQTT_VERSION) {
             Ok(Packet::ConnAck(connack)) if connack.reason == ReasonCode::Success => {
                 Ok((stream, connack.session_present))
             }
@@ -209,7 +213,7 @@ impl BridgeLocalSession {
             let retain_handling =
                 if is_system(filter) { RetainHandling::Send } else { RetainHandling::DoNotSend };
             let options = BridgeSubscribeOptions {
-                version: LOCAL_VERSION,
+                version: BRIDGE_LOCAL_MQTT_VERSION,
                 maximum_qos,
                 retain_handling,
                 identifier: None,
@@ -243,12 +247,12 @@ impl BridgeLocalSession {
         }
         // After the session has moved here, other nodes may still have acknowledged messages for it. Its subscriptions
         // must stay until those messages are replayed.
-        let deadline = clock::now() + REPLAY_MAX;
+        let deadline = clock::now() + REMOVED_BRIDGE_REPLAY_TIMEOUT;
         while self.awaits_replay() {
             if clock::now() >= deadline {
                 return Err(BridgeLocalSessionError::Incomplete);
             }
-            tokio::time::sleep(REPLAY_MAX / 200).await;
+            tokio::time::sleep(REMOVED_BRIDGE_REPLAY_TIMEOUT / 200).await;
         }
         self.broker.subscriptions.keep_subscriptions(&self.id, &[], clock::now());
         match self.backlog() {
@@ -267,13 +271,13 @@ impl BridgeLocalSession {
 
 impl LocalRetained for BridgeLocalSession {
     fn value(&self, topic: Topic<'_>) -> PayloadDigest {
-        self.broker.retained.with_payload(topic, clock::now(), digest).unwrap_or(NONE)
+        self.broker.retained.with_payload(topic, clock::now(), digest).unwrap_or(NO_RETAINED_DIGEST)
     }
 
     fn offer(&self, topic: Topic<'_>, qos: QoS) -> bool {
         // The node's own `$SYS/` values are not in the retained store. They are skipped, or they would be sent as
         // deletions.
-        is_system(topic.as_str()) && self.value(topic) == NONE
+        is_system(topic.as_str()) && self.value(topic) == NO_RETAINED_DIGEST
             || self
                 .broker
                 .sessions
@@ -295,9 +299,9 @@ fn is_system(topic: &str) -> bool {
 /// will. Messages that arrive meanwhile are sent again on the next connection.
 pub async fn close(mut stream: PacketStream) {
     let goodbye = Disconnect { reason: ReasonCode::DisconnectWithWill, properties: Properties::NONE };
-    stream.output.extend_from_slice(&encoded(&Packet::Disconnect(goodbye), LOCAL_VERSION));
+    stream.output.extend_from_slice(&encoded(&Packet::Disconnect(goodbye), BRIDGE_LOCAL_MQTT_VERSION));
     let closed = async { while stream.ask(&[]).await.is_ok() {} };
-    let _ = tokio::time::timeout(CLOSE_MAX, closed).await;
+    let _ = tokio::time::timeout(BRIDGE_LOCAL_CLOSE_TIMEOUT, closed).await;
 }
 
 /// Unsubscribes the sessions of this node's bridges whose names are not in `kept`, and adds those names to `kept`. A
@@ -305,7 +309,8 @@ pub async fn close(mut stream: PacketStream) {
 pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
     for id in broker.sessions.bridge_sessions() {
         let (lane, ordinary) = EdgePriorityLane::of_session(&id);
-        let Some((name, of)) = ordinary.strip_prefix(BRIDGE_CLIENTS).and_then(|rest| rest.split_once('/'))
+        let Some((name, of)) =
+            ordinary.strip_prefix(BRIDGE_CLIENT_ID_PREFIX).and_then(|rest| rest.split_once('/'))
         else {
             continue;
         };

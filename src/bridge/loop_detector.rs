@@ -11,26 +11,26 @@ use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 /// A loop is suspected after the same topic and payload have passed this many times.
-const SUSPICIOUS: u32 = 256;
+const REPEATS_TO_SUSPECT_LOOP: u32 = 256;
 /// Most topics and payloads that are counted. If there are more, all counters start again.
-const COUNTED_MAX: usize = 4096;
+const LOOP_REPEAT_COUNTERS_MAX: usize = 4096;
 /// A loop is proved when a message has stopped arriving while held back, and returned on release, this many times.
-const TRIALS: u32 = 4;
+const TRIALS_TO_PROVE_LOOP: u32 = 4;
 /// How long messages are held back to test for a loop, as a multiple of the mean time between two duplicates.
-const PERIODS: u32 = 16;
+const LOOP_TEST_HOLD_PERIODS: u32 = 16;
 /// Most duplicates that may arrive while messages are held back. More must come from a publisher, not from a loop.
-const HELD_DUPLICATES_MAX: u32 = 4;
+const LOOP_TEST_DUPLICATES_MAX: u32 = 4;
 /// A loop test holds messages for at least the pause between tests divided by this number. The pause grows, so each
 /// inconclusive test gives the next one more time, for example for a loop through a busy broker.
-const PAUSE_TO_HOLD_RATIO: u32 = 50;
+const LOOP_TEST_PAUSE_TO_HOLD_RATIO: u32 = 50;
 /// The cap on the minimum hold time of a loop test, which grows with each inconclusive test.
-const SHORT_HOLD_MAX: Duration = Duration::from_millis(500);
+const LOOP_TEST_HOLD_FLOOR_MAX: Duration = Duration::from_millis(500);
 /// Longest time for which messages are held. Slower loops are not detected; they cause at most four messages a second.
-const HOLD_MAX: Duration = Duration::from_secs(4);
+const LOOP_TEST_HOLD_MAX: Duration = Duration::from_secs(4);
 /// The pause after the first loop test that proves no loop. It doubles after each further such test.
-const REST_MIN: Duration = Duration::from_secs(1);
+const LOOP_TEST_PAUSE_MIN: Duration = Duration::from_secs(1);
 /// The longest pause between two loop tests.
-const REST_MAX: Duration = Duration::from_secs(3600);
+const LOOP_TEST_PAUSE_MAX: Duration = Duration::from_secs(3600);
 
 /// Detects looping messages in one direction of a bridge, by holding messages back and watching whether duplicates
 /// stop.
@@ -73,7 +73,7 @@ enum LoopTestPhase {
 
 impl Default for LoopDetector {
     fn default() -> LoopDetector {
-        LoopDetector { counted: HashMap::new(), trial: None, next_trial: None, rest: REST_MIN }
+        LoopDetector { counted: HashMap::new(), trial: None, next_trial: None, rest: LOOP_TEST_PAUSE_MIN }
     }
 }
 
@@ -106,18 +106,20 @@ impl LoopDetector {
     }
 
     fn count(&mut self, message: u64, now: Instant) {
-        if self.counted.len() >= COUNTED_MAX && !self.counted.contains_key(&message) {
+        if self.counted.len() >= LOOP_REPEAT_COUNTERS_MAX && !self.counted.contains_key(&message) {
             self.counted.clear();
         }
         let counted = self.counted.entry(message).or_insert(RepeatCount { first: now, times: 0 });
         counted.times += 1;
-        if counted.times < SUSPICIOUS {
+        if counted.times < REPEATS_TO_SUSPECT_LOOP {
             return;
         }
-        let hold_min = (self.rest / PAUSE_TO_HOLD_RATIO).min(SHORT_HOLD_MAX);
-        let hold = (now.saturating_duration_since(counted.first) / SUSPICIOUS * PERIODS).max(hold_min);
+        let hold_min = (self.rest / LOOP_TEST_PAUSE_TO_HOLD_RATIO).min(LOOP_TEST_HOLD_FLOOR_MAX);
+        let hold = (now.saturating_duration_since(counted.first) / REPEATS_TO_SUSPECT_LOOP
+            * LOOP_TEST_HOLD_PERIODS)
+            .max(hold_min);
         self.counted.remove(&message);
-        if hold <= HOLD_MAX && self.next_trial.is_none_or(|at| at <= now) {
+        if hold <= LOOP_TEST_HOLD_MAX && self.next_trial.is_none_or(|at| at <= now) {
             let phase = LoopTestPhase::Holding(1);
             self.trial = Some(LoopTest { message, hold, until: now + hold, phase, returns: 0 });
         }
@@ -126,7 +128,7 @@ impl LoopDetector {
     fn handle_suspect(&mut self, now: Instant) -> bool {
         let Some(trial) = &mut self.trial else { return true };
         match trial.phase {
-            LoopTestPhase::Holding(copies) if copies > HELD_DUPLICATES_MAX => {
+            LoopTestPhase::Holding(copies) if copies > LOOP_TEST_DUPLICATES_MAX => {
                 self.release(now);
                 true
             }
@@ -135,10 +137,10 @@ impl LoopDetector {
                 true
             }
             LoopTestPhase::Waiting(copies) => {
-                debug_assert!(trial.returns < TRIALS, "a proved loop is not tested again");
+                debug_assert!(trial.returns < TRIALS_TO_PROVE_LOOP, "a proved loop is not tested again");
                 trial.returns += 1;
                 trial.until = now + trial.hold;
-                let is_proved = trial.returns == TRIALS;
+                let is_proved = trial.returns == TRIALS_TO_PROVE_LOOP;
                 trial.phase =
                     if is_proved { LoopTestPhase::Removing(copies - 1) } else { LoopTestPhase::Holding(1) };
                 !is_proved
@@ -167,7 +169,7 @@ impl LoopDetector {
 
     fn rest_from(&mut self, now: Instant) {
         self.next_trial = Some(now + self.rest);
-        self.rest = REST_MAX.min(self.rest * 2);
+        self.rest = LOOP_TEST_PAUSE_MAX.min(self.rest * 2);
     }
 }
 
@@ -234,7 +236,7 @@ mod tests {
                 let arrivals = (0..copies).map(|n| (n * MS / 10, 7));
                 let (passed, removed) = run(arrivals, Some(round));
                 assert_eq!(removed, copies, "{round:?}");
-                assert!(passed < SUSPICIOUS + 10 * copies, "{passed}");
+                assert!(passed < REPEATS_TO_SUSPECT_LOOP + 10 * copies, "{passed}");
             }
         }
     }

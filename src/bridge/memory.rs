@@ -16,12 +16,13 @@ use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
 use crate::machine::{BlockingTask, clock, spawn_blocking};
 use crate::store::DataDir;
 
-const PREFIX: &str = "bridge-";
-const SUFFIX: &str = ".json";
+const BRIDGE_STATE_FILE_PREFIX: &str = "bridge-";
+const BRIDGE_STATE_FILE_SUFFIX: &str = ".json";
 /// The suffix in the name of the state file for a bridge's urgent topics. No bridge name contains a `+`.
-const URGENT: &str = "+urgent";
+const URGENT_STATE_FILE_SUFFIX: &str = "+urgent";
 /// The shortest time between two writes, and the further time for each retained topic.
-const INTERVAL: (Duration, Duration) = (Duration::from_secs(1), Duration::from_micros(100));
+const BRIDGE_STATE_WRITE_INTERVAL: (Duration, Duration) =
+    (Duration::from_secs(1), Duration::from_micros(100));
 
 /// The content of a bridge's state file. Unknown fields, which a later release may add, are ignored.
 #[derive(Default, Serialize, Deserialize)]
@@ -73,8 +74,8 @@ impl BridgeStateFile {
                 .collect(),
             ..SavedBridgeState::default()
         };
-        let lane = if topics.lane == EdgePriorityLane::Urgent { URGENT } else { "" };
-        let name = format!("{PREFIX}{}{lane}{SUFFIX}", config.name);
+        let lane = if topics.lane == EdgePriorityLane::Urgent { URGENT_STATE_FILE_SUFFIX } else { "" };
+        let name = format!("{BRIDGE_STATE_FILE_PREFIX}{}{lane}{BRIDGE_STATE_FILE_SUFFIX}", config.name);
         let reading = spawn_blocking({
             let (dir, name) = (dir.clone(), name.clone());
             move || read(&dir, &name)
@@ -93,7 +94,7 @@ impl BridgeStateFile {
         }
         let has_changed = bridge_state.ledger.has_changed
             || bridge_state.subscriptions.known.len() != self.head.filters.len();
-        has_changed.then(|| self.next_write.max(now + INTERVAL.0 / 10))
+        has_changed.then(|| self.next_write.max(now + BRIDGE_STATE_WRITE_INTERVAL.0 / 10))
     }
 
     /// Writes changes, and waits until they are on disk.
@@ -112,11 +113,11 @@ impl BridgeStateFile {
 
     fn write(&mut self, bridge_state: &mut BridgeStateAcrossReconnects, now: Instant) {
         let (entries, known) = (&bridge_state.ledger.entries, &bridge_state.subscriptions.known);
-        self.next_write = now + INTERVAL.0;
+        self.next_write = now + BRIDGE_STATE_WRITE_INTERVAL.0;
         if !std::mem::take(&mut bridge_state.ledger.has_changed) && *known == self.head.filters {
             return;
         }
-        self.next_write += INTERVAL.1 * u32::try_from(entries.len()).unwrap_or(u32::MAX);
+        self.next_write += BRIDGE_STATE_WRITE_INTERVAL.1 * u32::try_from(entries.len()).unwrap_or(u32::MAX);
         self.head.filters.clone_from(known);
         let saved = SavedBridgeState {
             address: self.head.address.clone(),
@@ -139,8 +140,10 @@ impl BridgeStateFile {
 /// at other brokers. It blocks.
 pub fn forget_others(dir: &DataDir, configured: &[String]) {
     for file in dir.files().names().unwrap_or_default() {
-        let bridge = file.strip_prefix(PREFIX).and_then(|rest| rest.strip_suffix(SUFFIX));
-        let bridge = bridge.map(|bridge| bridge.trim_end_matches(URGENT));
+        let bridge = file
+            .strip_prefix(BRIDGE_STATE_FILE_PREFIX)
+            .and_then(|rest| rest.strip_suffix(BRIDGE_STATE_FILE_SUFFIX));
+        let bridge = bridge.map(|bridge| bridge.trim_end_matches(URGENT_STATE_FILE_SUFFIX));
         let Some(bridge) = bridge.filter(|bridge| !configured.iter().any(|name| name == bridge)) else {
             continue;
         };

@@ -52,17 +52,17 @@ pub use remote::BridgeSetupError;
 
 use crate::access::lane::EdgePriorityLane;
 use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
-use crate::broker::{BRIDGE_CLIENTS, Broker};
+use crate::broker::{BRIDGE_CLIENT_ID_PREFIX, Broker};
 use crate::edge::Uplink;
 use crate::machine::{clock, spawn, spawn_blocking};
 use crate::store::DataDir;
 use crate::thin::CollectBTree;
 
 /// Longest time for which the node waits for its bridges when it starts or stops. They may wait for a failing disk.
-const WAIT_MAX: Duration = Duration::from_secs(10);
+const BRIDGE_START_STOP_TIMEOUT: Duration = Duration::from_secs(10);
 /// The pauses between repeated searches for the sessions of bridges that are no longer configured. Another node may
 /// restore such a session from its replica after this node has started.
-const RETIRE_PAUSES_SECS: [u64; 6] = [2, 4, 8, 16, 64, 256];
+const REMOVED_BRIDGE_SCAN_PAUSES_SECS: [u64; 6] = [2, 4, 8, 16, 64, 256];
 
 /// The bridges of a node. They end when this is dropped.
 #[derive(Default)]
@@ -158,7 +158,7 @@ impl Bridges {
                 let _ = spawn_blocking(move || memory::forget_others(&dir, &names)).await;
             }
             drop(preparing);
-            for secs in RETIRE_PAUSES_SECS {
+            for secs in REMOVED_BRIDGE_SCAN_PAUSES_SECS {
                 tokio::select! {
                     () = tokio::time::sleep(Duration::from_secs(secs)) => {}
                     _ = stopping.changed() => return,
@@ -171,14 +171,14 @@ impl Bridges {
     /// Waits until the sessions of the bridges have the configured subscriptions. It does not wait for other brokers.
     pub async fn ready(&mut self) {
         if let Some(preparing) = &mut self.preparing {
-            let _ = tokio::time::timeout(WAIT_MAX, preparing.recv()).await;
+            let _ = tokio::time::timeout(BRIDGE_START_STOP_TIMEOUT, preparing.recv()).await;
         }
     }
 
     /// Ends the bridges, after they have written their files.
     pub async fn stop(mut self) {
         self.stopping.send_replace(true);
-        let deadline = tokio::time::Instant::now() + WAIT_MAX;
+        let deadline = tokio::time::Instant::now() + BRIDGE_START_STOP_TIMEOUT;
         for task in &mut self.running {
             let _ = tokio::time::timeout_at(deadline, task).await;
         }
@@ -206,7 +206,7 @@ impl BridgeHealthReader {
     /// `late`.
     pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
         let is_late = |bridge: &str, owner: &str| {
-            let id = format!("{BRIDGE_CLIENTS}{bridge}/{owner}");
+            let id = format!("{BRIDGE_CLIENT_ID_PREFIX}{bridge}/{owner}");
             EdgePriorityLane::BOTH
                 .into_iter()
                 .filter_map(|lane| self.0.broker.sessions.find(&lane.session(&id)))

@@ -8,16 +8,16 @@ use std::time::Instant;
 use super::loop_detector::LoopDetector;
 use super::send_window::publish_head;
 use super::topics::BridgedTopics;
-use crate::broker::BRIDGE_MARK;
+use crate::broker::BRIDGE_CLUSTER_PROPERTY;
 use crate::codec::packet::{
     Ack, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
 };
 use crate::codec::{self, DecodeError};
-use crate::sparkplug::CERTIFICATES;
+use crate::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
 use crate::topic::Topic;
 
 /// The protocol version between the bridge and this node.
-pub const LOCAL_VERSION: ProtocolVersion = ProtocolVersion::V500;
+pub const BRIDGE_LOCAL_MQTT_VERSION: ProtocolVersion = ProtocolVersion::V500;
 
 /// The properties of the other broker, once it has accepted the bridge.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,9 +79,9 @@ struct RelayDirectionState {
 }
 
 /// Most bytes of messages that are held back during a test for a loop.
-const HELD_MAX: usize = 256 << 10;
+const LOOP_TEST_HELD_BYTES_MAX: usize = 256 << 10;
 /// A broker does not say how many unacknowledged messages it sends. The usual ones send at least this many.
-const REMOTE_WINDOW_MIN: usize = 10;
+const ASSUMED_REMOTE_IN_FLIGHT_MIN: usize = 10;
 
 /// The limits of this node.
 #[derive(Clone, Copy, Debug)]
@@ -177,7 +177,7 @@ impl BridgeRelay {
         // A broker other than RumorMQ may forward over 3.1.1, which loses the user properties that prevent loops. Such
         // a broker needs loop detection by timing.
         let outward = RelayDirectionState::new(outward, peer.is_rumormq, peer.window);
-        let inward = RelayDirectionState::new(inward, peer.is_rumormq, REMOTE_WINDOW_MIN);
+        let inward = RelayDirectionState::new(inward, peer.is_rumormq, ASSUMED_REMOTE_IN_FLIGHT_MIN);
         BridgeRelay { outward, inward, cluster, arrival, peer, to_remote, to_local, counts, here }
     }
 
@@ -193,7 +193,7 @@ impl BridgeRelay {
 
     /// Decodes a whole packet from this node.
     pub fn decode_local<'a>(&self, frame: &'a [u8]) -> Result<Packet<'a>, BridgeRelayError> {
-        decode(BridgeSide::Local, frame, LOCAL_VERSION)
+        decode(BridgeSide::Local, frame, BRIDGE_LOCAL_MQTT_VERSION)
     }
 
     /// Decodes a whole packet from the other broker.
@@ -299,7 +299,7 @@ impl BridgeRelay {
 
     fn handle_publish(&mut self, from: BridgeSide, publish: &Publish<'_>, now: Instant) {
         if self.peer.refuses_certificates
-            && publish.topic.is_some_and(|it| it.as_str().starts_with(CERTIFICATES))
+            && publish.topic.is_some_and(|it| it.as_str().starts_with(SPARKPLUG_CERTIFICATE_PREFIX))
         {
             // An older hub would refuse this Sparkplug certificate. After its upgrade, the hub gets the certificate
             // from the comparison of retained messages.
@@ -356,7 +356,7 @@ impl BridgeRelay {
             BridgeSide::Local => [None, Some(self.cluster.as_str())],
             BridgeSide::Remote => [peer.filter(|peer| !has_mark(users, peer)), Some(self.arrival.as_str())],
         };
-        set.user_properties.extend(marks.into_iter().flatten().map(|mark| (BRIDGE_MARK, mark)));
+        set.user_properties.extend(marks.into_iter().flatten().map(|mark| (BRIDGE_CLUSTER_PROPERTY, mark)));
         let retain =
             publish.retain && if to == BridgeSide::Local { self.here.retain } else { self.peer.retain };
         // The message may have been queued before the target's Maximum QoS was known.
@@ -369,7 +369,7 @@ impl BridgeRelay {
         let passed_on =
             Publish { topic: Some(topic), retain, qos, packet_id, properties: set.into(), ..publish.clone() };
         let (out, version, limit) = match to {
-            BridgeSide::Local => (&mut self.to_local, LOCAL_VERSION, self.here.max_packet_size),
+            BridgeSide::Local => (&mut self.to_local, BRIDGE_LOCAL_MQTT_VERSION, self.here.max_packet_size),
             BridgeSide::Remote => (&mut self.to_remote, self.peer.version, self.peer.max_packet_size),
         };
         let way = if to == BridgeSide::Remote { &mut self.outward } else { &mut self.inward };
@@ -438,7 +438,9 @@ impl BridgeRelay {
     /// Sends a packet of a few bytes, which fits any limit.
     fn send(&mut self, to: BridgeSide, packet: &Packet<'_>) {
         let _ = match to {
-            BridgeSide::Local => codec::encode(packet, LOCAL_VERSION, u32::MAX, &mut self.to_local),
+            BridgeSide::Local => {
+                codec::encode(packet, BRIDGE_LOCAL_MQTT_VERSION, u32::MAX, &mut self.to_local)
+            }
             BridgeSide::Remote => codec::encode(packet, self.peer.version, u32::MAX, &mut self.to_remote),
         };
     }
@@ -479,7 +481,7 @@ impl RelayDirectionState {
         let loop_detector = self.loop_detector.as_mut()?;
         // The loop test ends if too much is held. A sender whose in-flight window is full also pauses until the
         // release, which would look like a loop.
-        if self.held.len() > HELD_MAX || self.held_unacknowledged >= self.window {
+        if self.held.len() > LOOP_TEST_HELD_BYTES_MAX || self.held_unacknowledged >= self.window {
             loop_detector.release(now);
         }
         let until = loop_detector.held_until(now);
@@ -499,7 +501,7 @@ fn decode(from: BridgeSide, frame: &[u8], version: ProtocolVersion) -> Result<Pa
 /// message leaves, and one for each cluster that it arrives in (see [`arrival`]). 3.1.1 has no user properties, so
 /// messages have no marks there.
 fn has_mark(users: &[(&str, &str)], mark: &str) -> bool {
-    users.iter().any(|&(name, value)| name == BRIDGE_MARK && value == mark)
+    users.iter().any(|&(name, value)| name == BRIDGE_CLUSTER_PROPERTY && value == mark)
 }
 
 /// Returns the user property value that marks a message as having arrived in `cluster` over a bridge. Such a message

@@ -23,33 +23,33 @@ use crate::topic::Topic;
 
 /// Most topics whose retained values a bridge remembers. The values of further topics are sent after each connect, and
 /// a deletion during an outage goes unnoticed.
-const ENTRIES_MAX: usize = 1_000_000;
+const BRIDGE_RETAINED_TOPICS_MAX: usize = 1_000_000;
 /// MQTT does not mark the last retained message of a subscription. This long a pause counts as the end.
-const QUIET: Duration = Duration::from_secs(1);
+const RETAINED_END_SILENCE: Duration = Duration::from_secs(1);
 /// For this long after connecting, any incoming message extends the wait for the other broker's retained messages.
 /// Later, only an expected retained message extends it.
-const BUSY_MAX: Duration = Duration::from_secs(10);
+const RETAINED_WAIT_WHILE_BUSY_MAX: Duration = Duration::from_secs(10);
 /// Most topics that are subscribed to singly at a time, to check whether their retained messages were deleted.
-const PROBES_MAX: usize = 32;
+const RETAINED_DELETION_CHECKS_MAX: usize = 32;
 /// How often a subscription to one topic must bring no retained message before that message counts as deleted, if the
 /// other broker sends other messages meanwhile.
-const BUSY_PROBES: u32 = 3;
+const BUSY_CHECKS_TO_PROVE_DELETION: u32 = 3;
 /// The longest delay of the single-topic subscriptions that check for deletions, after disconnects during such checks.
-const PROBE_PAUSE_MAX: Duration = Duration::from_secs(3600);
+const DELETION_CHECK_PAUSE_MAX: Duration = Duration::from_secs(3600);
 /// Most topics that one call of `poll_outward` compares.
-const TURN: usize = 256;
+const RETAINED_COMPARES_PER_POLL: usize = 256;
 
 /// The hash of a retained payload. It is stored on disk, so the algorithm must not change between releases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PayloadDigest(u64);
 
 /// The digest of a topic without a retained message.
-pub const NONE: PayloadDigest = PayloadDigest(0);
+pub const NO_RETAINED_DIGEST: PayloadDigest = PayloadDigest(0);
 
 /// Returns the digest of a payload.
 pub fn digest(payload: &[u8]) -> PayloadDigest {
     if payload.is_empty() {
-        return NONE;
+        return NO_RETAINED_DIGEST;
     }
     let hash = ring::digest::digest(&ring::digest::SHA256, payload);
     PayloadDigest(hash.as_ref().first_chunk().map_or(1, |bytes| u64::from_le_bytes(*bytes).max(1)))
@@ -57,7 +57,7 @@ pub fn digest(payload: &[u8]) -> PayloadDigest {
 
 /// Direct access to this node's retained messages and to the bridge's local session, outside the MQTT connection.
 pub trait LocalRetained {
-    /// Returns the digest of this node's retained message on `topic`, or `NONE`.
+    /// Returns the digest of this node's retained message on `topic`, or `NO_RETAINED_DIGEST`.
     fn value(&self, topic: Topic<'_>) -> PayloadDigest;
     /// Queues the retained message of `topic`, or its deletion, in the bridge's session. Returns `false` if the session
     /// has no room now.
@@ -237,7 +237,7 @@ impl RetainedCatchUp {
     pub fn handle_traffic(&mut self, source: RetainedSourceConnection, now: Instant) {
         self.has_backlog |= source == RetainedSourceConnection::Earlier;
         self.has_traffic = true;
-        if now < self.began + BUSY_MAX && !self.is_settled {
+        if now < self.began + RETAINED_WAIT_WHILE_BUSY_MAX && !self.is_settled {
             self.quiet_since = now;
         }
     }
@@ -263,9 +263,12 @@ impl RetainedCatchUp {
         };
         let Some((awaited, entry)) = self.awaited.get(topic.as_str()).zip(ledger.entries.get(topic.as_str()))
         else {
-            return !self.is_settled && qos == QoS::AtMostOnce && value == here && value != NONE;
+            return !self.is_settled
+                && qos == QoS::AtMostOnce
+                && value == here
+                && value != NO_RETAINED_DIGEST;
         };
-        let was_known = value != NONE && (value == *awaited || value == entry.far);
+        let was_known = value != NO_RETAINED_DIGEST && (value == *awaited || value == entry.far);
         if value == here {
             // Whether this is the echo of a value that the bridge has sent on this connection. The echo could overwrite
             // a newer value that this node has not stored yet.
@@ -355,8 +358,8 @@ impl RetainedCatchUp {
     /// now. The deletion may have overtaken it with QoS 0 or been dropped, and then no other record names the topic.
     pub fn handle_queued_retained(&mut self, topic: Topic<'_>, near: &impl LocalRetained) {
         let name = topic.as_str();
-        if near.value(topic) == NONE
-            && self.outdated.len() < ENTRIES_MAX
+        if near.value(topic) == NO_RETAINED_DIGEST
+            && self.outdated.len() < BRIDGE_RETAINED_TOPICS_MAX
             && self.outdated.insert(name.to_owned())
         {
             let is_later = !self.is_settled && self.inward.source(topic).is_some();
@@ -414,15 +417,16 @@ impl RetainedCatchUp {
         self.storing.extend(self.arrived.drain());
         self.handle_stored(ledger, near);
         if !self.probes.is_empty() {
-            ledger.probe_pause = (ledger.probe_pause * 4).clamp(QUIET, PROBE_PAUSE_MAX);
+            ledger.probe_pause =
+                (ledger.probe_pause * 4).clamp(RETAINED_END_SILENCE, DELETION_CHECK_PAUSE_MAX);
         }
     }
 
-    /// Returns whether retained messages are awaited and the other broker has sent none for `QUIET`. The caller then
+    /// Returns whether retained messages are awaited and the other broker has sent none for `RETAINED_END_SILENCE`. The caller then
     /// pings that broker, to check that it is not just slow.
     pub fn is_quiet(&self, now: Instant) -> bool {
         !(self.is_settled && self.probes.is_empty() && self.missing.is_empty())
-            && now >= self.quiet_since + QUIET
+            && now >= self.quiet_since + RETAINED_END_SILENCE
     }
 
     /// Looks for retained messages that the other broker has deleted. `lull` is set when that broker has answered a
@@ -452,7 +456,7 @@ impl RetainedCatchUp {
         if !self.probes.is_empty() || !self.is_drained || now < self.began + ledger.probe_pause {
             return;
         }
-        while self.probes.len() < PROBES_MAX
+        while self.probes.len() < RETAINED_DELETION_CHECKS_MAX
             && let Some(name) = self.missing.pop()
         {
             match Topic::new(&name).ok().and_then(|topic| self.inward.qos(topic)) {
@@ -474,7 +478,7 @@ impl RetainedCatchUp {
         near: &impl LocalRetained,
         maximum_qos: QoS,
     ) -> bool {
-        for _ in 0..TURN {
+        for _ in 0..RETAINED_COMPARES_PER_POLL {
             let Some(name) = self.candidates.pop() else { return false };
             if let Ok(topic) = Topic::new(&name)
                 && let Some(qos) = self.outward.qos(topic)
@@ -505,8 +509,9 @@ impl RetainedCatchUp {
     ) {
         let is_silent = self.probes.iter().all(|topic| self.awaited.contains_key(topic));
         self.silent_probes = if is_silent { self.silent_probes + u32::from(self.is_drained) } else { 0 };
-        let is_certain =
-            is_silent && self.is_drained && (!self.has_traffic || self.silent_probes >= BUSY_PROBES);
+        let is_certain = is_silent
+            && self.is_drained
+            && (!self.has_traffic || self.silent_probes >= BUSY_CHECKS_TO_PROVE_DELETION);
         for name in std::mem::take(&mut self.probes) {
             subscriptions.end_probe(&name);
             if self.is_missing(ledger, &name, near) {
@@ -536,7 +541,7 @@ impl RetainedCatchUp {
                     ledger.set(&name, RetainedDigestPair { state: RetainedSyncState::Owed, ..entry });
                 }
                 RetainedSyncState::Unknown => ledger.set(&name, RetainedDigestPair::default()),
-                RetainedSyncState::Settled if far != NONE && entry.far == far => {
+                RetainedSyncState::Settled if far != NO_RETAINED_DIGEST && entry.far == far => {
                     self.missing.push(name.clone());
                     self.awaited.insert(name, far);
                 }
@@ -581,7 +586,7 @@ impl RetainedCatchUp {
     ) -> Option<PayloadDigest> {
         let name = self.inward.rename(topic)?;
         match self.arrived.contains(topic.as_str()) || self.storing.contains(topic.as_str()) {
-            true => Some(ledger.entries.get(topic.as_str()).map_or(NONE, |entry| entry.near)),
+            true => Some(ledger.entries.get(topic.as_str()).map_or(NO_RETAINED_DIGEST, |entry| entry.near)),
             false => Some(near.value(Topic::new(&name).ok()?)),
         }
     }
@@ -599,7 +604,7 @@ impl BridgeRetainedDigests {
     }
 
     fn set(&mut self, topic: &str, entry: RetainedDigestPair) {
-        let has_room = self.entries.len() < ENTRIES_MAX;
+        let has_room = self.entries.len() < BRIDGE_RETAINED_TOPICS_MAX;
         match self.entries.get_mut(topic) {
             Some(known) if *known == entry => return,
             Some(_) if entry == RetainedDigestPair::default() => drop(self.entries.remove(topic)),
@@ -625,7 +630,7 @@ mod tests {
 
     impl LocalRetained for Cleared {
         fn value(&self, _: Topic<'_>) -> PayloadDigest {
-            NONE
+            NO_RETAINED_DIGEST
         }
 
         fn offer(&self, topic: Topic<'_>, _: QoS) -> bool {

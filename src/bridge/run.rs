@@ -42,9 +42,9 @@ use crate::net::packet_stream::{PacketStream, StreamProgress};
 use crate::store::DataDir;
 
 /// Most bytes that wait to be written to one side of the bridge. Above this limit, the opposite side is not read.
-const BACKLOG_MAX: usize = 256 << 10;
+const BRIDGE_UNWRITTEN_BYTES_MAX: usize = 256 << 10;
 /// Most bytes of messages that this node has not accepted yet. Above it the other broker is not read.
-const UNACCEPTED_MAX: usize = 32 << 20;
+const UNACCEPTED_INBOUND_BYTES_MAX: usize = 32 << 20;
 
 /// A bridge's pair of connections for either its urgent or its ordinary topics. It forwards messages on all bridged
 /// topics, because they may have been queued before the list of urgent topics changed.
@@ -406,7 +406,8 @@ impl BridgeConnectionPair {
         let mut pings = tokio::time::interval(keep_alive);
         pings.tick().await;
         let mut batcher = exchange.relay.peer().is_hub.then(|| WriteBatcher::new(heard));
-        let waiting_max = if batcher.is_some() { hub::WAITING_MAX } else { BACKLOG_MAX };
+        let waiting_max =
+            if batcher.is_some() { hub::HUB_QUEUED_BYTES_MAX } else { BRIDGE_UNWRITTEN_BYTES_MAX };
         if let Some(uplink) = &mut uplink {
             remote.output.extend_from_slice(&uplink.report(self.waiting(), true));
         }
@@ -441,7 +442,8 @@ impl BridgeConnectionPair {
             local.output.extend_from_slice(&exchange.take_for_local(clock::now()));
             was_unused &= exchange.relay.counts == BridgeMessageCounts::default();
             self.node.count(&self.config.name, std::mem::take(&mut exchange.relay.counts));
-            let read_remote = local.output.len() < BACKLOG_MAX && exchange.inward.bytes() < UNACCEPTED_MAX;
+            let read_remote = local.output.len() < BRIDGE_UNWRITTEN_BYTES_MAX
+                && exchange.inward.bytes() < UNACCEPTED_INBOUND_BYTES_MAX;
             let read_local = remote.output.len() + exchange.gate.waiting_bytes() < waiting_max;
             let heard_before = heard;
             tokio::select! {

@@ -6,12 +6,12 @@
 //!
 //! | answer | the message is |
 //! |---|---|
-//! | 0x97 | kept; messages go one at a time until none has been refused for [`CALM`] |
+//! | 0x97 | kept; messages go one at a time until none has been refused for [`THROTTLE_AFTER_OVERLOAD_FOR`] |
 //! | 0x80, 0x83, 0x91, which name no cause | kept; but lost if it is refused again after a later message was accepted |
 //! | any other error | lost |
 //!
 //! A RumorMQ that has refused a message with 0x97 accepts no later one before it, see
-//! [`KEEP_ORDER`](crate::broker::KEEP_ORDER). Another broker may. A message with QoS 1 that has overtaken in this way
+//! [`BRIDGE_KEEP_ORDER_PROPERTY`](crate::broker::BRIDGE_KEEP_ORDER_PROPERTY). Another broker may. A message with QoS 1 that has overtaken in this way
 //! is sent again in its place.
 //!
 //! `handle_*` takes input, and fills `output` as `poll` does.
@@ -19,19 +19,19 @@
 use std::collections::{HashSet, VecDeque};
 use std::time::{Duration, Instant};
 
-use super::suspects::FAILING_MESSAGES_MAX;
+use super::suspects::FAILING_BRIDGE_MESSAGES_MAX;
 use crate::backoff::Backoff;
 use crate::codec;
 use crate::codec::packet::{Ack, PacketId, QoS, ReasonCode};
 use crate::codec::{AckKind, PlainAck};
 
 /// The pauses before refused messages are sent again. They grow with each round of refusals in a row.
-const PAUSES: Backoff = Backoff::from_millis(250, 5000);
+const REFUSED_RESEND_BACKOFF: Backoff = Backoff::from_millis(250, 5000);
 /// How long messages are sent one at a time after the target has signalled overload, so that none can overtake.
-const CALM: Duration = Duration::from_secs(10);
+const THROTTLE_AFTER_OVERLOAD_FOR: Duration = Duration::from_secs(10);
 /// After this many refusals, a further one with an unspecific reason code drops the message. This applies only to a
 /// window so small that refused messages could block all others.
-const REFUSALS_MAX: u32 = 8;
+const MESSAGE_REFUSALS_MAX: u32 = 8;
 /// The flags in the first byte of a PUBLISH.
 const RETAIN: u8 = 0b0001;
 const DUP: u8 = 0b1000;
@@ -135,8 +135,8 @@ impl BridgeSendWindow {
                 _ => AckVerdict::Accepted,
             };
         };
-        let is_small = self.capacity <= FAILING_MESSAGES_MAX;
-        let is_at_fault = message.is_overtaken || is_small && message.refusals >= REFUSALS_MAX;
+        let is_small = self.capacity <= FAILING_BRIDGE_MESSAGES_MAX;
+        let is_at_fault = message.is_overtaken || is_small && message.refusals >= MESSAGE_REFUSALS_MAX;
         match ack.reason {
             reason if !reason.is_error() => self.handle_accepted(message),
             // This is how EMQX says that it has had the message on an earlier connection.
@@ -170,7 +170,7 @@ impl BridgeSendWindow {
 
     /// Sends messages one at a time for a while.
     pub fn throttle(&mut self, now: Instant) {
-        self.throttled_until = now + CALM;
+        self.throttled_until = now + THROTTLE_AFTER_OVERLOAD_FOR;
     }
 
     /// Sends the messages that may go now. Returns when to call it again if no answer comes.
@@ -265,7 +265,7 @@ impl BridgeSendWindow {
         let is_news = is_first && message.refusals == 0 && !self.is_throttled(now);
         if is_first {
             self.pauses = self.pauses.saturating_add(1);
-            self.paused_until = now + PAUSES.jittered(self.pauses, self.seed);
+            self.paused_until = now + REFUSED_RESEND_BACKOFF.jittered(self.pauses, self.seed);
         }
         if reason == ReasonCode::QuotaExceeded {
             self.throttle(now);

@@ -19,12 +19,12 @@ use crate::topic::{Topic, TopicFilter};
 
 /// Most filters that the bridge guesses and unsubscribes from, to stop one unwanted topic. This covers all filters that
 /// match a topic of up to six levels.
-const GUESSES_MAX: usize = 256;
-/// Most guessed filters that the bridge unsubscribes from within [`GUESS_PERIOD`].
-const GUESSED_MAX: usize = 4096;
-const GUESS_PERIOD: Duration = Duration::from_secs(600);
+const GUESSED_FILTERS_PER_TOPIC_MAX: usize = 256;
+/// Most guessed filters that the bridge unsubscribes from within [`FILTER_GUESS_LIMIT_PERIOD`].
+const GUESSED_FILTERS_PER_PERIOD_MAX: usize = 4096;
+const FILTER_GUESS_LIMIT_PERIOD: Duration = Duration::from_secs(600);
 /// Most unwanted topics that wait for the bridge to unsubscribe from the filters that could match them.
-const UNMATCHED_MAX: usize = 64;
+const PENDING_UNWANTED_TOPICS_MAX: usize = 64;
 
 /// The subscriptions at the other broker. They outlast the connections.
 pub struct RemoteSubscriptions {
@@ -129,7 +129,7 @@ impl RemoteSubscriptions {
     /// Notes a topic that no configured filter matches, so that `poll` unsubscribes from the filters that could match
     /// it.
     pub fn handle_unmatched(&mut self, topic: Topic<'_>) {
-        if self.unmatched.len() < UNMATCHED_MAX && !self.guessed.contains(topic.as_str()) {
+        if self.unmatched.len() < PENDING_UNWANTED_TOPICS_MAX && !self.guessed.contains(topic.as_str()) {
             self.unmatched.insert(topic.as_str().to_owned());
         }
     }
@@ -182,11 +182,11 @@ impl RemoteSubscriptions {
 
     /// Unsubscribes from the filters of the next unmatched topic, once the earlier requests have ended.
     pub fn poll(&mut self, now: Instant) {
-        if self.guessed_since.is_some_and(|since| now >= since + GUESS_PERIOD) {
+        if self.guessed_since.is_some_and(|since| now >= since + FILTER_GUESS_LIMIT_PERIOD) {
             (self.guessed, self.guessed_since) = (HashSet::new(), None);
         }
         while self.is_answered()
-            && self.guessed.len() < GUESSED_MAX
+            && self.guessed.len() < GUESSED_FILTERS_PER_PERIOD_MAX
             && let Some(topic) = self.unmatched.pop_first()
         {
             tracing::info!(
@@ -233,11 +233,11 @@ fn matching_filters(topic: &str) -> Vec<String> {
     let levels: Vec<&str> = topic.split('/').collect();
     // Each filter is paired with the index of its first level that may still become `+`, so that none is made twice.
     let mut filters = vec![(levels.clone(), 0)];
-    let prefixes = (0..=levels.len()).take(GUESSES_MAX - 1);
+    let prefixes = (0..=levels.len()).take(GUESSED_FILTERS_PER_TOPIC_MAX - 1);
     filters.extend(prefixes.map(|len| ([&levels[..len], &["#"]].concat(), 0)));
     let mut next = 0;
     while let Some((filter, first)) = filters.get(next).cloned() {
-        let room = GUESSES_MAX - filters.len();
+        let room = GUESSED_FILTERS_PER_TOPIC_MAX - filters.len();
         for at in (first..filter.len()).filter(|at| filter[*at] != "#").take(room) {
             let mut wider = filter.clone();
             wider[at] = "+";
@@ -264,10 +264,10 @@ mod tests {
     #[test]
     fn a_deep_topic_gets_the_plainest_filters() {
         let filters = matching_filters("1/2/3/4/5/6/7/8/9/10");
-        assert_eq!(filters.len(), GUESSES_MAX);
+        assert_eq!(filters.len(), GUESSED_FILTERS_PER_TOPIC_MAX);
         for filter in ["1/2/3/4/5/6/7/8/9/#", "1/+/3/#", "1/+/3/4/5/6/7/+/9/10"] {
             assert!(filters.iter().any(|found| found == filter), "{filter}");
         }
-        assert_eq!(matching_filters(&"/".repeat(1000)).len(), GUESSES_MAX);
+        assert_eq!(matching_filters(&"/".repeat(1000)).len(), GUESSED_FILTERS_PER_TOPIC_MAX);
     }
 }

@@ -26,23 +26,24 @@ use crate::suspicion::ItemFailureCount;
 /// If more messages than this fail and none is accepted, the bridge blames the other broker and keeps them all. If at
 /// most this many failing messages fill the in-flight window, no further message can be tried, so the bridge drops the
 /// oldest.
-pub const FAILING_MESSAGES_MAX: usize = 8;
+pub const FAILING_BRIDGE_MESSAGES_MAX: usize = 8;
 /// One in this many retries of a suspected packet begins with a test of the connection by pings.
-const ROUND: u32 = 3;
+const RETRIES_PER_CONNECTION_TEST: u32 = 3;
 /// How many disconnects prove that a packet causes them: at first, and at most. The number rises whenever the
 /// connection also breaks in a test without the packet.
-const DISCONNECTS_TO_BLAME: (u32, u32) = (3 * ROUND, 10 * ROUND);
+const DISCONNECTS_TO_BLAME_PACKET: (u32, u32) =
+    (3 * RETRIES_PER_CONNECTION_TEST, 10 * RETRIES_PER_CONNECTION_TEST);
 /// A connection test lasts this many times as long as the last connection survived the suspected packet.
-const CONNECTION_TEST_FACTOR: u32 = 8;
+const CONNECTION_TEST_TIME_FACTOR: u32 = 8;
 /// The shortest and the longest test of whether a connection is stable without the suspected packet.
-const CONNECTION_TEST: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(600));
+const CONNECTION_TEST_TIME_RANGE: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(600));
 /// The pauses before a packet that causes disconnects is retried. They double with each disconnect.
-const PAUSE: Backoff = Backoff::from_millis(10_000, 600_000);
+const SUSPECT_PACKET_RETRY_BACKOFF: Backoff = Backoff::from_millis(10_000, 600_000);
 /// How long the retain flag is left out for a topic, after the other broker has disconnected because of the flag.
-const STRIPPED_FOR: Duration = Duration::from_secs(3600);
+const RETAIN_FLAG_STRIPPED_FOR: Duration = Duration::from_secs(3600);
 /// Most packets suspected of causing disconnects, and most topics that are sent without the retain flag. Beyond the
 /// limit, all suspected packets or the oldest topic are forgotten.
-const ENTRIES_MAX: usize = 65_536;
+const SUSPECT_ENTRIES_MAX: usize = 65_536;
 
 /// The packets that are suspected of making the other broker disconnect. They are remembered across reconnects.
 pub struct DisconnectSuspectPackets {
@@ -63,7 +64,7 @@ impl Default for DisconnectSuspectPackets {
         DisconnectSuspectPackets {
             stages: HashMap::new(),
             unanswered: HashSet::new(),
-            stripped: ExpiringMap::new(ENTRIES_MAX, WhenFull::ReplaceEarliest),
+            stripped: ExpiringMap::new(SUSPECT_ENTRIES_MAX, WhenFull::ReplaceEarliest),
             all_stripped: None,
             has_accepted_retained: false,
             holds_messages: false,
@@ -121,11 +122,12 @@ impl DisconnectSuspectPackets {
         match self.stages.get(&subject.key) {
             None => SuspectPacketSendPlan::Pass,
             Some(SuspectPacketStage::Tried { hang_ups, took, .. })
-                if hang_ups.failures() % ROUND == ROUND - 1 =>
+                if hang_ups.failures() % RETRIES_PER_CONNECTION_TEST == RETRIES_PER_CONNECTION_TEST - 1 =>
             {
                 SuspectPacketSendPlan::Alone {
                     connection_test: Some(
-                        (*took * CONNECTION_TEST_FACTOR).clamp(CONNECTION_TEST.0, CONNECTION_TEST.1),
+                        (*took * CONNECTION_TEST_TIME_FACTOR)
+                            .clamp(CONNECTION_TEST_TIME_RANGE.0, CONNECTION_TEST_TIME_RANGE.1),
                     ),
                 }
             }
@@ -182,8 +184,10 @@ impl DisconnectSuspectPackets {
                 if let Some(SuspectPacketStage::Tried { hang_ups, needed, .. }) =
                     self.stages.get_mut(&subject.key)
                 {
-                    (*hang_ups, *needed) =
-                        (ItemFailureCount::default(), DISCONNECTS_TO_BLAME.1.min(*needed + ROUND));
+                    (*hang_ups, *needed) = (
+                        ItemFailureCount::default(),
+                        DISCONNECTS_TO_BLAME_PACKET.1.min(*needed + RETRIES_PER_CONNECTION_TEST),
+                    );
                 }
                 false
             }
@@ -208,13 +212,13 @@ impl DisconnectSuspectPackets {
     }
 
     fn suspect(&mut self, keys: &[u64]) {
-        if self.stages.len() + keys.len() > ENTRIES_MAX {
+        if self.stages.len() + keys.len() > SUSPECT_ENTRIES_MAX {
             self.stages.clear();
         }
-        for key in keys.iter().take(ENTRIES_MAX) {
+        for key in keys.iter().take(SUSPECT_ENTRIES_MAX) {
             let untried = SuspectPacketStage::Tried {
                 hang_ups: ItemFailureCount::default(),
-                needed: DISCONNECTS_TO_BLAME.0,
+                needed: DISCONNECTS_TO_BLAME_PACKET.0,
                 took: Duration::ZERO,
             };
             self.stages.entry(*key).or_insert(untried);
@@ -232,7 +236,7 @@ impl DisconnectSuspectPackets {
         let is_message = subject.qos.is_some();
         let has_flag = subject.retained.is_some() && !subject.is_stripped;
         let held = |mut hang_ups: ItemFailureCount| SuspectPacketStage::Held {
-            until: now + hang_ups.handle_failure(0, PAUSE),
+            until: now + hang_ups.handle_failure(0, SUSPECT_PACKET_RETRY_BACKOFF),
             hang_ups,
             is_message,
         };
@@ -241,7 +245,7 @@ impl DisconnectSuspectPackets {
             _ if has_flag && reason == Some(ReasonCode::RetainNotSupported) => SuspectPacketStage::Stripped,
             _ if is_message && reason.is_some_and(blames_message) => SuspectPacketStage::SetAside,
             SuspectPacketStage::Tried { mut hang_ups, needed, .. } => {
-                match hang_ups.handle_failure(needed - 1, PAUSE) {
+                match hang_ups.handle_failure(needed - 1, SUSPECT_PACKET_RETRY_BACKOFF) {
                     Duration::ZERO => SuspectPacketStage::Tried { hang_ups, needed, took },
                     _ if has_flag => SuspectPacketStage::Stripped,
                     _ => held(ItemFailureCount::default()),
@@ -256,9 +260,9 @@ impl DisconnectSuspectPackets {
 
     /// Notes that the other broker accepts a topic only without the retain flag.
     fn strip(&mut self, topic: &str, now: Instant) {
-        self.stripped.insert(topic.to_owned(), (), now + STRIPPED_FOR, now);
+        self.stripped.insert(topic.to_owned(), (), now + RETAIN_FLAG_STRIPPED_FOR, now);
         let is_general = self.stripped.count() > 1 && !self.has_accepted_retained;
-        self.all_stripped = is_general.then_some(now + STRIPPED_FOR);
+        self.all_stripped = is_general.then_some(now + RETAIN_FLAG_STRIPPED_FOR);
         tracing::warn!(
             topic,
             all_topics = is_general,

@@ -6,7 +6,8 @@ use crate::codec::packet::QoS;
 use crate::topic::{Topic, TopicFilter};
 
 /// The first topic levels that have a special meaning to RumorMQ or to Mosquitto.
-const SPECIAL_LEVELS: [&str; 6] = ["$SYS", "$CONTROL", "$delayed", "$sparkplug", "$share", "$queue"];
+const RESERVED_FIRST_TOPIC_LEVELS: [&str; 6] =
+    ["$SYS", "$CONTROL", "$delayed", "$sparkplug", "$share", "$queue"];
 
 /// Topics that cross the bridge. One side's prefix is replaced by the other's.
 #[derive(Clone, Debug)]
@@ -141,7 +142,8 @@ impl TopicRenameSide {
     /// spells out that first level.
     fn name_on(&self, other: &TopicRenameSide, topic: Topic<'_>) -> Option<String> {
         let name = format!("{}{}", other.prefix, self.rest(topic)?);
-        let is_special = name.split('/').next().is_some_and(|level| SPECIAL_LEVELS.contains(&level));
+        let is_special =
+            name.split('/').next().is_some_and(|level| RESERVED_FIRST_TOPIC_LEVELS.contains(&level));
         Topic::new(&name).is_ok_and(|name| !is_special || other.filter.matches(name)).then_some(name)
     }
 }

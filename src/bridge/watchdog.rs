@@ -6,15 +6,15 @@
 use std::time::{Duration, Instant};
 
 /// The time that the hub has for an answer, besides the time on the WAN link.
-const ANSWER_MAX: Duration = Duration::from_secs(8);
+const HUB_RESPONSE_BASE_TIMEOUT: Duration = Duration::from_secs(8);
 /// The bytes that a WAN link carries in the time of a round trip, at least: those of two small packets with their
 /// headers.
-const ROUND_TRIP_BYTES: usize = 256;
+const WAN_BYTES_PER_ROUND_TRIP_MIN: usize = 256;
 /// The bytes that may have to arrive before any can be read: a compressed block, or a record of TLS.
-const BLOCK_BYTES: usize = 16 << 10;
+const BYTES_BEFORE_READABLE_MAX: usize = 16 << 10;
 /// After the watchdog has closed a silent connection, it closes no other for this long. The WAN link may only have
 /// become slower, so it is measured anew.
-const LEARNING: Duration = Duration::from_secs(120);
+const WATCHDOG_PAUSE_AFTER_CLOSE: Duration = Duration::from_secs(120);
 
 /// Decides when an edge node gives up a connection on which its hub does not answer.
 #[derive(Default)]
@@ -59,13 +59,13 @@ impl HubSilenceWatchdog {
         }
         let patience = self.patience(unanswered?);
         let deadline = self.waiting.get_or_insert((now, now)).1 + patience;
-        Some(self.last_verdict.map_or(deadline, |at| deadline.max(at + LEARNING)))
+        Some(self.last_verdict.map_or(deadline, |at| deadline.max(at + WATCHDOG_PAUSE_AFTER_CLOSE)))
     }
 
     /// Returns how long the answer to a packet of this size may take.
     pub fn patience(&self, bytes: usize) -> Duration {
-        let round_trips = (bytes.max(BLOCK_BYTES) / ROUND_TRIP_BYTES) as u32;
-        ANSWER_MAX + (self.round_trip * round_trips).max(4 * self.slowest)
+        let round_trips = (bytes.max(BYTES_BEFORE_READABLE_MAX) / WAN_BYTES_PER_ROUND_TRIP_MIN) as u32;
+        HUB_RESPONSE_BASE_TIMEOUT + (self.round_trip * round_trips).max(4 * self.slowest)
     }
 }
 

@@ -49,7 +49,7 @@ pub struct ClientConnection {
     mounted: Option<Arc<ListenerScope>>,
     /// Whether the client is a bridge of 3.1 or 3.1.1. Its subscriptions get the options that bridges of 5.0 request.
     is_bridge: bool,
-    /// Whether the client has promised with [`KEEP_ORDER`](super::KEEP_ORDER) to repeat a publish that is refused for
+    /// Whether the client has promised with [`BRIDGE_KEEP_ORDER_PROPERTY`](super::BRIDGE_KEEP_ORDER_PROPERTY) to repeat a publish that is refused for
     /// lack of room. Until it repeats `first_refused`, its other QoS 1 and 2 publishes are refused, too.
     keeps_order: bool,
     first_refused: Option<PacketId>,

@@ -13,9 +13,9 @@ use crate::message::{Message, PortableMessage};
 use crate::topic::{Topic, TopicError};
 
 /// Longest delay, in seconds.
-const MAX_DELAY_SECS: u64 = 4_294_967;
+const PUBLISH_DELAY_SECS_MAX: u64 = 4_294_967;
 
-const PREFIX: &str = "$delayed/";
+const DELAYED_TOPIC_PREFIX: &str = "$delayed/";
 
 /// The delayed messages that are not due yet. The limits only refuse new publishes: a message that any node has
 /// acknowledged is never dropped.
@@ -128,7 +128,7 @@ impl DelayedMessages {
 
     /// Takes over a delayed message from another node, even beyond the limits. It is due `due_ms` after `now`.
     pub(crate) fn adopt(&self, due_ms: u64, message: PortableMessage, now: Instant) {
-        let left = Duration::from_millis(due_ms).min(Duration::from_secs(MAX_DELAY_SECS));
+        let left = Duration::from_millis(due_ms).min(Duration::from_secs(PUBLISH_DELAY_SECS_MAX));
         if let Some(message) = message.into_message(now) {
             self.waiting.lock().insert(now + left, DelayedEntry { message, publisher: Weak::new() });
         }
@@ -184,14 +184,14 @@ impl DelayedQueue {
 /// Returns the delay and the topic in a topic name. There is no delay if it does not begin with `$delayed/`.
 ///
 /// # Errors
-/// Returns an error if the name begins with `$delayed/`, but no delay of at most [`MAX_DELAY_SECS`] seconds or no valid
+/// Returns an error if the name begins with `$delayed/`, but no delay of at most [`PUBLISH_DELAY_SECS_MAX`] seconds or no valid
 /// topic follows.
 pub fn split(topic: Topic<'_>) -> Result<(Option<Duration>, Topic<'_>), TopicError> {
-    let Some(rest) = topic.as_str().strip_prefix(PREFIX) else { return Ok((None, topic)) };
+    let Some(rest) = topic.as_str().strip_prefix(DELAYED_TOPIC_PREFIX) else { return Ok((None, topic)) };
     let (secs, name) = rest.split_once('/').ok_or(TopicError::Empty)?;
     let digits = secs.bytes().all(|byte| byte.is_ascii_digit());
-    let secs = secs.parse().ok().filter(|&secs: &u64| digits && secs <= MAX_DELAY_SECS);
-    let secs = secs.filter(|_| !name.starts_with(PREFIX)).ok_or(TopicError::Empty)?;
+    let secs = secs.parse().ok().filter(|&secs: &u64| digits && secs <= PUBLISH_DELAY_SECS_MAX);
+    let secs = secs.filter(|_| !name.starts_with(DELAYED_TOPIC_PREFIX)).ok_or(TopicError::Empty)?;
     Ok((Some(Duration::from_secs(secs)), Topic::new(name)?))
 }
 

@@ -1,6 +1,6 @@
 //! The connection between an edge node and its hub, at both ends. The hub checks each publish against the edge's grant.
 //!
-//! Messages to [`EDGE_CONTROL`] wait in the inbox of their link, for the module `edge`.
+//! Messages to [`EDGE_CONTROL_TOPIC`] wait in the inbox of their link, for the module `edge`.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 use super::auth::ClientAccessControl;
 use super::client::{BrokerCloseReason, Client};
 use super::context::BrokerContext;
-use super::naming::{EDGE_CONTROL, UPLINK_CLIENTS};
+use super::naming::{EDGE_CONTROL_TOPIC, UPLINK_CLIENT_ID_PREFIX};
 use super::retained::{RetainedMessages, value};
 use super::tables::EdgeRights;
 use crate::access::acl::AclRefusal;
@@ -20,19 +20,19 @@ use crate::access::lane::EdgePriorityLane;
 use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::log_throttle::LogThrottle;
 use crate::message::ApplicationMessage;
-use crate::rules::EDGE_TIME;
-use crate::sparkplug::{BIRTH_MARK, SparkplugBirthTracker, certified_birth};
+use crate::rules::EDGE_TIME_USER_PROPERTY;
+use crate::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirthTracker, certified_birth};
 use crate::topic::{Topic, TopicFilter};
 
 /// The user property in which the hub records which edge node a message came from.
-const EDGE_MARK: &str = "rumormq-edge";
+const SOURCE_EDGE_PROPERTY: &str = "rumormq-edge";
 /// The most bytes and control messages in the inbox of an edge link. Further messages are dropped; the next comparison
 /// of retained messages between edge node and hub makes up for them.
-const INBOX_MAX: (usize, usize) = (8 << 20, 1024);
+const EDGE_CONTROL_INBOX_MAX: (usize, usize) = (8 << 20, 1024);
 /// The shortest time between two counts of an edge's retained messages.
-const COUNT_EVERY: Duration = Duration::from_secs(10);
+const EDGE_RETAINED_COUNT_EVERY: Duration = Duration::from_secs(10);
 /// The bytes that a retained message takes beside its topic, its payload and its properties.
-const RETAINED_BYTES: usize = 250;
+const RETAINED_OVERHEAD_BYTES: usize = 250;
 
 /// The open links of this node: to its edges, and to its hub.
 pub struct EdgeLinks {
@@ -103,7 +103,7 @@ impl EdgeLinks {
         rights: Option<Box<EdgeRights>>,
         has_urgent_lane: bool,
     ) -> Option<Box<EdgePublishChecker>> {
-        if rights.is_none() && !client.id().starts_with(UPLINK_CLIENTS) {
+        if rights.is_none() && !client.id().starts_with(UPLINK_CLIENT_ID_PREFIX) {
             return None;
         }
         let (client, rights) = (client.clone(), rights.map(|rights| *rights));
@@ -181,7 +181,7 @@ impl EdgeLink {
         Some(if self.has_urgent_lane { rights.topics.urgent_downward() } else { Vec::new() })
     }
 
-    /// Takes the payloads that the other end has sent to [`EDGE_CONTROL`].
+    /// Takes the payloads that the other end has sent to [`EDGE_CONTROL_TOPIC`].
     pub fn take_inbox(&self) -> Vec<Vec<u8>> {
         std::mem::take(&mut *self.inbox.lock()).1
     }
@@ -225,21 +225,29 @@ impl EdgePublishChecker {
         now: Instant,
     ) -> EdgePublishVerdict<'a> {
         let EdgePublishChecker { link, retained, warnings, births, .. } = self;
-        if message.topic.as_str() == EDGE_CONTROL {
+        if message.topic.as_str() == EDGE_CONTROL_TOPIC {
             let (bytes, inbox) = &mut *link.inbox.lock();
-            if *bytes < INBOX_MAX.0 && inbox.len() < INBOX_MAX.1 {
+            if *bytes < EDGE_CONTROL_INBOX_MAX.0 && inbox.len() < EDGE_CONTROL_INBOX_MAX.1 {
                 *bytes += message.payload.len();
                 inbox.push(message.payload.to_vec());
             }
             links.changed.notify_one();
             return EdgePublishVerdict::Answered(ReasonCode::Success);
         }
-        let published_ms =
-            || message.properties.user_properties.iter().find(|it| it.0 == EDGE_TIME)?.1.parse().ok();
+        let published_ms = || {
+            message
+                .properties
+                .user_properties
+                .iter()
+                .find(|it| it.0 == EDGE_TIME_USER_PROPERTY)?
+                .1
+                .parse()
+                .ok()
+        };
         let birth = if is_aware { births.handle(message, published_ms) } else { None };
         let marked = || {
             let mut set = Box::new(message.properties.clone());
-            set.user_properties.extend(birth.map(|birth| (BIRTH_MARK, birth)));
+            set.user_properties.extend(birth.map(|birth| (BIRTH_ID_USER_PROPERTY, birth)));
             set
         };
         let Some(rights) = &link.rights else {
@@ -258,8 +266,8 @@ impl EdgePublishChecker {
             return EdgePublishVerdict::Answered(ReasonCode::Success);
         }
         let mut set = marked();
-        set.user_properties.retain(|(name, _)| *name != EDGE_MARK);
-        set.user_properties.push((EDGE_MARK, edge));
+        set.user_properties.retain(|(name, _)| *name != SOURCE_EDGE_PROPERTY);
+        set.user_properties.push((SOURCE_EDGE_PROPERTY, edge));
         // Remove a response topic outside the grant. With it, an edge could make a hub's service write to another edge.
         if let Some(response) = set.response_topic.take_if(|response| !rights.topics.takes_answers(*response))
             && warnings.admit(now).is_some()
@@ -312,7 +320,7 @@ fn has_room(
         let fits = new.is_none()
             || after.0 <= rights.grant.max_retained_messages && after.1 <= rights.grant.max_retained_bytes;
         // An old count may be too high, as retained messages expire or are cleared. So count again before refusing.
-        if fits || now.saturating_duration_since(*at) < COUNT_EVERY {
+        if fits || now.saturating_duration_since(*at) < EDGE_RETAINED_COUNT_EVERY {
             (*messages, *bytes) = if fits { after } else { rest };
             return fits;
         }
@@ -323,9 +331,10 @@ fn has_room(
 /// Returns about the memory of a retained message, or `None` if it clears its topic.
 fn retained_size(message: &ApplicationMessage<'_>) -> Option<usize> {
     let set = message.properties;
-    let users = set.user_properties.iter().filter(|(name, _)| *name != EDGE_MARK);
+    let users = set.user_properties.iter().filter(|(name, _)| *name != SOURCE_EDGE_PROPERTY);
     let users: usize = users.map(|(name, value)| name.len() + value.len() + 5).sum();
     let others = set.correlation_data.map_or(0, <[u8]>::len) + set.content_type.map_or(0, str::len);
     let topics = message.topic.as_str().len() + set.response_topic.map_or(0, |topic| topic.as_str().len());
-    (!message.payload.is_empty()).then_some(RETAINED_BYTES + topics + message.payload.len() + users + others)
+    (!message.payload.is_empty())
+        .then_some(RETAINED_OVERHEAD_BYTES + topics + message.payload.len() + users + others)
 }

@@ -22,7 +22,7 @@ use crate::observation::trace::{Happening, TraceEvent};
 use crate::session::Session;
 
 /// How often to check whether an expired session is still being handed over.
-pub(crate) const DEPARTING: Duration = Duration::from_secs(1);
+pub(crate) const HANDOVER_EXPIRY_RECHECK_EVERY: Duration = Duration::from_secs(1);
 
 /// How often to check whether a will that is due may be published.
 const WILL_RECHECK_EVERY: Duration = Duration::from_millis(100);
@@ -90,7 +90,8 @@ impl SessionTerminator {
                 SessionTimerKind::SessionExpiry
                     if state.record.timers.expiry == Some(key) && state.record.departs =>
                 {
-                    let timer = self.sessions.set_timer(batch.now + DEPARTING, due, &client);
+                    let timer =
+                        self.sessions.set_timer(batch.now + HANDOVER_EXPIRY_RECHECK_EVERY, due, &client);
                     state.record.timers.allocate().expiry = Some(timer);
                 }
                 SessionTimerKind::SessionExpiry if state.record.timers.expiry == Some(key) && waits => {

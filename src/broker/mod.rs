@@ -88,8 +88,9 @@ use client::Subscriber;
 pub use client::{ClientBacklogLag, ClientSummary, DurabilityGate};
 use connect::ClientConnector;
 pub use connect::{
-    AcceptedConnection, BRIDGE_MARK, COMPRESSION, ClientAdmission, ClientDrainState, ConnectProgress,
-    ConnectRequest, ConnectionEnding, EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, PendingConnect,
+    AcceptedConnection, BRIDGE_CLUSTER_PROPERTY, BRIDGE_KEEP_ORDER_PROPERTY, ClientAdmission,
+    ClientDrainState, ConnectProgress, ConnectRequest, ConnectionEnding, EDGE_COMPRESSION_PROPERTY,
+    EDGE_GRANT_PROPERTY, EDGE_SPARKPLUG_BIRTHS_PROPERTY, EDGE_URGENT_SESSION_PROPERTY, PendingConnect,
     ProcessLoadSample, asks_for_compression,
 };
 use context::FlushAndMetricsBatch;
@@ -104,7 +105,7 @@ pub use histories::{Histories, HistoryReader, HistorySize, ReplayOutcome};
 use host::ClusterHost;
 use naming::TopicRewriteRules;
 pub(crate) use naming::bridge_state_name;
-pub use naming::{BRIDGE_CLIENTS, EDGE_CONTROL, RewriteRule, edge_topic};
+pub use naming::{BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, RewriteRule, edge_topic};
 use persistence::RestoredEntryCounts;
 pub use persistence::{
     AfterSaveActions, BrokerStorage, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters, write_blocks,

@@ -451,7 +451,7 @@ fn a_session_does_not_expire_while_it_is_handed_over() {
     assert!(broker.sessions.find("c").is_some());
     kept.keep();
     broker.departures.release("c", Stamp(1), ClaimPurpose::Resume).expect("it is still there").keep();
-    broker.handle_tick(later + 2 * super::endings::DEPARTING);
+    broker.handle_tick(later + 2 * super::endings::HANDOVER_EXPIRY_RECHECK_EVERY);
     assert!(broker.sessions.find("c").is_none(), "however often it is offered");
 }
 

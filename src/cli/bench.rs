@@ -108,7 +108,7 @@ pub(super) struct BenchArgs {
     json: bool,
 }
 
-pub(super) const AFTER_HELP: &str = "\
+pub(super) const BENCH_HELP_FOOTER: &str = "\
 Every message carries its publisher, sequence number and time, and is checked when it arrives. Without --rate, messages are sent as fast \
 as earlier ones arrive. With --rate, they are sent on a schedule, and latency is measured from the scheduled time.
 

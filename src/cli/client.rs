@@ -61,13 +61,13 @@ impl RequestNodeScope {
 }
 
 /// Longest time for an answer.
-const ANSWER_MAX: Duration = Duration::from_secs(10);
+const API_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The least further time for a change. The node answers when all others have confirmed it, and waits longer on a slow network.
-const CONFIRMATION_MAX: Duration = Duration::from_secs(50);
+const API_CHANGE_EXTRA_TIMEOUT_MIN: Duration = Duration::from_secs(50);
 /// Longest answer, in bytes.
-const MAX_BODY: usize = 512 << 20;
+const API_RESPONSE_BYTES_MAX: usize = 512 << 20;
 /// Longest parameters of a request, in bytes. A URL has less than 64 KiB.
-const MAX_PARAMETERS: usize = 64_000;
+const API_QUERY_STRING_BYTES_MAX: usize = 64_000;
 
 impl ApiClient {
     /// Requests a path with parameters. Returns the answer unchanged.
@@ -131,7 +131,7 @@ impl NodeApiEndpoint {
 
     /// Requests an answer that comes as a stream. This needs permission to make changes.
     pub(super) fn stream(&self, path: &str, body: &str) -> Result<impl Read + use<>, CommandFailure> {
-        let body = self.wait(ANSWER_MAX, self.accepted(Method::POST, path, body))?;
+        let body = self.wait(API_RESPONSE_TIMEOUT, self.accepted(Method::POST, path, body))?;
         Ok(ApiResponseStream { runtime: runtime()?, body, unread: Bytes::new() })
     }
 
@@ -142,7 +142,7 @@ impl NodeApiEndpoint {
 
     /// Returns whether the node answers.
     pub(super) fn is_answered(&self) -> bool {
-        self.wait(ANSWER_MAX, self.send(Method::GET, "/healthz", "", None)).is_ok()
+        self.wait(API_RESPONSE_TIMEOUT, self.send(Method::GET, "/healthz", "", None)).is_ok()
     }
 
     fn request(
@@ -152,8 +152,10 @@ impl NodeApiEndpoint {
         body: &str,
         time: Duration,
     ) -> Result<String, CommandFailure> {
-        let time = if method == Method::GET { time } else { time.max(CONFIRMATION_MAX) };
-        self.wait(ANSWER_MAX + time, async { self.text(self.accepted(method, path, body).await?).await })
+        let time = if method == Method::GET { time } else { time.max(API_CHANGE_EXTRA_TIMEOUT_MIN) };
+        self.wait(API_RESPONSE_TIMEOUT + time, async {
+            self.text(self.accepted(method, path, body).await?).await
+        })
     }
 
     fn wait<T>(
@@ -207,7 +209,7 @@ impl NodeApiEndpoint {
     }
 
     async fn text(&self, body: Incoming) -> Result<String, CommandFailure> {
-        let body = read_body(body, MAX_BODY).await.map_err(|error| self.no_answer(error))?;
+        let body = read_body(body, API_RESPONSE_BYTES_MAX).await.map_err(|error| self.no_answer(error))?;
         Ok(String::from_utf8(body.into())
             .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into()))
     }
@@ -286,9 +288,9 @@ fn with_parameters(path: &str, parameters: &[(&str, &str)]) -> Result<String, Co
     let pairs = parameters.iter().map(|(name, value)| format!("{name}={}", percent_encoded(value)));
     match pairs.collect::<Vec<_>>().join("&") {
         query if query.is_empty() => Ok(path.to_owned()),
-        query if query.len() <= MAX_PARAMETERS => Ok(format!("{path}?{query}")),
+        query if query.len() <= API_QUERY_STRING_BYTES_MAX => Ok(format!("{path}?{query}")),
         _ => Err(CommandFailure::Usage(format!(
-            "this is too long to ask for: with {MAX_PARAMETERS} bytes a URL is full, where most characters count three times"
+            "this is too long to ask for: with {API_QUERY_STRING_BYTES_MAX} bytes a URL is full, where most characters count three times"
         ))),
     }
 }

@@ -14,7 +14,7 @@ use super::failure::CommandFailure;
 use super::remote::ask::print;
 
 /// Random bytes in a cookie. The keys that are derived from it have the same length.
-const LEN: usize = 32;
+const COOKIE_RANDOM_BYTES: usize = 32;
 
 /// Arguments of `rumormq cookie`.
 #[derive(Debug, Args)]
@@ -43,7 +43,7 @@ impl CookieArgs {
 }
 
 pub(super) fn new_line() -> io::Result<Zeroizing<String>> {
-    let mut random = Zeroizing::new([0; LEN]);
+    let mut random = Zeroizing::new([0; COOKIE_RANDOM_BYTES]);
     getrandom::fill(&mut random[..]).map_err(|error| io::Error::other(error.to_string()))?;
     Ok(Zeroizing::new(BASE64_STANDARD.encode(&random[..]) + "\n"))
 }

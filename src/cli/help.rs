@@ -5,7 +5,7 @@ use std::fmt::Write;
 use clap::Command;
 
 /// Each task with its commands.
-const TASKS: [(&str, &str); 8] = [
+const HELP_COMMAND_GROUPS: [(&str, &str); 8] = [
     ("Run a node", "run dev check reload"),
     ("Watch the cluster", "status top nodes sites backlogs"),
     ("Add and remove nodes", "invite leave forget edges cookie rotate-cookie"),
@@ -19,7 +19,7 @@ const TASKS: [(&str, &str); 8] = [
 /// Returns the command with a help text that lists its subcommands by task.
 pub(super) fn grouped(command: Command) -> Command {
     let mut groups = String::new();
-    for (task, names) in TASKS {
+    for (task, names) in HELP_COMMAND_GROUPS {
         let subcommands = names.split(' ').filter_map(|name| command.find_subcommand(name));
         // The padding gives all groups the same columns.
         let rows = subcommands.map(|it| {

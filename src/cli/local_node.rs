@@ -13,7 +13,7 @@ use super::client::NodeApiEndpoint;
 use crate::config::{Config, Sources, unquoted};
 use crate::text_file::{self, TextFileKind};
 
-const ADDRESS_FILE: &str = "http-address";
+const HTTP_ADDRESS_FILE_NAME: &str = "http-address";
 
 /// The file with the HTTP address of a running node. It is removed when this is dropped.
 pub(super) struct HttpAddressFile(PathBuf);
@@ -37,14 +37,14 @@ struct TargetNodeFlags {
 
 impl HttpAddressFile {
     pub fn write(dir: &Path, http: SocketAddr) -> io::Result<HttpAddressFile> {
-        let this = HttpAddressFile(dir.join(ADDRESS_FILE));
+        let this = HttpAddressFile(dir.join(HTTP_ADDRESS_FILE_NAME));
         let mut file =
             OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&this.0)?;
         file.write_all(format!("{http}\n").as_bytes()).map(|()| this)
     }
 
     fn read(dir: &Path) -> Result<String, String> {
-        let path = dir.join(ADDRESS_FILE);
+        let path = dir.join(HTTP_ADDRESS_FILE_NAME);
         text_file::read(&path, TextFileKind::LINE).map(|text| text.trim().to_owned()).map_err(|error| {
             format!("cannot read {}: {error}; is a node running with this --data-dir?", path.display())
         })

@@ -199,7 +199,7 @@ enum Command {
     #[command(hide = true)]
     Man(man::ManPageArgs),
     /// Put load on a broker, and measure the result
-    #[command(after_help = bench::AFTER_HELP)]
+    #[command(after_help = bench::BENCH_HELP_FOOTER)]
     Bench(Box<bench::BenchArgs>),
 }
 
@@ -208,8 +208,8 @@ fn long_version() -> String {
     let (version, ProtocolRange { min, max }) = (env!("CARGO_PKG_VERSION"), SUPPORTED_PROTOCOLS);
     let formats = format!(
         "identity {IDENTITY_FORMAT}, state {STATE_FORMAT}, backup {} to {}",
-        backup::FORMAT,
-        backup::FORMAT_WITH_WITHDRAWALS
+        backup::BACKUP_VERSION_BASE,
+        backup::BACKUP_VERSION_WITH_REVOCATIONS
     );
     format!("{version} (formats: {formats}; link protocols: {min} to {max})")
 }

@@ -15,9 +15,9 @@ use sd_notify::NotifyState;
 use tokio::time::{Interval, MissedTickBehavior, interval};
 
 /// The time that each request for more time asks for. Requests come six times as often.
-const EXTENSION: Duration = Duration::from_secs(30);
+const SYSTEMD_TIMEOUT_EXTENSION: Duration = Duration::from_secs(30);
 /// The longest time that a start, a reload or a stop may take. After it, the node is taken to hang.
-const EXTENDED_MAX: Duration = Duration::from_secs(3600);
+const SYSTEMD_EXTENDED_TIMEOUT_MAX: Duration = Duration::from_secs(3600);
 
 /// The connection to the service manager.
 pub(super) struct ServiceManager {
@@ -53,10 +53,13 @@ impl ServiceManager {
         if let Some(socket) = self.socket.clone() {
             let began = Instant::now();
             std::thread::spawn(move || {
-                while began.elapsed() < EXTENDED_MAX
-                    && dropped.recv_timeout(EXTENSION / 6) == Err(mpsc::RecvTimeoutError::Timeout)
+                while began.elapsed() < SYSTEMD_EXTENDED_TIMEOUT_MAX
+                    && dropped.recv_timeout(SYSTEMD_TIMEOUT_EXTENSION / 6)
+                        == Err(mpsc::RecvTimeoutError::Timeout)
                 {
-                    socket.send(&[NotifyState::ExtendTimeoutUsec(EXTENSION.as_micros() as u32)]);
+                    socket.send(&[NotifyState::ExtendTimeoutUsec(
+                        SYSTEMD_TIMEOUT_EXTENSION.as_micros() as u32
+                    )]);
                 }
             });
         }

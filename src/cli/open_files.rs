@@ -5,14 +5,14 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use crate::broker::Limits;
 
 /// The most files that macOS grants, although it names no limit.
-const UNLIMITED: u64 = 10_240;
+const MACOS_OPEN_FILES_MAX: u64 = 10_240;
 /// Most files for which room is made in advance. Each takes 8 bytes in the kernel.
-const RESERVED_MAX: u64 = 1 << 17;
+const PREALLOCATED_FDS_MAX: u64 = 1 << 17;
 
 /// Raises the limit as far as the process may, and returns it. This is quickest while the process has one thread.
 pub(super) fn raise() -> u64 {
     let limit = getrlimit(Resource::Nofile);
-    let wanted = Rlimit { current: limit.maximum.or(Some(UNLIMITED)), maximum: limit.maximum };
+    let wanted = Rlimit { current: limit.maximum.or(Some(MACOS_OPEN_FILES_MAX)), maximum: limit.maximum };
     let granted = match setrlimit(Resource::Nofile, wanted) {
         Ok(()) => wanted.current,
         Err(_) => limit.current,
@@ -40,7 +40,7 @@ pub(super) fn warn_if_too_few(files: u64, max_connections: usize) {
 /// Makes room for this many files in the kernel's table. Linux doubles the table when it is full, and in a process with
 /// several threads that stops the caller for 10 to 30 ms. The first 10,000 clients would cause eight such pauses.
 fn reserve(files: u64) {
-    let highest = files.clamp(1, RESERVED_MAX) - 1;
+    let highest = files.clamp(1, PREALLOCATED_FDS_MAX) - 1;
     // The table keeps its size when the copy is closed. Without it, the node only is slower.
     let _ = rustix::io::fcntl_dupfd_cloexec(std::io::stderr(), highest as i32);
 }

@@ -11,7 +11,7 @@ use zeroize::Zeroizing;
 use super::failure::CommandFailure;
 use crate::access::password::PasswordVerifier;
 use crate::access::password::file::{PasswordFile, check_form, check_name, edit};
-use crate::access::password::scram::{ITERATIONS, SALT_LEN, ScramVerifier};
+use crate::access::password::scram::{NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN, ScramVerifier};
 use crate::text_file::{self, TextFileKind, TextLines};
 
 /// Arguments of `rumormq passwd`. The password is not one of them, because other users of the machine can read
@@ -89,7 +89,7 @@ pub(super) fn verifiers_of(password: &str, scram: bool) -> Result<Vec<String>, C
     if scram {
         let mut salt = [0; SALT_LEN];
         getrandom::fill(&mut salt).map_err(|error| no_hash(error.to_string()))?;
-        verifiers.push(ScramVerifier::new(password, &salt, ITERATIONS).to_string());
+        verifiers.push(ScramVerifier::new(password, &salt, NEW_SCRAM_VERIFIER_ITERATIONS).to_string());
     }
     Ok(verifiers)
 }

@@ -13,7 +13,7 @@ use crate::machine::spawn_blocking;
 use crate::node::Node;
 
 /// The time between two looks at the files. A change counts when two looks in succession agree.
-pub(super) const LOOK_EVERY: Duration = Duration::from_secs(5);
+pub(super) const FILE_CHANGE_CHECK_EVERY: Duration = Duration::from_secs(5);
 
 /// The settings that were read last.
 pub(super) struct LoadedSettings {

@@ -14,7 +14,7 @@ use super::local_node::HttpAddressFile;
 use super::logging::{self, ProcessLog};
 use super::notify::ServiceManager;
 use super::open_files;
-use super::reloading::{LOOK_EVERY, LoadedSettings};
+use super::reloading::{FILE_CHANGE_CHECK_EVERY, LoadedSettings};
 use crate::node::Node;
 
 pub(super) const AFTER_HELP: &str = "\
@@ -84,7 +84,7 @@ impl RunArgs {
         let _ = io::stdout().write_all(ready.as_bytes()).and_then(|()| io::stdout().flush());
         let status = format!("serving clients as {}", node.name());
         manager.ready(&status);
-        let mut looks = tokio::time::interval(LOOK_EVERY);
+        let mut looks = tokio::time::interval(FILE_CHANGE_CHECK_EVERY);
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let leaves = loop {
             let asker = tokio::select! {

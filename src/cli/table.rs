@@ -12,9 +12,9 @@ pub(super) struct TextTable {
 }
 
 /// Width between two columns.
-const GAP: usize = 2;
+const TABLE_COLUMN_GAP: usize = 2;
 /// Columns are not made narrower than this.
-const NARROWEST: usize = 8;
+const TABLE_COLUMN_WIDTH_MIN: usize = 8;
 
 impl TextTable {
     /// Creates a table without rows.
@@ -40,11 +40,14 @@ impl TextTable {
         let widest = |column| self.rows.iter().filter_map(|row| row.get(column)).map(length).max();
         let mut widths: Vec<usize> = (0..columns).map(|column| widest(column).unwrap_or(0)).collect();
         let Some(limit) = self.width else { return widths };
-        let mut excess =
-            (widths.iter().sum::<usize>() + GAP * columns.saturating_sub(1)).saturating_sub(limit);
+        let mut excess = (widths.iter().sum::<usize>() + TABLE_COLUMN_GAP * columns.saturating_sub(1))
+            .saturating_sub(limit);
         // The widest column is narrowed first.
         while excess > 0 {
-            let Some(widest) = widths.iter_mut().filter(|width| **width > NARROWEST).max() else { break };
+            let Some(widest) = widths.iter_mut().filter(|width| **width > TABLE_COLUMN_WIDTH_MIN).max()
+            else {
+                break;
+            };
             *widest -= 1;
             excess -= 1;
         }
@@ -91,7 +94,10 @@ impl fmt::Display for TextTable {
                 let cell = cut(cell, width);
                 line.push_str(&cell);
                 // The width in a format string is at most 65,535, and a filter may be longer.
-                line.extend(std::iter::repeat_n(" ", (width + GAP).saturating_sub(cell.chars().count())));
+                line.extend(std::iter::repeat_n(
+                    " ",
+                    (width + TABLE_COLUMN_GAP).saturating_sub(cell.chars().count()),
+                ));
             }
             writeln!(f, "{}", line.trim_end())?;
         }

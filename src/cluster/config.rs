@@ -12,7 +12,7 @@ use super::link::{AdvertisedAddresses, LinkTls, SUPPORTED_PROTOCOLS};
 use super::link_state::TransportChoice;
 use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
-use super::wire::{DISKLESS, PROTOCOL, STATUS, ZONE};
+use super::wire::{DISKLESS_NODE_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_KEY, NODE_ZONE_KEY};
 use crate::backlog::BlockStore;
 use crate::store::KnownPeer;
 
@@ -85,12 +85,12 @@ pub struct ClusterConfig {
 impl ClusterConfig {
     /// Returns the values that membership gossip publishes about this node.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
-        let zone = self.zone.clone().map(|zone| (ZONE.to_owned(), zone));
+        let zone = self.zone.clone().map(|zone| (NODE_ZONE_KEY.to_owned(), zone));
         let others = [
-            (STATUS.to_owned(), "running".to_owned()),
-            (PROTOCOL.to_owned(), SUPPORTED_PROTOCOLS.max.to_string()),
+            (NODE_STATUS_KEY.to_owned(), "running".to_owned()),
+            (LINK_PROTOCOL_KEY.to_owned(), SUPPORTED_PROTOCOLS.max.to_string()),
         ];
-        let diskless = self.is_diskless.then(|| (DISKLESS.to_owned(), "1".to_owned()));
+        let diskless = self.is_diskless.then(|| (DISKLESS_NODE_KEY.to_owned(), "1".to_owned()));
         zone.into_iter().chain(diskless).chain(others).collect()
     }
 }

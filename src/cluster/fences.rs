@@ -13,14 +13,14 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::context::ClusterContext;
 use super::forward::ForwardStreams;
-use super::sets::{LOCAL_RETAINED, RETAINED, ReplicatedSets};
+use super::sets::{RETAINED_SET, ReplicatedSets, SITE_LOCAL_RETAINED_SET};
 use super::stream::grace_period;
 use super::wire::handover::HandoverMessage;
 use super::wire::origin_of;
 use crate::machine::{spawn, spawn_in};
 
 /// The time between two checks whether a link is still up, and whether a claim still counts.
-pub(super) const CHECK_EVERY: Duration = Duration::from_millis(50);
+pub(super) const FENCE_LIVENESS_CHECK_EVERY: Duration = Duration::from_millis(50);
 
 /// An origin's answer to a fence, which asks how much the origin has sent to this node so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -177,8 +177,8 @@ impl InFlightPublishFences {
     /// at most a quarter of the time that a connect waits for a session.
     pub(super) async fn settle_publishes(&self) {
         let deadline = Instant::now() + self.context.move_timeout() / 4;
-        let _ = timeout_at(deadline, self.sets.settle_own(RETAINED)).await;
-        let _ = timeout_at(deadline, self.sets.settle_own(LOCAL_RETAINED)).await;
+        let _ = timeout_at(deadline, self.sets.settle_own(RETAINED_SET)).await;
+        let _ = timeout_at(deadline, self.sets.settle_own(SITE_LOCAL_RETAINED_SET)).await;
         for peer in self.context.peers.all() {
             let last = peer.last_forward();
             let is_waiting = || peer.is_awaited() && peer.is_reachable() && !peer.stream().is_done(last);
@@ -204,7 +204,7 @@ impl InFlightPublishFences {
             self.context.send(incarnation_id, &question);
             // A link or a relay that is replaced loses the question or its answer.
             while self.context.way_to(incarnation_id) == way {
-                if let Ok(answer) = timeout(CHECK_EVERY, &mut answer).await {
+                if let Ok(answer) = timeout(FENCE_LIVENESS_CHECK_EVERY, &mut answer).await {
                     return answer.ok();
                 }
             }

@@ -6,7 +6,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::context::ClusterContext;
 use super::transport::ClusterTransport;
-use super::wire::FOUNDED;
+use super::wire::CLUSTER_FOUNDED_AT_KEY;
 use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::custody::{ClusterFoundingTime, MemberClusterAge};
 
@@ -68,8 +68,10 @@ impl ClusterAge {
                 || CountedPublishIds::unnamed(count),
             );
         }
-        if let Some(founded) = founded.filter(|_| founded != before || !transport.has_announced(FOUNDED)) {
-            transport.announce(FOUNDED, founded.to_string());
+        if let Some(founded) =
+            founded.filter(|_| founded != before || !transport.has_announced(CLUSTER_FOUNDED_AT_KEY))
+        {
+            transport.announce(CLUSTER_FOUNDED_AT_KEY, founded.to_string());
             transport.note_identity_changed();
         }
     }

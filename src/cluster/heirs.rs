@@ -26,7 +26,7 @@ use crate::machine::{clock, spawn};
 use crate::message::{DeliveryTokenOrigin, PublishId, SharedDeliveryOutcome};
 
 /// The time between two checks whether subscribers have taken a batch.
-const CHECK_EVERY: Duration = Duration::from_millis(5);
+const BATCH_DELIVERED_CHECK_EVERY: Duration = Duration::from_millis(5);
 
 /// Sends the undelivered messages of ended origins in their place, and receives such messages from other nodes.
 pub struct EndedOriginForwarder {
@@ -101,7 +101,7 @@ impl EndedOriginForwarder {
         spawn(async move {
             let mut held = ForwardAckThrottle::default();
             while !held.may_send(inbound.crowd(), clock::now()) {
-                tokio::time::sleep(CHECK_EVERY).await;
+                tokio::time::sleep(BATCH_DELIVERED_CHECK_EVERY).await;
             }
             let (accepted, released) =
                 received.lock().acknowledgement_for_heir(&heirs.streams.floors(), origin_of(&origin));

@@ -9,14 +9,14 @@ use super::connections::ClusterSockets;
 use super::membership::Peer;
 use super::readers::keep_reading;
 use super::replicas::{await_successors, collect_blocks, fetch_blocks, watch_pulse};
-use super::sets::{ACCESS, LOCAL_RETAINED, RETAINED};
+use super::sets::{ACCESS_CONTROL_SET, RETAINED_SET, SITE_LOCAL_RETAINED_SET};
 use super::wakeups::wait_while;
-use super::wire::STATUS;
+use super::wire::NODE_STATUS_KEY;
 use super::{Cluster, tick};
 use crate::machine::clock;
 
 /// The longest time for which a stopping node waits until its peers have its changes to the replicated sets.
-const PEER_SYNC_MAX: Duration = Duration::from_secs(2);
+const STOP_PEER_SYNC_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
@@ -57,11 +57,14 @@ impl Cluster {
     /// them to the linked peers. This node may be the only one that still has them.
     pub async fn hand_on_orphans(&self, deadline: Instant) {
         self.sets.share_losses(clock::now());
-        let has_orphans =
-            || [RETAINED, ACCESS, LOCAL_RETAINED].iter().any(|set| self.sets.node().orphan_count(*set) > 0);
+        let has_orphans = || {
+            [RETAINED_SET, ACCESS_CONTROL_SET, SITE_LOCAL_RETAINED_SET]
+                .iter()
+                .any(|set| self.sets.node().orphan_count(*set) > 0)
+        };
         self.sets.with_replication(clock::now(), |replication| replication.node.adopt_at_once());
         wait_while(deadline, || has_orphans() && self.context.has_links()).await;
-        wait_while(clock::now() + PEER_SYNC_MAX, || !self.sets.peers_have_own_changes()).await;
+        wait_while(clock::now() + STOP_PEER_SYNC_TIMEOUT, || !self.sets.peers_have_own_changes()).await;
     }
 
     /// Waits briefly, so that this node's WAN links can carry its last changes to the replicated sets.
@@ -69,8 +72,8 @@ impl Cluster {
         self.review_sites(clock::now());
         if !self.context.sites.wan_links().is_empty() {
             let has_work = || self.sets.node().lines_with_work(clock::now()).next().is_some();
-            wait_while(clock::now() + PEER_SYNC_MAX, has_work).await;
-            tokio::time::sleep(self.context.sites.round_trip().min(PEER_SYNC_MAX)).await;
+            wait_while(clock::now() + STOP_PEER_SYNC_TIMEOUT, has_work).await;
+            tokio::time::sleep(self.context.sites.round_trip().min(STOP_PEER_SYNC_TIMEOUT)).await;
         }
     }
 
@@ -86,7 +89,7 @@ impl Cluster {
         // Peers close their links when they learn that this node has left. It must not dial them again.
         self.transport.refuse_links();
         self.sets.with_replication(clock::now(), |replication| replication.node.announce_left());
-        self.transport.announce(STATUS, "left".to_owned());
+        self.transport.announce(NODE_STATUS_KEY, "left".to_owned());
         self.flush_wan_links().await;
         self.transport.end().await;
     }

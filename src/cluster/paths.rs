@@ -12,17 +12,18 @@ use rumormq_gossip::{IncarnationId, MemberState, Node};
 
 use super::context::ClusterContext;
 use super::link_state::{
-    LinkEntries, LinkMeasurements, LinkStateGraph, Path, PathDelay, PublishedLinkQuality, UNMEASURED, is_slow,
+    LinkEntries, LinkMeasurements, LinkStateGraph, Path, PathDelay, PublishedLinkQuality,
+    UNMEASURED_PATH_ROUND_TRIP, is_slow,
 };
 use super::membership::{Link, Peer, RelayPath};
-use super::sets::{LINKS, ReplicatedSets, SetReplication};
+use super::sets::{LINK_STATE_SET, ReplicatedSets, SetReplication};
 use super::transport::ClusterTransport;
 use super::wire::origin_of;
 use super::wire::relay::RoutedHead;
 use crate::thin::CollectBTree;
 
 /// The longest time for which a slow network holds the publication of a link back.
-const HOLD_MAX: Duration = Duration::from_secs(5);
+const LINK_STATE_PUBLISH_DELAY_MAX: Duration = Duration::from_secs(5);
 
 /// The paths to the members of this site.
 pub struct PeerPaths {
@@ -246,8 +247,8 @@ impl PeerPaths {
             // measured on the first link, although that includes queueing.
             let on_link =
                 links.get(&path.first).map(|link| link.pings.lock().network.shortest()).unwrap_or_default();
-            if delay.round_trip.is_zero() && on_link > UNMEASURED {
-                delay.round_trip = on_link.min(HOLD_MAX);
+            if delay.round_trip.is_zero() && on_link > UNMEASURED_PATH_ROUND_TRIP {
+                delay.round_trip = on_link.min(LINK_STATE_PUBLISH_DELAY_MAX);
             }
             if peer.review_route(route, delay, is_alive, now) {
                 context.counters.path_changes.inc();
@@ -277,7 +278,7 @@ impl PathsState {
         let (changed, node) = (std::mem::take(&mut replication.changed_links), &mut replication.node);
         for incarnation_id in &changed {
             let links = node
-                .elements_of(LINKS, incarnation_id)
+                .elements_of(LINK_STATE_SET, incarnation_id)
                 .filter_map(|it| PublishedLinkQuality::read(it.key(), it.value()));
             self.graph.set(origin_of(incarnation_id), incarnation_id.name.clone(), links.collect());
         }
@@ -300,8 +301,8 @@ impl PathsState {
             || own.keys().eq(published.keys()) && self.paths.values().all(|path| path.through.is_empty());
         let hold = match is_urgent {
             true => network.delay,
-            false if network.is_thin && is_all_direct() => 6 * HOLD_MAX,
-            false => (2 * network.pause() * own.len() as u32).min(HOLD_MAX),
+            false if network.is_thin && is_all_direct() => 6 * LINK_STATE_PUBLISH_DELAY_MAX,
+            false => (2 * network.pause() * own.len() as u32).min(LINK_STATE_PUBLISH_DELAY_MAX),
         };
         if let Some(due) = self.published_at.map(|at| at + hold).filter(|due| now < *due) {
             return Some(due);
@@ -309,10 +310,10 @@ impl PathsState {
         self.published_at = Some(now);
         let former = std::mem::replace(&mut self.published, self.own.clone());
         for (end, entry) in self.own.iter().filter(|(end, entry)| former.get(end) != Some(entry)) {
-            node.insert(LINKS, &PublishedLinkQuality::key(*end), &entry.value(), now);
+            node.insert(LINK_STATE_SET, &PublishedLinkQuality::key(*end), &entry.value(), now);
         }
         for end in former.keys().filter(|end| !self.own.contains_key(end)) {
-            node.remove(LINKS, &PublishedLinkQuality::key(*end), now);
+            node.remove(LINK_STATE_SET, &PublishedLinkQuality::key(*end), now);
         }
         None
     }

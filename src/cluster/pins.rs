@@ -18,7 +18,7 @@ use super::fences::InFlightPublishWaitResult;
 use super::forward::ForwardStreams;
 use super::host::{DepartingSessionHandle, SessionPortion};
 use super::sets::ReplicatedSets;
-use super::wire::handover::{HandoverMessage, PINS_MAX};
+use super::wire::handover::{HandoverMessage, STREAM_PINS_PER_REQUEST_MAX};
 use crate::cluster::wakeups::next_slow_round;
 use crate::custody::{
     FinishedCatchUpRange, SessionCatchUpRange, SessionStreamPosition, StreamRetentionPin,
@@ -30,9 +30,10 @@ use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// How often this node asks the new owners of moved sessions whether messages must still be kept for them, and about
 /// how many pins (marked stream positions) each time. Owners also tell without being asked.
-const ASK_EVERY: (Duration, usize) = (Duration::from_secs(1), 10 * PINS_MAX);
+const PIN_QUERY_INTERVAL_AND_BATCH: (Duration, usize) =
+    (Duration::from_secs(1), 10 * STREAM_PINS_PER_REQUEST_MAX);
 /// The longest pause between questions to the owners of moved sessions. It grows while their answers change nothing.
-const PAUSE_MAX: Duration = Duration::from_secs(30);
+const PIN_QUERY_INTERVAL_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Default)]
 struct MovedSessionPinsState {
@@ -74,12 +75,14 @@ impl MovedSessionPins {
         is_known: impl Fn(u64) -> bool,
         now: Instant,
     ) {
-        let is_early = |asked: &mut Instant| now < *asked + ASK_EVERY.0 + 4 * self.context.congestion_pause();
+        let is_early = |asked: &mut Instant| {
+            now < *asked + PIN_QUERY_INTERVAL_AND_BATCH.0 + 4 * self.context.congestion_pause()
+        };
         if self.streams.floors().is_empty() || self.table.lock().asked.as_mut().is_some_and(is_early) {
             return;
         }
         self.table.lock().asked = Some(now);
-        let mut pins = self.streams.floors().next_pins_to_check(ASK_EVERY.1);
+        let mut pins = self.streams.floors().next_pins_to_check(PIN_QUERY_INTERVAL_AND_BATCH.1);
         // Skip sessions that are still moving: the next owner may not have the snapshot yet.
         pins.retain(|pin| !departs(&pin.client));
         let (presence, me) = (self.sets.presence(now), self.context.me());
@@ -105,7 +108,7 @@ impl MovedSessionPins {
             return;
         }
         for (owner, pins) in questions {
-            for pins in pins.chunks(PINS_MAX) {
+            for pins in pins.chunks(STREAM_PINS_PER_REQUEST_MAX) {
                 self.context.send(&owner, &HandoverMessage::AskNeeded { pins: pins.to_vec() });
             }
         }
@@ -115,8 +118,11 @@ impl MovedSessionPins {
     /// pause grows: it is an eighth of the time since the count last changed.
     fn may_ask(&self, pins: usize, now: Instant) -> bool {
         let (round_trip, mut table) = (self.context.round_trip(), self.table.lock());
-        let same = table.repeated.filter(|(former, ..)| *former == pins && pins < ASK_EVERY.1);
-        if same.is_some_and(|(_, since, at)| now < at + ((at - since) / 8).min(PAUSE_MAX) + 2 * round_trip) {
+        let same =
+            table.repeated.filter(|(former, ..)| *former == pins && pins < PIN_QUERY_INTERVAL_AND_BATCH.1);
+        if same.is_some_and(|(_, since, at)| {
+            now < at + ((at - since) / 8).min(PIN_QUERY_INTERVAL_MAX) + 2 * round_trip
+        }) {
             return false;
         }
         table.repeated = Some((pins, same.map_or(now, |(_, since, _)| since), now));

@@ -14,16 +14,16 @@ use tokio::time::timeout;
 
 use super::activity::report_missed;
 use super::sets::ClusterStatusWatcher;
-use super::wakeups::{ROUND, earliest, next_round, next_slow_round};
-use super::wire::{FULL, WORK_LEFT};
+use super::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_round, next_slow_round};
+use super::wire::{BACKLOGS_FULL_KEY, REPLICATION_WORK_LEFT_KEYS};
 use super::{Cluster, wakeups};
 use crate::backlog::Overflow;
 use crate::machine::clock;
 
 /// The time between two sweeps. A sweep runs all periodic jobs, in case a wake-up was missed.
-const SWEEP_EVERY: Duration = Duration::from_secs(2);
+const RUN_ALL_PERIODIC_JOBS_EVERY: Duration = Duration::from_secs(2);
 /// The time between two announcements of how many sessions this node has still to replicate and to take over.
-const PROGRESS_EVERY: Duration = Duration::from_secs(1);
+const ANNOUNCE_WORK_LEFT_EVERY: Duration = Duration::from_secs(1);
 
 /// A periodic job of the cluster, with a deadline of its own.
 #[derive(Clone, Copy, Debug)]
@@ -40,21 +40,21 @@ enum PeriodicJob {
 }
 
 /// The parts in the order in which they run, each with its name and its period on an active node.
-const PARTS: [(PeriodicJob, &str, Option<Duration>); 9] = [
+const PERIODIC_JOBS: [(PeriodicJob, &str, Option<Duration>); 9] = [
     (PeriodicJob::Sites, "sites", None),
     (PeriodicJob::Life, "life", None),
     (PeriodicJob::Members, "members", None),
-    (PeriodicJob::Streams, "streams", Some(ROUND)),
-    (PeriodicJob::Replicas, "copies", Some(ROUND)),
+    (PeriodicJob::Streams, "streams", Some(BUSY_JOB_TICK_EVERY)),
+    (PeriodicJob::Replicas, "copies", Some(BUSY_JOB_TICK_EVERY)),
     (PeriodicJob::Heirs, "heirs", None),
     (PeriodicJob::Handovers, "handovers", None),
-    (PeriodicJob::Health, "health", Some(wakeups::SLOW_ROUND)),
+    (PeriodicJob::Health, "health", Some(wakeups::WAITING_JOB_TICK_EVERY)),
     (PeriodicJob::Progress, "progress", None),
 ];
 
 struct TickDriver {
     cluster: Arc<Cluster>,
-    deadlines: [Option<Instant>; PARTS.len()],
+    deadlines: [Option<Instant>; PERIODIC_JOBS.len()],
     health: ClusterStatusWatcher,
     /// The earliest time for the next check of the health.
     next_health_check: Instant,
@@ -104,7 +104,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             && let Some(part) = driver.find_unplanned(now)
         {
             // A wake-up is signalled after its change, so wait briefly before reporting it as missed.
-            let has_come = timeout(2 * ROUND, activity.active()).await.is_ok();
+            let has_come = timeout(2 * BUSY_JOB_TICK_EVERY, activity.active()).await.is_ok();
             if !has_come && !matches!(changes.has_changed(), Ok(true)) && driver.find_unplanned(now).is_some()
             {
                 report_missed(part);
@@ -112,20 +112,20 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         }
         let (runs_all, now) = (std::mem::take(&mut is_changed) || is_sweep, clock::now());
         driver.handle_round(runs_all, activity.begin_round(), now);
-        next_sweep = if runs_all { wakeups::next(now, SWEEP_EVERY) } else { next_sweep };
+        next_sweep = if runs_all { wakeups::next(now, RUN_ALL_PERIODIC_JOBS_EVERY) } else { next_sweep };
         due = driver.deadlines.into_iter().flatten().fold(next_sweep, Instant::min);
     }
 }
 
 impl TickDriver {
     fn handle_round(&mut self, runs_all: bool, is_active: bool, now: Instant) {
-        for (at, (part, _, period)) in PARTS.into_iter().enumerate() {
+        for (at, (part, _, period)) in PERIODIC_JOBS.into_iter().enumerate() {
             let (planned, period) = (self.deadlines[at], period.filter(|_| is_active));
-            if !runs_all && period != Some(ROUND) && planned.is_none_or(|due| now < due) {
+            if !runs_all && period != Some(BUSY_JOB_TICK_EVERY) && planned.is_none_or(|due| now < due) {
                 // Keep a planned run even if the job names no deadline now: it has to run to notice that its work is
                 // done.
                 let wanted = self.poll_timeout(part, now);
-                if wanted.is_none_or(|due| due > now + ROUND) || wanted == planned {
+                if wanted.is_none_or(|due| due > now + BUSY_JOB_TICK_EVERY) || wanted == planned {
                     self.deadlines[at] = earliest([planned, wanted, period.map(|it| wakeups::next(now, it))]);
                     continue;
                 }
@@ -137,8 +137,9 @@ impl TickDriver {
 
     /// Returns the name of a periodic job that has work due soon but is not scheduled, which means a missed wake-up.
     fn find_unplanned(&self, now: Instant) -> Option<&'static str> {
-        let is_near = |due: Option<Instant>| due.is_some_and(|due| due < now + SWEEP_EVERY);
-        let mut unplanned = PARTS.into_iter().zip(self.deadlines).filter(|(_, planned)| !is_near(*planned));
+        let is_near = |due: Option<Instant>| due.is_some_and(|due| due < now + RUN_ALL_PERIODIC_JOBS_EVERY);
+        let mut unplanned =
+            PERIODIC_JOBS.into_iter().zip(self.deadlines).filter(|(_, planned)| !is_near(*planned));
         unplanned.find_map(|((part, name, _), _)| is_near(self.poll_timeout(part, now)).then_some(name))
     }
 
@@ -187,8 +188,8 @@ impl TickDriver {
                 self.next_health_check = now + 100 * clock::since(now);
             }
             PeriodicJob::Progress if now >= self.progress.1 && context.work.awaited() != self.progress.0 => {
-                self.progress = (context.work.awaited(), wakeups::next(now, PROGRESS_EVERY));
-                for (key, left) in WORK_LEFT.iter().zip(self.progress.0) {
+                self.progress = (context.work.awaited(), wakeups::next(now, ANNOUNCE_WORK_LEFT_EVERY));
+                for (key, left) in REPLICATION_WORK_LEFT_KEYS.iter().zip(self.progress.0) {
                     transport.announce_within_site(key, left.to_string());
                 }
             }
@@ -207,7 +208,10 @@ impl Cluster {
             self.context.host.want_batch();
         }
         if self.context.blocks().budget().overflow == Overflow::Refuse {
-            self.transport.announce(FULL, if self.context.blocks().is_full() { "1" } else { "" }.to_owned());
+            self.transport.announce(
+                BACKLOGS_FULL_KEY,
+                if self.context.blocks().is_full() { "1" } else { "" }.to_owned(),
+            );
         }
         self.streams.drop_own_stream(now);
         self.streams.tell_released();

@@ -8,7 +8,7 @@ use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use super::requests::{InterNodeRequest, RequestClass, RequestFormat};
-use super::time::{ClockReading, VOTERS_MAX};
+use super::time::{CLOCK_VOTERS_MAX, ClockReading};
 use super::{Cluster, wakeups};
 use crate::backlog::default_at_end;
 use crate::backoff::Backoff;
@@ -17,11 +17,11 @@ use crate::machine::clock;
 use crate::thin::SmallCodeSort;
 
 /// The growing pauses between two polls of the members' clocks, while the clocks disagree on the cluster's time.
-const CONTESTED: Backoff = Backoff::from_millis(2_000, 300_000);
+const CLOCK_DISAGREEMENT_BACKOFF: Backoff = Backoff::from_millis(2_000, 300_000);
 /// The usual time between two polls of the members' clocks. Clocks without NTP drift apart by some seconds a day.
-const VOTE_EVERY: Duration = Duration::from_secs(3600);
+const CLOCK_VOTE_EVERY: Duration = Duration::from_secs(3600);
 /// The time between two measurements of how far a member's clock is ahead: in this site, and in another site.
-const LEAD_EVERY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
+const MEASURE_CLOCK_LEAD_EVERY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
 
 /// The request for a node's clocks.
 #[derive(Serialize, Deserialize)]
@@ -51,18 +51,19 @@ impl Cluster {
         let (time, mut voted, mut repeats) = (&self.context.clock, clock::now(), 0);
         loop {
             // Poll, because the operating system gives no signal when its clock jumps.
-            wakeups::sleep(wakeups::SLOW_ROUND).await;
+            wakeups::sleep(wakeups::WAITING_JOB_TICK_EVERY).await;
             let is_contested = time.is_contested() && self.context.phase() == NodePhase::Serving;
             repeats = if is_contested { repeats } else { 0 };
-            let pause = if is_contested { CONTESTED.pause(repeats + 1) } else { VOTE_EVERY };
+            let pause =
+                if is_contested { CLOCK_DISAGREEMENT_BACKOFF.pause(repeats + 1) } else { CLOCK_VOTE_EVERY };
             let Some(has_moved) =
                 time.take_recheck_request().or((clock::since(voted) >= pause).then_some(false))
             else {
                 continue;
             };
             let mut members = self.context.reachable();
-            members.truncate(if has_moved { usize::MAX } else { VOTERS_MAX - 1 });
-            for members in members.chunks(VOTERS_MAX) {
+            members.truncate(if has_moved { usize::MAX } else { CLOCK_VOTERS_MAX - 1 });
+            for members in members.chunks(CLOCK_VOTERS_MAX) {
                 join_all(members.iter().map(|it| self.read_clock_of(it, has_moved))).await;
             }
             self.decide_time();
@@ -82,15 +83,16 @@ impl Cluster {
         let (context, mut due) = (&self.context, self.context.reachable());
         due.retain(|peer| {
             // Ask less often over a path with a long round trip, which often has little bandwidth, too.
-            let near = (200 * context.round_trip_to(peer)).clamp(LEAD_EVERY.0, LEAD_EVERY.1);
-            let every = if context.is_far(&peer.name) { LEAD_EVERY.1 } else { near };
+            let near = (200 * context.round_trip_to(peer))
+                .clamp(MEASURE_CLOCK_LEAD_EVERY.0, MEASURE_CLOCK_LEAD_EVERY.1);
+            let every = if context.is_far(&peer.name) { MEASURE_CLOCK_LEAD_EVERY.1 } else { near };
             context.clock.read_at(&peer.name).is_none_or(|at| clock::since(at) >= every)
         });
         due.thin_sort_by_key(|peer| context.clock.read_at(&peer.name));
-        for peer in due.iter().take(VOTERS_MAX) {
+        for peer in due.iter().take(CLOCK_VOTERS_MAX) {
             self.read_clock_of(peer, false).await;
         }
-        wakeups::sleep(wakeups::SLOW_ROUND).await;
+        wakeups::sleep(wakeups::WAITING_JOB_TICK_EVERY).await;
     }
 
     async fn read_clock_of(&self, member: &IncarnationId, has_moved: bool) {

@@ -10,9 +10,9 @@ use crate::custody::ProgressDeadline;
 use crate::machine::clock;
 
 /// The time between two runs of a periodic job that has unfinished work.
-pub const ROUND: Duration = Duration::from_millis(100);
+pub const BUSY_JOB_TICK_EVERY: Duration = Duration::from_millis(100);
 /// The time between two runs of a periodic job that only waits, for example for a member that is down.
-pub const SLOW_ROUND: Duration = Duration::from_millis(500);
+pub const WAITING_JOB_TICK_EVERY: Duration = Duration::from_millis(500);
 
 /// A signal that some state has changed. It does not say how: a task that it wakes reads the state again.
 #[derive(Debug, Default)]
@@ -80,14 +80,14 @@ pub fn next(now: Instant, period: Duration) -> Instant {
     now + period - Duration::from_nanos(passed as u64)
 }
 
-/// Returns the time of the next [`ROUND`].
+/// Returns the time of the next [`BUSY_JOB_TICK_EVERY`].
 pub fn next_round(now: Instant) -> Instant {
-    next(now, ROUND)
+    next(now, BUSY_JOB_TICK_EVERY)
 }
 
-/// Returns the time of the next [`SLOW_ROUND`].
+/// Returns the time of the next [`WAITING_JOB_TICK_EVERY`].
 pub fn next_slow_round(now: Instant) -> Instant {
-    next(now, SLOW_ROUND)
+    next(now, WAITING_JOB_TICK_EVERY)
 }
 
 /// Returns the earliest of these deadlines.
@@ -106,7 +106,7 @@ pub async fn sleep(period: Duration) {
 pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
     let began = clock::now();
     while is_waiting() && clock::now() < deadline {
-        let pause = (clock::since(began) / 8).clamp(ROUND / 20, ROUND);
+        let pause = (clock::since(began) / 8).clamp(BUSY_JOB_TICK_EVERY / 20, BUSY_JOB_TICK_EVERY);
         tokio::time::sleep_until(deadline.min(clock::now() + pause).into()).await;
     }
 }

@@ -19,12 +19,12 @@ use crate::cluster::sites::{SiteName, WanLinkEntry};
 use crate::cluster::wire::relay::RoutedHead;
 
 /// The time between two pings. On an idle WAN link, only the end that has dialled sends them.
-pub const PING_EVERY: Duration = Duration::from_secs(4);
+pub const WAN_LINK_PING_EVERY: Duration = Duration::from_secs(4);
 /// The cap on the basic time for which a WAN link collects frames, to send them in fewer packets.
-const GATHER_MAX: Duration = Duration::from_millis(100);
+const WAN_BATCHING_DELAY_MAX: Duration = Duration::from_millis(100);
 /// Above this traffic, in bytes a second, late pings do not count as a congested network: the WAN link has caused the
 /// queue itself, and gains nothing from fuller packets.
-const THIN_RATE_MAX: u64 = 8 << 10;
+const LOW_BANDWIDTH_BYTE_RATE_MAX: u64 = 8 << 10;
 
 /// A WAN link that is up.
 pub struct WanLink {
@@ -104,7 +104,7 @@ impl WanLink {
         let (told, round_trip) = (self.told_ms.load(Ordering::Relaxed), self.link.round_trip());
         let present = u32::try_from((round_trip + 2 * self.gather()).as_millis()).unwrap_or(u32::MAX).max(1);
         // Each published change crosses all WAN links, so after the first pings only a large change is published.
-        let is_new = crate::machine::clock::since(self.link.started) < 2 * PING_EVERY;
+        let is_new = crate::machine::clock::since(self.link.started) < 2 * WAN_LINK_PING_EVERY;
         let is_near = present.abs_diff(told) <= (told / if is_new { 10 } else { 2 }).max(5) && told > 0;
         let round_trip_ms = if is_near { told } else { present };
         self.told_ms.store(round_trip_ms, Ordering::Relaxed);
@@ -129,9 +129,9 @@ impl WanLink {
         let bytes =
             self.counters.sent.load(Ordering::Relaxed) + self.counters.received.load(Ordering::Relaxed);
         let (meter, before) = &mut *self.meter.lock();
-        let passed = meter.measured.map_or(PING_EVERY, |at| now.saturating_duration_since(at));
-        let is_light =
-            bytes.saturating_sub(std::mem::replace(before, bytes)) <= THIN_RATE_MAX * passed.as_secs().max(1);
+        let passed = meter.measured.map_or(WAN_LINK_PING_EVERY, |at| now.saturating_duration_since(at));
+        let is_light = bytes.saturating_sub(std::mem::replace(before, bytes))
+            <= LOW_BANDWIDTH_BYTE_RATE_MAX * passed.as_secs().max(1);
         let shortest = self.link.round_trip();
         meter.handle_answer(if is_light || shortest.is_zero() { round_trip } else { shortest }, None, now);
     }
@@ -144,6 +144,6 @@ impl WanLink {
 
     /// Returns the least time for which the writer collects frames, to send them in fewer packets.
     pub(super) fn gather(&self) -> Duration {
-        (self.link.round_trip() / 2).min(GATHER_MAX)
+        (self.link.round_trip() / 2).min(WAN_BATCHING_DELAY_MAX)
     }
 }

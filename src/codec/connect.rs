@@ -8,13 +8,13 @@ use super::reader::PacketReader;
 use super::variable_byte_integer::variable_byte_integer;
 use super::writer::{frame, put_binary, put_string, put_u16};
 
-const RESERVED: u8 = 0b0000_0001;
+const RESERVED_CONNECT_FLAG: u8 = 0b0000_0001;
 const CLEAN_START: u8 = 0b0000_0010;
 const WILL_FLAG: u8 = 0b0000_0100;
 const WILL_QOS_SHIFT: u32 = 3;
 const WILL_RETAIN: u8 = 0b0010_0000;
-const PASSWORD: u8 = 0b0100_0000;
-const USER_NAME: u8 = 0b1000_0000;
+const PASSWORD_FLAG: u8 = 0b0100_0000;
+const USER_NAME_FLAG: u8 = 0b1000_0000;
 
 /// Bridges of 3.1 and 3.1.1 set this bit in the protocol level. It requests two subscription options of 5.0 for every
 /// subscription of the connection: No Local and Retain As Published.
@@ -113,8 +113,8 @@ pub(super) fn decode<'a>(
     let has = |flag, body: &PacketReader<'_>| {
         flags & flag != 0 && !(version == ProtocolVersion::V310 && body.is_empty())
     };
-    let username = if has(USER_NAME, &body) { Some(body.string()?) } else { None };
-    let password = if has(PASSWORD, &body) { Some(body.binary()?) } else { None };
+    let username = if has(USER_NAME_FLAG, &body) { Some(body.string()?) } else { None };
+    let password = if has(PASSWORD_FLAG, &body) { Some(body.binary()?) } else { None };
     body.finish(Connect {
         version,
         clean_start,
@@ -129,11 +129,11 @@ pub(super) fn decode<'a>(
 
 /// Returns Will QoS and Will Retain if there is a will.
 fn check_flags(flags: u8, version: ProtocolVersion) -> Result<Option<(QoS, bool)>, DecodeError> {
-    if flags & RESERVED != 0 {
+    if flags & RESERVED_CONNECT_FLAG != 0 {
         return Err(DecodeError::ConnectFlagReserved);
     }
     // [MQTT-3.1.2-22 of 3.1.1]; 5.0 allows a password alone.
-    if flags & PASSWORD != 0 && flags & USER_NAME == 0 && version != ProtocolVersion::V500 {
+    if flags & PASSWORD_FLAG != 0 && flags & USER_NAME_FLAG == 0 && version != ProtocolVersion::V500 {
         return Err(DecodeError::PasswordWithoutUserName);
     }
     let (qos, retain) = (flags >> WILL_QOS_SHIFT & 0b11, flags & WILL_RETAIN != 0);
@@ -189,8 +189,8 @@ fn flags(connect: &Connect<'_>) -> u8 {
     let mut flags = 0;
     let mut set_if = |condition: bool, flag: u8| flags |= if condition { flag } else { 0 };
     set_if(connect.clean_start, CLEAN_START);
-    set_if(connect.username.is_some(), USER_NAME);
-    set_if(connect.password.is_some(), PASSWORD);
+    set_if(connect.username.is_some(), USER_NAME_FLAG);
+    set_if(connect.password.is_some(), PASSWORD_FLAG);
     if let Some(will) = &connect.will {
         set_if(true, WILL_FLAG | (will.qos as u8) << WILL_QOS_SHIFT);
         set_if(will.retain, WILL_RETAIN);

@@ -13,9 +13,10 @@ use super::variable_byte_integer::{MAX_VARIABLE_BYTE_INTEGER, width_of};
 use super::writer::{length_prefixed, put_binary, put_string, set_length};
 use crate::topic::Topic;
 
-const MESSAGE: Carriers = PUBLISH | WILL;
-const ACKS: Carriers = PUBACK | PUBREC | PUBREL | PUBCOMP | SUBACK | UNSUBACK;
-const ANY: Carriers = CONNECT | MESSAGE | CONNACK | ACKS | SUBSCRIBE | UNSUBSCRIBE | DISCONNECT | AUTH;
+const PUBLISH_OR_WILL: Carriers = PUBLISH | WILL;
+const ACK_PACKETS: Carriers = PUBACK | PUBREC | PUBREL | PUBCOMP | SUBACK | UNSUBACK;
+const ANY_PACKET_WITH_PROPERTIES: Carriers =
+    CONNECT | PUBLISH_OR_WILL | CONNACK | ACK_PACKETS | SUBSCRIBE | UNSUBSCRIBE | DISCONNECT | AUTH;
 
 const SUBSCRIPTION_IDENTIFIER: u8 = 0x0B;
 const REASON_STRING: u8 = 0x1F;
@@ -57,11 +58,11 @@ macro_rules! properties {
 }
 
 properties! {
-    0x01 payload_format_indicator MESSAGE;
-    0x02 message_expiry_interval_secs MESSAGE;
-    0x03 content_type MESSAGE;
-    0x08 response_topic MESSAGE;
-    0x09 correlation_data MESSAGE;
+    0x01 payload_format_indicator PUBLISH_OR_WILL;
+    0x02 message_expiry_interval_secs PUBLISH_OR_WILL;
+    0x03 content_type PUBLISH_OR_WILL;
+    0x08 response_topic PUBLISH_OR_WILL;
+    0x09 correlation_data PUBLISH_OR_WILL;
     0x0B subscription_identifiers PUBLISH | SUBSCRIBE;
     0x11 session_expiry_interval_secs CONNECT | CONNACK | DISCONNECT;
     0x12 assigned_client_identifier CONNACK;
@@ -73,12 +74,12 @@ properties! {
     0x19 request_response_information CONNECT;
     0x1A response_information CONNACK;
     0x1C server_reference CONNACK | DISCONNECT;
-    0x1F reason_string CONNACK | ACKS | DISCONNECT | AUTH;
+    0x1F reason_string CONNACK | ACK_PACKETS | DISCONNECT | AUTH;
     0x21 receive_maximum CONNECT | CONNACK;
     0x22 topic_alias_maximum CONNECT | CONNACK;
     0x24 maximum_qos CONNACK;
     0x25 retain_available CONNACK;
-    0x26 user_properties ANY;
+    0x26 user_properties ANY_PACKET_WITH_PROPERTIES;
     0x27 maximum_packet_size CONNECT | CONNACK;
     0x28 wildcard_subscription_available CONNACK;
     0x29 subscription_identifiers_available CONNACK;

@@ -6,26 +6,26 @@ use super::fixed_header::{
 };
 use super::packet::ReasonCode::{self, *};
 
-const PUB: Carriers = PUBACK | PUBREC;
-const SUB: Carriers = SUBACK | UNSUBACK;
+const PUBACK_OR_PUBREC: Carriers = PUBACK | PUBREC;
+const SUBACK_OR_UNSUBACK: Carriers = SUBACK | UNSUBACK;
 
-const TABLE: [(ReasonCode, Carriers); 43] = [
-    (Success, CONNACK | PUB | PUBREL | PUBCOMP | SUB | DISCONNECT | AUTH),
+const PACKETS_BY_REASON_CODE: [(ReasonCode, Carriers); 43] = [
+    (Success, CONNACK | PUBACK_OR_PUBREC | PUBREL | PUBCOMP | SUBACK_OR_UNSUBACK | DISCONNECT | AUTH),
     (GrantedQoS1, SUBACK),
     (GrantedQoS2, SUBACK),
     (DisconnectWithWill, DISCONNECT),
-    (NoMatchingSubscribers, PUB),
+    (NoMatchingSubscribers, PUBACK_OR_PUBREC),
     (NoSubscriptionExisted, UNSUBACK),
     (ContinueAuthentication, AUTH),
     (ReAuthenticate, AUTH),
-    (UnspecifiedError, CONNACK | PUB | SUB | DISCONNECT),
+    (UnspecifiedError, CONNACK | PUBACK_OR_PUBREC | SUBACK_OR_UNSUBACK | DISCONNECT),
     (MalformedPacket, CONNACK | DISCONNECT),
     (ProtocolError, CONNACK | DISCONNECT),
-    (ImplementationSpecificError, CONNACK | PUB | SUB | DISCONNECT),
+    (ImplementationSpecificError, CONNACK | PUBACK_OR_PUBREC | SUBACK_OR_UNSUBACK | DISCONNECT),
     (UnsupportedProtocolVersion, CONNACK),
     (ClientIdentifierNotValid, CONNACK),
     (BadUserNameOrPassword, CONNACK),
-    (NotAuthorized, CONNACK | PUB | SUB | DISCONNECT),
+    (NotAuthorized, CONNACK | PUBACK_OR_PUBREC | SUBACK_OR_UNSUBACK | DISCONNECT),
     (ServerUnavailable, CONNACK),
     (ServerBusy, CONNACK | DISCONNECT),
     (Banned, CONNACK),
@@ -33,17 +33,17 @@ const TABLE: [(ReasonCode, Carriers); 43] = [
     (BadAuthenticationMethod, CONNACK | DISCONNECT),
     (KeepAliveTimeout, DISCONNECT),
     (SessionTakenOver, DISCONNECT),
-    (TopicFilterInvalid, SUB | DISCONNECT),
-    (TopicNameInvalid, CONNACK | PUB | DISCONNECT),
-    (PacketIdentifierInUse, PUB | SUB),
+    (TopicFilterInvalid, SUBACK_OR_UNSUBACK | DISCONNECT),
+    (TopicNameInvalid, CONNACK | PUBACK_OR_PUBREC | DISCONNECT),
+    (PacketIdentifierInUse, PUBACK_OR_PUBREC | SUBACK_OR_UNSUBACK),
     (PacketIdentifierNotFound, PUBREL | PUBCOMP),
     (ReceiveMaximumExceeded, DISCONNECT),
     (TopicAliasInvalid, DISCONNECT),
     (PacketTooLarge, CONNACK | DISCONNECT),
     (MessageRateTooHigh, DISCONNECT),
-    (QuotaExceeded, CONNACK | PUB | SUBACK | DISCONNECT),
+    (QuotaExceeded, CONNACK | PUBACK_OR_PUBREC | SUBACK | DISCONNECT),
     (AdministrativeAction, DISCONNECT),
-    (PayloadFormatInvalid, CONNACK | PUB | DISCONNECT),
+    (PayloadFormatInvalid, CONNACK | PUBACK_OR_PUBREC | DISCONNECT),
     (RetainNotSupported, CONNACK | DISCONNECT),
     (QoSNotSupported, CONNACK | DISCONNECT),
     (UseAnotherServer, CONNACK | DISCONNECT),
@@ -59,8 +59,8 @@ const TABLE: [(ReasonCode, Carriers); 43] = [
 static BY_VALUE: [Option<(ReasonCode, Carriers)>; 256] = {
     let mut by_value = [None; 256];
     let mut index = 0;
-    while index < TABLE.len() {
-        by_value[TABLE[index].0 as usize] = Some(TABLE[index]);
+    while index < PACKETS_BY_REASON_CODE.len() {
+        by_value[PACKETS_BY_REASON_CODE[index].0 as usize] = Some(PACKETS_BY_REASON_CODE[index]);
         index += 1;
     }
     by_value

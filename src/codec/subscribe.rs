@@ -7,10 +7,10 @@ use super::property::{self, OmittedProperties};
 use super::reader::PacketReader;
 use super::writer::{frame, put_string, put_u16};
 
-const QOS: u8 = 0b0000_0011;
+const SUBSCRIPTION_QOS_MASK: u8 = 0b0000_0011;
 const NO_LOCAL: u8 = 0b0000_0100;
 const RETAIN_AS_PUBLISHED: u8 = 0b0000_1000;
-const RESERVED: u8 = 0b1100_0000;
+const RESERVED_OPTION_BITS: u8 = 0b1100_0000;
 const RETAIN_HANDLING_SHIFT: u32 = 4;
 
 pub(super) fn decode_subscribe(
@@ -35,12 +35,13 @@ pub(super) fn decode_subscribe(
 }
 
 fn decode_options(bits: u8, version: ProtocolVersion) -> Result<SubscriptionOptions, DecodeError> {
-    let reserved = if version == ProtocolVersion::V500 { RESERVED } else { !QOS };
+    let reserved =
+        if version == ProtocolVersion::V500 { RESERVED_OPTION_BITS } else { !SUBSCRIPTION_QOS_MASK };
     if bits & reserved != 0 {
         return Err(DecodeError::SubscriptionOptions); // [MQTT-3.8.3-5], [MQTT-3-8.3-4] of 3.1.1
     }
     Ok(SubscriptionOptions {
-        qos: QoS::from_bits(bits & QOS).ok_or(DecodeError::SubscriptionQoS)?,
+        qos: QoS::from_bits(bits & SUBSCRIPTION_QOS_MASK).ok_or(DecodeError::SubscriptionQoS)?,
         no_local: bits & NO_LOCAL != 0,
         retain_as_published: bits & RETAIN_AS_PUBLISHED != 0,
         retain_handling: match bits >> RETAIN_HANDLING_SHIFT {

@@ -6,7 +6,7 @@ use super::{Acl, ClientListener, Config, SETTINGS, Section, Setting};
 use crate::thin::CollectBTree;
 
 /// The limits and settings that suit one machine.
-const OF_ONE_NODE: [&str; 15] = [
+const MACHINE_SPECIFIC_SETTINGS: [&str; 15] = [
     "max_connections",
     "max_sessions",
     "max_connecting_bytes",
@@ -24,7 +24,7 @@ const OF_ONE_NODE: [&str; 15] = [
     "acl_header_file",
 ];
 /// The settings of other sections that should agree.
-const OF_ALL_NODES: [&str; 9] = [
+const SETTINGS_THAT_SHOULD_AGREE: [&str; 9] = [
     "allow_anonymous",
     "gossip_interval",
     "full_mesh_up_to",
@@ -40,8 +40,10 @@ impl Config {
     /// Returns these values by the names of their settings. Files and addresses, which may be secret, are shown as checksums.
     pub(crate) fn agreed_values(&self) -> BTreeMap<String, String> {
         let should_agree = |setting: &&Setting| match setting.section {
-            Section::Access | Section::Limits | Section::Broker => !OF_ONE_NODE.contains(&setting.name),
-            _ => OF_ALL_NODES.contains(&setting.name),
+            Section::Access | Section::Limits | Section::Broker => {
+                !MACHINE_SPECIFIC_SETTINGS.contains(&setting.name)
+            }
+            _ => SETTINGS_THAT_SHOULD_AGREE.contains(&setting.name),
         };
         let settings =
             SETTINGS.iter().filter(should_agree).map(|it| (it.name.to_owned(), self.agreed_value(it)));

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::list::LISTS;
+use super::list::TABLE_ARRAY_SPECS;
 use super::{Config, SETTINGS, Section, Setting};
 
 /// The time at which a changed setting takes effect on a running node.
@@ -62,15 +62,18 @@ impl Config {
                 counts: setting.counts(),
             }
         });
-        let lists = LISTS.iter().filter(|list| (list.show)(self) != (list.show)(new)).map(|list| Change {
-            key: format!("[[{}]]", list.name),
-            values: None,
-            counts: if matches!(list.name, "rule" | "sink" | "queue" | "history" | "grant") {
-                Counts::Now
-            } else {
-                Counts::Restart
-            },
-        });
+        let lists =
+            TABLE_ARRAY_SPECS.iter().filter(|list| (list.show)(self) != (list.show)(new)).map(|list| {
+                Change {
+                    key: format!("[[{}]]", list.name),
+                    values: None,
+                    counts: if matches!(list.name, "rule" | "sink" | "queue" | "history" | "grant") {
+                        Counts::Now
+                    } else {
+                        Counts::Restart
+                    },
+                }
+            });
         settings.chain(lists).chain(self.changes_on_listeners(new)).collect()
     }
 

@@ -8,9 +8,9 @@ use crate::access::mountpoint::Mountpoint;
 use crate::net::tls::TlsFiles;
 
 /// Most tables `[[listener]]`.
-const TABLES_MAX: usize = 32;
+const LISTENER_TABLES_MAX: usize = 32;
 /// Names in the line that `rumormq run` prints when it is ready. There each address has the name of its listener.
-const OTHER_NAMES: [&str; 3] = ["node", "cluster", "http"];
+const RESERVED_LISTENER_NAMES: [&str; 3] = ["node", "cluster", "http"];
 
 /// A listener for clients.
 #[doc(hidden)]
@@ -92,10 +92,11 @@ impl Config {
     pub(super) fn mistakes_in_listeners(&self) -> Vec<ConfigError> {
         let listeners = self.listeners_with_settings();
         let mut found = Vec::new();
-        if self.listener.len() > TABLES_MAX {
-            let reason = format!("there are {} tables, and {TABLES_MAX} at most", self.listener.len());
+        if self.listener.len() > LISTENER_TABLES_MAX {
+            let reason =
+                format!("there are {} tables, and {LISTENER_TABLES_MAX} at most", self.listener.len());
             found.push(ConfigError::Table {
-                number: TABLES_MAX + 1,
+                number: LISTENER_TABLES_MAX + 1,
                 error: Box::new(ConfigError::Listener(reason)),
             });
         }
@@ -115,7 +116,7 @@ impl Config {
     /// Returns the settings of a table that have no effect.
     fn mistakes_in_table(&self, table: &ListenerConfig) -> Vec<String> {
         let mut found = Vec::new();
-        if OTHER_NAMES.contains(&table.name) {
+        if RESERVED_LISTENER_NAMES.contains(&table.name) {
             found.push(format!(
                 "{:?} is the name of something else: give the listener another name",
                 table.name

@@ -19,7 +19,7 @@ use crate::text_file::{self, TextFileKind};
 
 /// The most bytes of the text, with its access rules.
 pub const TEXT_MAX: usize = 1 << 20;
-const NOT_INCLUDED: &str =
+const ACL_FILE_NOT_INCLUDED_HINT: &str =
     "give the access rules themselves as acl, or use `rumormq apply`, which reads the file";
 
 /// The settings, access rules, rules, sinks, bridges, queues, histories and grants of all nodes.
@@ -52,7 +52,7 @@ impl CommonConfig {
             let Some((origin, value)) = file.value(setting) else { continue };
             let set = match setting.name {
                 "acl_file" if value.is_empty() => continue,
-                "acl_file" => Err(NOT_INCLUDED.to_owned()),
+                "acl_file" => Err(ACL_FILE_NOT_INCLUDED_HINT.to_owned()),
                 _ if setting.is_common() => setting.set(&mut common.values, &value),
                 _ => Err("it is set on each node, and not for the cluster: leave it out".to_owned()),
             };
@@ -86,7 +86,7 @@ impl CommonConfig {
     /// Returns the mistakes of a file at their places in it. `included` is its text with the content of its `acl_file`.
     pub fn mistakes_of_file(name: &str, text: &str, included: &str) -> Vec<String> {
         let (common, mut mistakes) = CommonConfig::parse(name, text);
-        mistakes.retain(|mistake| !mistake.ends_with(NOT_INCLUDED));
+        mistakes.retain(|mistake| !mistake.ends_with(ACL_FILE_NOT_INCLUDED_HINT));
         mistakes.extend(common.objections(&Config::default()).iter().map(|it| format!("{name}: {it}")));
         if mistakes.is_empty() { CommonConfig::parse(name, included).1 } else { mistakes }
     }

@@ -5,11 +5,11 @@
 
 use std::fmt::Write;
 
-use super::list::LISTS;
+use super::list::TABLE_ARRAY_SPECS;
 use super::{Config, SETTINGS, Section, Setting};
 
 /// The source files that declare the fields of the settings.
-const SOURCES: [&str; 5] = [
+const SETTINGS_SOURCE_FILES: [&str; 5] = [
     include_str!("mod.rs"),
     include_str!("../broker/settings/limits.rs"),
     include_str!("../broker/settings/extras.rs"),
@@ -17,7 +17,7 @@ const SOURCES: [&str; 5] = [
     include_str!("../session/limits.rs"),
 ];
 
-const HEAD: [&str; 3] = [
+const DEFAULT_CONFIG_HEADER: [&str; 3] = [
     "The settings of a RumorMQ node, each with its default.",
     "Lines that begin with a # and a space are comments. To change a setting, remove the # in front of its name and write \
      another value; an empty string counts as not set. Each setting is also a flag (--max-packet-size) and an environment \
@@ -26,12 +26,12 @@ const HEAD: [&str; 3] = [
     "Sizes are written as 65536, \"64KiB\" or \"1MiB\", durations as \"500ms\", \"10s\", \"5m\", \"2h\" or \"7d\".",
 ];
 
-const WIDTH: usize = 120;
+const CONFIG_COMMENT_WIDTH: usize = 120;
 
 /// Returns the text of the file.
 pub fn default_file() -> String {
     let mut file = String::new();
-    HEAD.iter().for_each(|paragraph| comment(&mut file, paragraph));
+    DEFAULT_CONFIG_HEADER.iter().for_each(|paragraph| comment(&mut file, paragraph));
     let mut section = Section::Top;
     for setting in SETTINGS {
         if setting.section != section {
@@ -49,7 +49,7 @@ pub fn default_file() -> String {
         "Lists of tables follow below all sections. By default there are none: see docs/reference/clients.md, docs/reference/extensions.md, \
          docs/reference/bridges.md, docs/reference/rules.md and docs/reference/sinks.md.",
     );
-    for list in LISTS {
+    for list in TABLE_ARRAY_SPECS {
         comment(&mut file, &format!("[[{}]] with the keys {}.", list.name, (list.keys)().join(", ")));
         for line in list.example {
             file += &format!("#     {line}\n");
@@ -77,7 +77,7 @@ pub(super) fn documentation(setting: &str) -> String {
         name => name,
     };
     let declaration = format!("    pub {field}: ");
-    let lines = SOURCES.iter().find_map(|source| {
+    let lines = SETTINGS_SOURCE_FILES.iter().find_map(|source| {
         let (before, _) = source.split_once(&declaration)?;
         let above: Vec<&str> =
             before.lines().rev().map_while(|line| line.trim().strip_prefix("///")).collect();
@@ -101,7 +101,7 @@ fn value(setting: &Setting) -> String {
 fn comment(file: &mut String, words: &str) {
     let mut line = "#".to_owned();
     for word in words.split_whitespace() {
-        if line.len() + 1 + word.len() > WIDTH {
+        if line.len() + 1 + word.len() > CONFIG_COMMENT_WIDTH {
             *file += &line;
             *file += "\n";
             line = "#".to_owned();

@@ -6,7 +6,7 @@ use super::{Config, ServerCheck};
 use crate::rules::why_unseen;
 
 /// Most names that a warning lists.
-const MAX_NAMES: usize = 5;
+const NAMES_PER_WARNING_MAX: usize = 5;
 
 impl Config {
     /// Returns a sentence for each probable mistake. The node starts all the same.
@@ -181,9 +181,9 @@ impl Config {
             return doubts;
         }
         unknown.sort_unstable();
-        let mut names = unknown[..unknown.len().min(MAX_NAMES)].join(", ");
-        if unknown.len() > MAX_NAMES {
-            names += &format!(" and {} more", unknown.len() - MAX_NAMES);
+        let mut names = unknown[..unknown.len().min(NAMES_PER_WARNING_MAX)].join(", ");
+        if unknown.len() > NAMES_PER_WARNING_MAX {
+            names += &format!(" and {} more", unknown.len() - NAMES_PER_WARNING_MAX);
         }
         doubts.push(match self.password_file {
             Some(_) => format!(

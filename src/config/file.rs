@@ -8,16 +8,16 @@ use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue};
 
 use super::element::{TomlElement, text_of};
-use super::list::{LISTS, TableArraySpec};
+use super::list::{TABLE_ARRAY_SPECS, TableArraySpec};
 use super::not_toml::{advice, other_broker};
 use super::{Config, ConfigError, Origin, Place, SETTINGS, Section, Setting};
 use crate::text_file::{self, TextFileKind};
 use crate::thin::SmallCodeSort;
 
 /// Most errors that are reported for a file that is not valid TOML.
-const MAX_ERRORS: usize = 20;
+const TOML_SYNTAX_ERRORS_MAX: usize = 20;
 /// Number of wrong keys and tables after which the rest of a file is not read. Each costs a search for a similar name.
-const MAX_MISTAKES: usize = 100;
+const WRONG_CONFIG_KEYS_MAX: usize = 100;
 
 /// The values of a configuration file. Each is the text that a flag would have.
 #[derive(Default)]
@@ -86,7 +86,7 @@ impl ConfigParser<'_> {
         // The parser guesses after an error, and that would only cause more errors.
         if !errors.is_empty() {
             let mut blamed = BTreeSet::new();
-            for error in errors.into_iter().take(MAX_ERRORS) {
+            for error in errors.into_iter().take(TOML_SYNTAX_ERRORS_MAX) {
                 let place = self.place(error.span().unwrap_or_default());
                 // One mistake may break several rules.
                 if blamed.insert(place.line) {
@@ -109,7 +109,7 @@ impl ConfigParser<'_> {
     }
 
     fn gives_up(&self) -> bool {
-        self.file.errors.len() >= MAX_MISTAKES
+        self.file.errors.len() >= WRONG_CONFIG_KEYS_MAX
     }
 
     fn read_entry(&mut self, key: &TomlKey<'_>, value: TomlElement<'_>) {
@@ -132,7 +132,7 @@ impl ConfigParser<'_> {
     }
 
     fn read_list(&mut self, key: &TomlKey<'_>, value: TomlElement<'_>) {
-        let Some(list) = LISTS.iter().find(|list| *list.name == **key.get_ref()) else {
+        let Some(list) = TABLE_ARRAY_SPECS.iter().find(|list| *list.name == **key.get_ref()) else {
             return self.unknown_section(key);
         };
         let DeValue::Array(tables) = value.into_inner() else { return };
@@ -172,7 +172,7 @@ impl ConfigParser<'_> {
                 nearest: format!("[[{}]] {nearest}", list.name),
             }
         };
-        unknown.take(MAX_MISTAKES.saturating_sub(self.file.errors.len())).map(blame).collect()
+        unknown.take(WRONG_CONFIG_KEYS_MAX.saturating_sub(self.file.errors.len())).map(blame).collect()
     }
 
     fn read_setting(&mut self, section: Section, key: &TomlKey<'_>, value: &TomlElement<'_>) {
@@ -206,7 +206,7 @@ impl ConfigParser<'_> {
         let name = key.get_ref().as_ref();
         let sections =
             Section::TABLES.iter().map(|section| (section.name(), format!("[{}]", section.name())));
-        let lists = LISTS.iter().map(|list| (list.name, format!("[[{}]]", list.name)));
+        let lists = TABLE_ARRAY_SPECS.iter().map(|list| (list.name, format!("[[{}]]", list.name)));
         let nearest = sections.chain(lists).max_by_key(|(known, _)| similarity(name, known));
         self.file.errors.push(ConfigError::UnknownSection {
             place: self.place(key.span()),

@@ -24,10 +24,10 @@ pub(super) struct TableArraySpec {
 }
 
 /// All lists.
-pub(super) const LISTS: &[TableArraySpec] = &[
+pub(super) const TABLE_ARRAY_SPECS: &[TableArraySpec] = &[
     TableArraySpec {
         name: "listener",
-        keys: || listener::KEYS,
+        keys: || listener::LISTENER_TABLE_KEYS,
         // The other settings can change without a restart: see `Config::changes`.
         show: |config| {
             let sockets =

@@ -45,8 +45,8 @@ pub enum ListenerProtocol {
     Wss,
 }
 
-/// The keys of a table. Those after [`OF_LISTENER`] are settings of the node.
-pub(super) const KEYS: &[&str] = &[
+/// The keys of a table. Those after [`LISTENER_ONLY_KEY_COUNT`] are settings of the node.
+pub(super) const LISTENER_TABLE_KEYS: &[&str] = &[
     "name",
     "protocol",
     "address",
@@ -69,7 +69,7 @@ pub(super) const KEYS: &[&str] = &[
     "overlapping_subscriptions",
 ];
 /// Number of keys that only a listener has.
-const OF_LISTENER: usize = 5;
+const LISTENER_ONLY_KEY_COUNT: usize = 5;
 
 impl ListenerConfig {
     /// Creates a listener with the settings of its node.
@@ -94,14 +94,16 @@ impl ListenerConfig {
     /// # Errors
     /// Returns what is wrong with the text, or that a listener cannot have this setting.
     pub fn set(&mut self, name: &str, text: &str) -> Result<(), String> {
-        let setting = SETTINGS.iter().find(|it| it.name == name && KEYS[OF_LISTENER..].contains(&name));
+        let setting = SETTINGS
+            .iter()
+            .find(|it| it.name == name && LISTENER_TABLE_KEYS[LISTENER_ONLY_KEY_COUNT..].contains(&name));
         let setting = setting.ok_or_else(|| format!("a listener has no {name} of its own"))?;
         setting.set(&mut self.values, text)?;
         self.own.insert(setting.name, text.to_owned());
         Ok(())
     }
 
-    /// Reads a table. Its keys are known to be in [`KEYS`].
+    /// Reads a table. Its keys are known to be in [`LISTENER_TABLE_KEYS`].
     pub(super) fn read(table: &Spanned<DeValue<'_>>) -> Result<ListenerConfig, ConfigTableError> {
         let mut texts = BTreeMap::new();
         for (key, value) in table.get_ref().as_table().into_iter().flatten() {
@@ -150,7 +152,9 @@ impl ListenerConfig {
             let read = listener.separate_client_ids.read(text);
             read.map_err(|why| ConfigTableError::at(at.clone(), format!("separate_client_ids: {why}")))?;
         }
-        for (key, (text, at)) in texts.iter().filter(|(key, _)| KEYS[OF_LISTENER..].contains(*key)) {
+        for (key, (text, at)) in
+            texts.iter().filter(|(key, _)| LISTENER_TABLE_KEYS[LISTENER_ONLY_KEY_COUNT..].contains(*key))
+        {
             listener
                 .set(key, text)
                 .map_err(|reason| ConfigTableError::at(at.clone(), format!("{key}: {reason}")))?;

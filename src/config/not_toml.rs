@@ -3,10 +3,10 @@
 use toml::de::DeTable;
 
 /// The quotation marks of word processors and of other languages.
-const TYPOGRAPHIC: [char; 12] = ['“', '”', '„', '‟', '″', '«', '»', '‘', '’', '‚', '‛', '′'];
+const TYPOGRAPHIC_QUOTES: [char; 12] = ['“', '”', '„', '‟', '″', '«', '»', '‘', '’', '‚', '‛', '′'];
 
 /// Settings that often begin a `mosquitto.conf`, or are frequent in one. There a blank follows them, and not `=`.
-const MOSQUITTO: [&str; 23] = [
+const MOSQUITTO_SETTING_NAMES: [&str; 23] = [
     "acl_file",
     "address",
     "allow_anonymous",
@@ -33,7 +33,7 @@ const MOSQUITTO: [&str; 23] = [
 ];
 
 /// The beginnings of settings in EMQX 4 and VerneMQ. There `=` follows them.
-const DOTTED: [&str; 5] = ["listener.", "listeners.", "node.", "plugins.", "zone."];
+const EMQX_VERNEMQ_KEY_PREFIXES: [&str; 5] = ["listener.", "listeners.", "node.", "plugins.", "zone."];
 
 /// Returns the first line that belongs to a configuration of another broker, counted from 0, with the name of the
 /// broker.
@@ -49,9 +49,9 @@ pub(super) fn other_broker(content: &str) -> Option<(usize, &'static str)> {
         let broker = match rest.chars().next()? {
             // HOCON: `node {`.
             '{' if !word.is_empty() => "EMQX",
-            '=' if DOTTED.iter().any(|key| word.starts_with(key)) => "EMQX",
+            '=' if EMQX_VERNEMQ_KEY_PREFIXES.iter().any(|key| word.starts_with(key)) => "EMQX",
             '=' | '{' => return None,
-            _ if MOSQUITTO.contains(&word) => "Mosquitto",
+            _ if MOSQUITTO_SETTING_NAMES.contains(&word) => "Mosquitto",
             _ => return None,
         };
         Some((index, broker))
@@ -62,7 +62,7 @@ pub(super) fn other_broker(content: &str) -> Option<(usize, &'static str)> {
 /// line is not clear.
 pub(super) fn advice(line: &str) -> Option<String> {
     let is_toml = |line: &String| DeTable::parse(line).is_ok();
-    let straight = line.trim().replace(TYPOGRAPHIC, "\"");
+    let straight = line.trim().replace(TYPOGRAPHIC_QUOTES, "\"");
     if straight != line.trim() {
         let meant = Some(straight.clone()).filter(is_toml).or_else(|| quoted(&straight).filter(is_toml))?;
         return Some(format!("it has typographic quotes; write {meant}"));

@@ -44,7 +44,7 @@ const SECOND: u64 = 1000;
 const HOUR: u64 = 3600 * SECOND;
 const YEAR: u64 = 365 * 24 * HOUR;
 /// More than any machine has room for.
-const MANY: u64 = 1 << 40;
+const PRACTICALLY_UNLIMITED: u64 = 1 << 40;
 /// The largest packet that also fits into a frame between nodes.
 pub(crate) const LARGEST_PACKET: u64 = (crate::cluster::wire::frame::MAX_BODY_LEN - (1 << 20)) as u64;
 
@@ -491,7 +491,7 @@ pub const SETTINGS: &[Setting] = &[
         Cluster,
         "line_rate",
         Bytes,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most bytes per second on a WAN link to another site; 0: no limit",
         |c| &mut c.line_rate,
     ),
@@ -537,7 +537,7 @@ pub const SETTINGS: &[Setting] = &[
         Cluster,
         "forward_buffer_messages",
         Count,
-        1..=MANY,
+        1..=PRACTICALLY_UNLIMITED,
         "Most unconfirmed messages that are kept for one other node",
         |c| &mut c.forward_buffer_messages,
     ),
@@ -545,7 +545,7 @@ pub const SETTINGS: &[Setting] = &[
         Cluster,
         "forward_buffer_bytes",
         Bytes,
-        1..=MANY,
+        1..=PRACTICALLY_UNLIMITED,
         "Most bytes of unconfirmed messages that are kept for one other node",
         |c| &mut c.forward_buffer_bytes,
     ),
@@ -561,7 +561,7 @@ pub const SETTINGS: &[Setting] = &[
         Cluster,
         "forward_total_bytes",
         Bytes,
-        1..=MANY,
+        1..=PRACTICALLY_UNLIMITED,
         "Most bytes of unconfirmed messages for all other nodes together",
         |c| &mut c.forward_total_bytes,
     ),
@@ -576,7 +576,7 @@ pub const SETTINGS: &[Setting] = &[
         Cluster,
         "shared_buffer_bytes",
         Bytes,
-        1..=MANY,
+        1..=PRACTICALLY_UNLIMITED,
         "Bytes of shared subscriptions' messages that other nodes have not delivered yet",
         |c| &mut c.shared_buffer_bytes,
     ),
@@ -598,20 +598,30 @@ pub const SETTINGS: &[Setting] = &[
     number(Limits, "max_client_id_len", Bytes, 23..=65_535, "Longest client identifier", |c| {
         &mut c.limits.max_client_id_len
     }),
-    number(Limits, "max_connections", Count, 1..=MANY, "Most open client connections", |c| {
-        &mut c.limits.max_connections
-    }),
+    number(
+        Limits,
+        "max_connections",
+        Count,
+        1..=PRACTICALLY_UNLIMITED,
+        "Most open client connections",
+        |c| &mut c.limits.max_connections,
+    ),
     number(
         Limits,
         "max_sessions",
         Count,
-        1..=MANY,
+        1..=PRACTICALLY_UNLIMITED,
         "Most sessions, of connected and offline clients together",
         |c| &mut c.limits.max_sessions,
     ),
-    number(Limits, "max_subscriptions", Count, 1..=MANY, "Most subscriptions of a client", |c| {
-        &mut c.limits.max_subscriptions
-    }),
+    number(
+        Limits,
+        "max_subscriptions",
+        Count,
+        1..=PRACTICALLY_UNLIMITED,
+        "Most subscriptions of a client",
+        |c| &mut c.limits.max_subscriptions,
+    ),
     number(Limits, "max_filter_levels", Count, 1..=65_535, "Most levels of a topic filter", |c| {
         &mut c.limits.max_filter_levels
     }),
@@ -622,7 +632,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_filters_per_subscribe",
         Count,
-        1..=MANY,
+        1..=PRACTICALLY_UNLIMITED,
         "Most topic filters in a SUBSCRIBE or UNSUBSCRIBE",
         |c| &mut c.limits.max_filters_per_subscribe,
     ),
@@ -630,7 +640,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_pending_subscribes",
         Count,
-        1..=MANY,
+        1..=PRACTICALLY_UNLIMITED,
         "Most SUBSCRIBEs of a client that may wait for other nodes",
         |c| &mut c.limits.max_pending_subscribes,
     ),
@@ -660,7 +670,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_connecting_bytes",
         Bytes,
-        1024..=MANY,
+        1024..=PRACTICALLY_UNLIMITED,
         "Memory for CONNECTs that are not answered yet",
         |c| &mut c.limits.max_connecting_bytes,
     ),
@@ -668,7 +678,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_pending_authentications",
         Count,
-        1..=MANY,
+        1..=PRACTICALLY_UNLIMITED,
         "Most clients that may wait for a password check",
         |c| &mut c.limits.max_pending_authentications,
     ),
@@ -676,7 +686,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_connect_rate",
         Count,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most new connections per second; 0: no limit",
         |c| &mut c.limits.rates.max_connect_rate,
     ),
@@ -684,7 +694,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_connect_rate_per_address",
         Count,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most new connections per second from one address; 0: no limit",
         |c| &mut c.limits.rates.max_connect_rate_per_address,
     ),
@@ -692,7 +702,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_connections_per_address",
         Count,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most open connections from one address; 0: no limit",
         |c| &mut c.limits.rates.max_connections_per_address,
     ),
@@ -700,7 +710,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_message_rate",
         Count,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most publishes per second that are read from a client; 0: no limit",
         |c| &mut c.limits.rates.max_message_rate,
     ),
@@ -708,7 +718,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_byte_rate",
         Bytes,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most bytes per second that are read from a client; 0: no limit",
         |c| &mut c.limits.rates.max_byte_rate,
     ),
@@ -716,7 +726,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_memory",
         Bytes,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Memory use above which the node refuses new clients; 0: no limit",
         |c| &mut c.limits.rates.max_memory,
     ),
@@ -753,23 +763,38 @@ pub const SETTINGS: &[Setting] = &[
     number(Limits, "max_users", Count, 0..=10_000_000, "Most users that `rumormq users` may add", |c| {
         &mut c.limits.max_users
     }),
-    number(Limits, "max_retained_messages", Count, 0..=MANY, "Most retained messages", |c| {
-        &mut c.limits.max_retained_messages
-    }),
-    number(Limits, "max_retained_bytes", Bytes, 0..=MANY, "Most bytes of retained messages", |c| {
-        &mut c.limits.max_retained_bytes
-    }),
+    number(
+        Limits,
+        "max_retained_messages",
+        Count,
+        0..=PRACTICALLY_UNLIMITED,
+        "Most retained messages",
+        |c| &mut c.limits.max_retained_messages,
+    ),
+    number(
+        Limits,
+        "max_retained_bytes",
+        Bytes,
+        0..=PRACTICALLY_UNLIMITED,
+        "Most bytes of retained messages",
+        |c| &mut c.limits.max_retained_bytes,
+    ),
     number(
         Limits,
         "max_delayed_messages",
         Count,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most publishes to $delayed/SECONDS/TOPIC that may wait; 0: the feature is off",
         |c| &mut c.extras.max_delayed_messages,
     ),
-    number(Limits, "max_delayed_bytes", Bytes, 0..=MANY, "Most bytes of delayed publishes", |c| {
-        &mut c.extras.max_delayed_bytes
-    }),
+    number(
+        Limits,
+        "max_delayed_bytes",
+        Bytes,
+        0..=PRACTICALLY_UNLIMITED,
+        "Most bytes of delayed publishes",
+        |c| &mut c.extras.max_delayed_bytes,
+    ),
     number(Limits, "max_inflight", Count, 1..=65_535, "Most unacknowledged messages to a client", |c| {
         &mut session(c).max_inflight
     }),
@@ -785,7 +810,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "backlog_memory",
         Bytes,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Memory for backlogs (queued messages); 0: a quarter of the memory",
         |c| &mut c.backlog_memory,
     ),
@@ -793,7 +818,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "backlog_disk",
         Bytes,
-        0..=MANY << 10,
+        0..=PRACTICALLY_UNLIMITED << 10,
         "Disk space for backlogs; 0: half of the free space",
         |c| &mut c.backlog_disk,
     ),
@@ -808,7 +833,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_queued_messages",
         Count,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most messages queued for an offline or slow client",
         |c| &mut session(c).max_queued_messages,
     ),
@@ -816,7 +841,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_queued_bytes",
         Bytes,
-        0..=MANY,
+        0..=PRACTICALLY_UNLIMITED,
         "Most bytes queued for an offline or slow client",
         |c| &mut session(c).max_queued_bytes,
     ),
@@ -824,7 +849,7 @@ pub const SETTINGS: &[Setting] = &[
         Limits,
         "max_outbox_bytes",
         Bytes,
-        1024..=MANY,
+        1024..=PRACTICALLY_UNLIMITED,
         "Most bytes that wait for a client's socket",
         |c| &mut session(c).max_outbox_bytes,
     ),

@@ -14,7 +14,7 @@ use crate::thin::SmallCodeSort;
 pub type JsonTable = Map<String, Value>;
 
 /// The keys that come first in a new table, in this order.
-const LEADING_KEYS: [&str; 6] = ["name", "http", "influxdb", "kafka", "postgres", "republish"];
+const FIRST_KEYS_IN_NEW_TABLE: [&str; 6] = ["name", "http", "influxdb", "kafka", "postgres", "republish"];
 
 /// A list of tables that have names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -209,7 +209,9 @@ fn has_null(value: &Value) -> bool {
 
 pub(super) fn lines_of<'a>(entries: impl Iterator<Item = (&'a String, &'a Value)>) -> String {
     let mut entries: Vec<_> = entries.collect();
-    entries.thin_sort_by_key(|(key, _)| LEADING_KEYS.iter().position(|it| it == key).unwrap_or(usize::MAX));
+    entries.thin_sort_by_key(|(key, _)| {
+        FIRST_KEYS_IN_NEW_TABLE.iter().position(|it| it == key).unwrap_or(usize::MAX)
+    });
     entries.into_iter().map(|entry| entry_of(entry) + "\n").collect()
 }
 

@@ -219,7 +219,9 @@ fn every_field_has_a_setting() {
     let fields = debug.lines().filter_map(|line| line.trim().split_once(": ")).map(|(name, _)| name);
     let nested = ["limits", "rates", "session", "extras", "capabilities"];
     let names: BTreeSet<&str> = fields
-        .filter(|name| !nested.contains(name) && !list::LISTS.iter().any(|list| list.name == *name))
+        .filter(|name| {
+            !nested.contains(name) && !list::TABLE_ARRAY_SPECS.iter().any(|list| list.name == *name)
+        })
         .filter(|name| *name != "secret_files") // It follows from the settings.
         .filter(|name| !["has_membership", "has_generated_name", "finds_members"].contains(name))
         .filter(|name| *name != "bridge_options") // These are keys of [[bridge]].

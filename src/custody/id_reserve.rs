@@ -1,15 +1,15 @@
 //! The packet identifiers that a session may use before they are saved.
 //!
 //! A QoS 1 message is sent without a save. If the node is lost, the client may still acknowledge it, and that must not
-//! count for another message. So each save reserves the next [`RESERVED`] identifiers, and a repersistent session skips
+//! count for another message. So each save reserves the next [`PACKET_IDS_RESERVED_PER_SAVE`] identifiers, and a repersistent session skips
 //! them.
 
 use crate::codec::packet::PacketId;
 
 /// The number of packet identifiers that a session may use after each save. A restored session skips them.
-pub const RESERVED: u16 = 16_384;
+pub const PACKET_IDS_RESERVED_PER_SAVE: u16 = 16_384;
 /// A session requests its next save when it has used this many of its reserved packet identifiers.
-const RENEW_AT: u16 = RESERVED / 4;
+const SAVE_AFTER_PACKET_IDS_USED: u16 = PACKET_IDS_RESERVED_PER_SAVE / 4;
 
 /// The range of packet identifiers that one connection may use without saving its session first.
 #[derive(Debug, Default)]
@@ -56,13 +56,13 @@ impl ReservedPacketIds {
     /// `safe` returns the last batch that is safely saved.
     #[inline]
     pub fn poll(&mut self, next: PacketId, safe: impl FnOnce() -> u64) -> PacketIdSupply {
-        if self.used(next) < RENEW_AT {
+        if self.used(next) < SAVE_AFTER_PACKET_IDS_USED {
             return PacketIdSupply::Enough;
         }
         self.renew(safe());
         match self.used(next) {
-            used if used > RESERVED => PacketIdSupply::Exhausted,
-            RENEW_AT.. if self.renewal == PacketIdRenewal::None => {
+            used if used > PACKET_IDS_RESERVED_PER_SAVE => PacketIdSupply::Exhausted,
+            SAVE_AFTER_PACKET_IDS_USED.. if self.renewal == PacketIdRenewal::None => {
                 self.renewal = PacketIdRenewal::Requested;
                 PacketIdSupply::Low
             }
@@ -102,13 +102,13 @@ mod tests {
         reserve.handle_collected(1, id(2), 0);
         assert_eq!(reserve.poll(id(3), || 0), PacketIdSupply::Exhausted);
         assert_eq!(reserve.poll(id(3), || 1), PacketIdSupply::Enough);
-        assert_eq!(reserve.poll(id(2 + RENEW_AT), || 1), PacketIdSupply::Low);
-        assert_eq!(reserve.poll(id(3 + RENEW_AT), || 1), PacketIdSupply::Enough);
+        assert_eq!(reserve.poll(id(2 + SAVE_AFTER_PACKET_IDS_USED), || 1), PacketIdSupply::Low);
+        assert_eq!(reserve.poll(id(3 + SAVE_AFTER_PACKET_IDS_USED), || 1), PacketIdSupply::Enough);
         reserve.handle_collected(2, id(5000), 1);
         reserve.handle_collected(3, id(9000), 1);
-        assert_eq!(reserve.poll(id(2 + RESERVED), || 1), PacketIdSupply::Enough);
-        assert_eq!(reserve.poll(id(3 + RESERVED), || 1), PacketIdSupply::Exhausted);
-        assert_eq!(reserve.poll(id(3 + RESERVED), || 2), PacketIdSupply::Low);
+        assert_eq!(reserve.poll(id(2 + PACKET_IDS_RESERVED_PER_SAVE), || 1), PacketIdSupply::Enough);
+        assert_eq!(reserve.poll(id(3 + PACKET_IDS_RESERVED_PER_SAVE), || 1), PacketIdSupply::Exhausted);
+        assert_eq!(reserve.poll(id(3 + PACKET_IDS_RESERVED_PER_SAVE), || 2), PacketIdSupply::Low);
     }
 
     #[test]
@@ -116,7 +116,7 @@ mod tests {
         let mut reserve = ReservedPacketIds::default();
         reserve.handle_collected(1, id(u16::MAX), 0);
         assert_eq!(reserve.poll(id(1), || 1), PacketIdSupply::Enough);
-        assert_eq!(reserve.poll(id(RESERVED), || 1), PacketIdSupply::Low);
-        assert_eq!(reserve.poll(id(RESERVED + 1), || 1), PacketIdSupply::Exhausted);
+        assert_eq!(reserve.poll(id(PACKET_IDS_RESERVED_PER_SAVE), || 1), PacketIdSupply::Low);
+        assert_eq!(reserve.poll(id(PACKET_IDS_RESERVED_PER_SAVE + 1), || 1), PacketIdSupply::Exhausted);
     }
 }

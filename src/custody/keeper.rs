@@ -15,11 +15,11 @@ use rumormq_gossip::{Incarnation, IncarnationId};
 use super::{ReplicaId, ReplicaSummary, ReplicaTakeoverStage, StateOnDisk, SupersededDiskData};
 
 /// When a node has been unreachable for this long, its keeper delivers the messages that it had for other nodes.
-const STREAMS_AFTER: Duration = Duration::from_secs(2);
+const KEEPER_DELIVERS_FORWARDS_AFTER: Duration = Duration::from_secs(2);
 /// When a node has been unreachable for this long, its clients count as disconnected, and their will delays begin.
-const WILLS_AFTER: Duration = Duration::from_secs(10);
+const KEEPER_STARTS_WILL_DELAYS_AFTER: Duration = Duration::from_secs(10);
 /// The pause between two messages from a keeper to a node about that node's replica. Two round trips are added.
-const TELL_EVERY: Duration = Duration::from_millis(300);
+const KEEPER_NOTICE_EVERY: Duration = Duration::from_millis(300);
 
 /// The state machine that decides when this node takes over, retires or deletes the replicas of other nodes.
 #[derive(Debug)]
@@ -113,7 +113,7 @@ struct WatchedReplica {
     told_at: Option<Instant>,
     refused_at: Option<Instant>,
     has_streams: bool,
-    /// The time after [`WILLS_AFTER`] at which the next will is due.
+    /// The time after [`KEEPER_STARTS_WILL_DELAYS_AFTER`] at which the next will is due.
     next_will: Duration,
     /// The newest incarnation that has described its disk, and which data on that disk the replica supersedes. The
     /// result does not apply to later incarnations, whose disks also have what this incarnation has acknowledged since.
@@ -258,8 +258,9 @@ impl WatchedReplica {
         steps: &mut Vec<KeeperStep>,
         now: Instant,
     ) {
-        let is_due =
-            |last: Option<Instant>| last.is_none_or(|at| now >= at + TELL_EVERY + 2 * seen.round_trip);
+        let is_due = |last: Option<Instant>| {
+            last.is_none_or(|at| now >= at + KEEPER_NOTICE_EVERY + 2 * seen.round_trip)
+        };
         let Some(present) = seen.present.clone().filter(|_| is_due(self.told_at)) else { return };
         let is_same = present == replica.head.of;
         if is_same
@@ -292,12 +293,15 @@ impl WatchedReplica {
         let is_back = seen.present.as_ref().is_some_and(|present| *present != replica.head.of);
         let is_undecided = is_back && self.outdates.is_none() && !self.is_wanted;
         let lost_for = passed(self.lost_since.filter(|_| !is_undecided), now);
-        if replica.is_untaken() && passed(self.unreachable_since, now) >= STREAMS_AFTER && !self.has_streams {
+        if replica.is_untaken()
+            && passed(self.unreachable_since, now) >= KEEPER_DELIVERS_FORWARDS_AFTER
+            && !self.has_streams
+        {
             self.has_streams = true;
             steps.push(KeeperStep::InheritStreams);
         }
-        if replica.has_wills && lost_for >= WILLS_AFTER + self.next_will {
-            steps.push(KeeperStep::PublishWills(lost_for - WILLS_AFTER));
+        if replica.has_wills && lost_for >= KEEPER_STARTS_WILL_DELAYS_AFTER + self.next_will {
+            steps.push(KeeperStep::PublishWills(lost_for - KEEPER_STARTS_WILL_DELAYS_AFTER));
         }
         if replica.is_untaken() && (self.is_wanted || seen.has_left || lost_for >= Keeper::TAKE_AFTER) {
             steps.push(KeeperStep::TakeOver);

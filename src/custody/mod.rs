@@ -89,4 +89,4 @@ pub use waking::{ProcessSuspension, SuspensionDetector, WaitAfterSuspension};
 
 /// How many successive rounds of questions to all nodes must find nothing before that counts as proof. One is not
 /// enough: a session or backlog that moves during a round may appear in no answer.
-pub const QUIET_ROUNDS: u8 = 2;
+pub const EMPTY_QUESTION_ROUNDS_NEEDED: u8 = 2;

@@ -8,12 +8,12 @@
 use std::time::{Duration, Instant};
 
 /// The time that subscribers get to acknowledge a single message before the node saves it.
-const PATIENCE_MIN: Duration = Duration::from_millis(2);
+const ACK_WAIT_BEFORE_SAVE_MIN: Duration = Duration::from_millis(2);
 /// The time that each unacknowledged delivery adds to the wait before messages are saved.
-const PATIENCE_A_DELIVERY: Duration = Duration::from_micros(10);
+const ACK_WAIT_PER_DELIVERY: Duration = Duration::from_micros(10);
 /// The longest wait for subscribers' acknowledgements before messages are saved. It bounds the list of waiting
 /// deliveries, and is well below the `puback_timeout` of other nodes.
-const PATIENCE_MAX: Duration = Duration::from_millis(200);
+const ACK_WAIT_BEFORE_SAVE_MAX: Duration = Duration::from_millis(200);
 
 /// The deliveries that are neither acknowledged nor saved, grouped by turn (the work of a task before it yields).
 #[derive(Debug)]
@@ -49,8 +49,8 @@ impl<T> UnsavedDeliveryBatches<T> {
     ) -> Option<Instant> {
         self.0.retain(|open| !is_settled(&open.turn));
         let deliveries = self.0.iter().map(|open| open.deliveries).fold(0, u32::saturating_add);
-        let patience =
-            (PATIENCE_MIN + PATIENCE_A_DELIVERY * deliveries + keeper_round_trip).min(PATIENCE_MAX);
+        let patience = (ACK_WAIT_BEFORE_SAVE_MIN + ACK_WAIT_PER_DELIVERY * deliveries + keeper_round_trip)
+            .min(ACK_WAIT_BEFORE_SAVE_MAX);
         Some(self.0.first()?.since + patience)
     }
 
@@ -78,7 +78,7 @@ mod tests {
             "the second began later"
         );
         turns.handle_turn('c', u32::MAX, after(2));
-        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(1) + PATIENCE_MAX));
+        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(1) + ACK_WAIT_BEFORE_SAVE_MAX));
         assert_eq!(turns.take().collect::<String>(), "bc");
         assert_eq!(turns.poll_due(Duration::ZERO, |_| false), None);
     }

@@ -5,14 +5,14 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use super::{ProgressDeadline, QUIET_ROUNDS, RoundAnswers, SafeToStopAnswer, TakeoverAnswer};
+use super::{EMPTY_QUESTION_ROUNDS_NEEDED, ProgressDeadline, RoundAnswers, SafeToStopAnswer, TakeoverAnswer};
 
 /// A stopping node waits until the other nodes' replicas are complete again, but gives up after this long without
 /// progress.
-const REPLICATION_STALL_MAX: Duration = Duration::from_secs(5);
+const STOP_REPLICATION_STALL_MAX: Duration = Duration::from_secs(5);
 /// A stopping node waits until a restarted node has recovered its sessions, but gives up after this long without
 /// progress.
-const RETURN_MAX: Duration = Duration::from_secs(15);
+const STOP_PEER_RECOVERY_STALL_MAX: Duration = Duration::from_secs(15);
 
 /// The wait of a stopping node until the other nodes have replicated all their state without it.
 #[derive(Debug)]
@@ -29,7 +29,8 @@ pub struct DepartedNodeTakeover {
 impl<K: Ord + Clone> ReplicationWaitOnStop<K> {
     pub fn new(now: Instant) -> ReplicationWaitOnStop<K> {
         ReplicationWaitOnStop(
-            [RETURN_MAX, REPLICATION_STALL_MAX].map(|time| ProgressDeadline::new(now + time, time)),
+            [STOP_PEER_RECOVERY_STALL_MAX, STOP_REPLICATION_STALL_MAX]
+                .map(|time| ProgressDeadline::new(now + time, time)),
         )
     }
 
@@ -66,7 +67,7 @@ impl DepartedNodeTakeover {
 
     /// Returns whether the takeover is finished, so that the departed node's routes may be removed.
     pub fn is_over(&self) -> bool {
-        self.quiet == QUIET_ROUNDS
+        self.quiet == EMPTY_QUESTION_ROUNDS_NEEDED
     }
 
     /// Returns whether a keeper has taken over a replica in these rounds.

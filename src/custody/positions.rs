@@ -19,13 +19,13 @@ use crate::topic::{Topic, TopicFilter};
 
 /// The most messages, and bytes, of one origin that a session buffers while it still reads older ones. The buffer
 /// covers publishes that overtake the last reply. If it overflows, the session reads from the origin once more.
-const RECENT_MAX: (usize, usize) = (4096, 16 << 20);
+const CATCH_UP_BUFFER_MAX: (usize, usize) = (4096, 16 << 20);
 /// When a moving session has this many `SessionCatchUpRange`s, a new part omits origins that an older part of the same node
 /// covers.
-const MANY_PARTS: usize = 32;
+const DEDUP_CATCH_UP_RANGES_AT: usize = 32;
 /// The bit in `SessionCatchUpRange::claim` that marks publishes which a session skipped while it was reading older ones. No
 /// real claim's timestamp has this bit.
-const PASSED_OVER: u64 = 1 << 63;
+const SKIPPED_PUBLISHES_CLAIM_BIT: u64 = 1 << 63;
 
 /// Describes publishes that a session still has to read from the origins' message streams to one of its owners.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,7 +105,7 @@ impl SessionCatchUpRange {
     /// Returns whether `claim` marks publishes that the session skipped while reading older ones, and is not a real
     /// claim.
     pub fn is_passed_over(claim: u64) -> bool {
-        claim & PASSED_OVER != 0
+        claim & SKIPPED_PUBLISHES_CLAIM_BIT != 0
     }
 
     /// Adds an origin that the session's former owner did not know. The session reads its stream from the beginning.
@@ -166,7 +166,7 @@ impl SessionCatchUpPositions {
         let recent = self.recent.entry(publish.origin).or_default();
         recent.bytes += message.size();
         recent.messages.push_back((publish.number, message));
-        while (recent.messages.len() > RECENT_MAX.0 || recent.bytes > RECENT_MAX.1)
+        while (recent.messages.len() > CATCH_UP_BUFFER_MAX.0 || recent.bytes > CATCH_UP_BUFFER_MAX.1)
             && let Some((number, oldest)) = recent.messages.pop_front()
         {
             recent.bytes -= oldest.size();
@@ -194,7 +194,8 @@ impl SessionCatchUpPositions {
             return None;
         }
         let position = SessionStreamPosition { sequence: own.sequence.saturating_sub(1), from: number };
-        let (claim, after) = (PASSED_OVER | (origin ^ number), BTreeMap::from([(origin, position)]));
+        let (claim, after) =
+            (SKIPPED_PUBLISHES_CLAIM_BIT | (origin ^ number), BTreeMap::from([(origin, position)]));
         self.parts.push(SessionCatchUpRange {
             former: own.node.to_owned(),
             claim,
@@ -372,7 +373,7 @@ impl SessionCatchUpPositions {
                 }
             }
         }
-        if self.parts.len() >= MANY_PARTS {
+        if self.parts.len() >= DEDUP_CATCH_UP_RANGES_AT {
             let has_all = |part: &&SessionCatchUpRange| {
                 part.former == own.former && own.filters.iter().all(|it| part.filters.contains(it))
             };

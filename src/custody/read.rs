@@ -12,7 +12,7 @@ use crate::topic::TopicFilter;
 
 /// When the topic filters in a request for missed messages exceed this many bytes, no further session's filters are
 /// added.
-const FILTER_BYTES: usize = 64 << 10;
+const CATCH_UP_FILTER_BYTES_MAX: usize = 64 << 10;
 
 /// A request for the next publishes of an origin.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,10 +67,10 @@ impl CatchUpRequest {
     /// Returns `false` if there is no room.
     pub fn add(&mut self, mut wanted: Vec<CatchUpStreamSelection>, used: &mut usize) -> bool {
         let bytes = |filter: &TopicFilter| filter.as_str().len();
-        if wanted.iter().flat_map(|it| &it.filters).map(bytes).sum::<usize>() > FILTER_BYTES {
+        if wanted.iter().flat_map(|it| &it.filters).map(bytes).sum::<usize>() > CATCH_UP_FILTER_BYTES_MAX {
             wanted.iter_mut().for_each(|it| it.filters = it.filters.iter().map(widened).collect());
         }
-        if *used > FILTER_BYTES && !self.includes(&wanted) {
+        if *used > CATCH_UP_FILTER_BYTES_MAX && !self.includes(&wanted) {
             return false;
         }
         for stream in wanted {

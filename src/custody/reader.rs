@@ -18,12 +18,12 @@ use super::CatchUpRequest;
 use super::reader_sessions::{CatchUpStage, CatchingUpSessions};
 
 /// The smallest and the largest number of bytes that one request asks for. The first request uses the smallest.
-const STEP_BYTES: (u32, u32) = (32 << 10, 4 << 20);
+const CATCH_UP_REQUEST_BYTES_RANGE: (u32, u32) = (32 << 10, 4 << 20);
 /// The target time for one request, to which two round trips are added. Faster replies double the request size. After
 /// twice the target, the size is halved, and the answering node is asked whether it still works on the request.
-const STEP_TIME: Duration = Duration::from_millis(500);
+const CATCH_UP_REQUEST_TARGET_TIME: Duration = Duration::from_millis(500);
 /// The most sessions that one sequence of requests for missed messages serves together.
-const PASS_MAX: usize = 10_000;
+const SESSIONS_PER_CATCH_UP_MAX: usize = 10_000;
 
 /// The state machine that fetches one origin's messages for the sessions of this node that have missed them.
 #[derive(Debug, Default)]
@@ -186,10 +186,10 @@ impl MissedMessageReader {
             panic!("nothing was asked")
         };
         assert_eq!(progress.len(), step.clients.len());
-        let (took, aim) = (now.saturating_duration_since(at), STEP_TIME + 2 * round_trip);
+        let (took, aim) = (now.saturating_duration_since(at), CATCH_UP_REQUEST_TARGET_TIME + 2 * round_trip);
         if took > 2 * aim {
             self.doublings = self.doublings.saturating_sub(1);
-        } else if took < aim && end.is_none() && self.step_bytes() < STEP_BYTES.1 {
+        } else if took < aim && end.is_none() && self.step_bytes() < CATCH_UP_REQUEST_BYTES_RANGE.1 {
             self.doublings += 1;
         }
         let (is_heir, mut going_on) = (matches!(self.sources, CatchUpSourceNodes::Heirs(..)), Vec::new());
@@ -242,17 +242,19 @@ impl MissedMessageReader {
         }
         if let (MissedMessageReaderState::Idle, true) = (&self.state, may_ask) {
             let source = self.next_source()?;
-            self.state =
-                MissedMessageReaderState::Due(source, self.waiting_for(source).take(PASS_MAX).collect());
+            self.state = MissedMessageReaderState::Due(
+                source,
+                self.waiting_for(source).take(SESSIONS_PER_CATCH_UP_MAX).collect(),
+            );
         }
         let (sources, bytes) = (self.sources.reachable(), self.step_bytes());
-        debug_assert!(bytes <= STEP_BYTES.1, "a request has grown beyond its limit");
+        debug_assert!(bytes <= CATCH_UP_REQUEST_BYTES_RANGE.1, "a request has grown beyond its limit");
         match &mut self.state {
             MissedMessageReaderState::Due(source, clients) if may_ask => {
                 Some(CatchUpAction::Ask(sources[*source].clone(), bytes, clients.clone()))
             }
             MissedMessageReaderState::Asked { source, step, probed_at, .. }
-                if now >= *probed_at + 2 * (STEP_TIME + 2 * round_trip) =>
+                if now >= *probed_at + 2 * (CATCH_UP_REQUEST_TARGET_TIME + 2 * round_trip) =>
             {
                 *probed_at = now;
                 Some(CatchUpAction::Probe(sources[*source].clone(), step.token))
@@ -285,7 +287,7 @@ impl MissedMessageReader {
     }
 
     fn step_bytes(&self) -> u32 {
-        STEP_BYTES.0 << self.doublings
+        CATCH_UP_REQUEST_BYTES_RANGE.0 << self.doublings
     }
 
     fn next_source(&self) -> Option<usize> {

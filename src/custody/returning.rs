@@ -16,15 +16,15 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use super::QUIET_ROUNDS;
+use super::EMPTY_QUESTION_ROUNDS_NEEDED;
 use crate::thin::CollectBTree;
 
 /// How long a restarted node waits until it reaches as many nodes as its peers do. This does not limit the wait for a
 /// known keeper.
-const REACH_PEERS_WITHIN: Duration = Duration::from_secs(10);
+const RECOVERY_REACH_PEERS_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long origins keep forwarded messages for a session that is on this node but belongs to an unresponsive node.
 /// After that time, the session's owner may get messages twice.
-const STRANDED_MAX: Duration = Duration::from_secs(100);
+const STRANDED_SESSION_RETENTION_MAX: Duration = Duration::from_secs(100);
 
 /// How far a node is with recovering the state of its earlier incarnations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -170,7 +170,8 @@ impl RecoveryRounds {
         self.told.retain(|member, _| round.members.contains(member));
         self.needs.extend(round.needs.iter().chain(self.told.values().flatten()));
         let has_met_more = round.reached > std::mem::replace(&mut self.reached, round.reached);
-        let count = |rounds: u8, holds: bool| if holds { (rounds + 1).min(QUIET_ROUNDS) } else { 0 };
+        let count =
+            |rounds: u8, holds: bool| if holds { (rounds + 1).min(EMPTY_QUESTION_ROUNDS_NEEDED) } else { 0 };
         self.quiet = count(if has_met_more { 0 } else { self.quiet }, round.is_quiet);
         // Two rounds are needed: entries that a peer has adopted before one answer have arrived here by its next
         // answer.
@@ -178,20 +179,21 @@ impl RecoveryRounds {
         if round.awaits_keeper && self.settlement == RecoveryStage::Asking {
             self.since = now;
         }
-        if self.quiet < QUIET_ROUNDS {
+        if self.quiet < EMPTY_QUESTION_ROUNDS_NEEDED {
             return Vec::new();
         }
         let mut steps = vec![RecoveryStep::Resume];
         // The keeper may be among the nodes that only a peer has met so far. A round that reaches nobody tells nothing.
         let has_met_all = round.reached > 0
-            && (round.reached >= round.peers_reach || now >= self.began + REACH_PEERS_WITHIN);
+            && (round.reached >= round.peers_reach || now >= self.began + RECOVERY_REACH_PEERS_TIMEOUT);
 
         if self.settlement == RecoveryStage::Asking && has_met_all && !round.awaits_keeper {
             self.settlement = RecoveryStage::Done;
             steps.push(RecoveryStep::Settle);
         }
-        steps.extend((self.whole == QUIET_ROUNDS).then_some(RecoveryStep::Admit));
-        if self.settlement == RecoveryStage::Done && (!round.has_stranded || now >= self.since + STRANDED_MAX)
+        steps.extend((self.whole == EMPTY_QUESTION_ROUNDS_NEEDED).then_some(RecoveryStep::Admit));
+        if self.settlement == RecoveryStage::Done
+            && (!round.has_stranded || now >= self.since + STRANDED_SESSION_RETENTION_MAX)
         {
             steps.push(RecoveryStep::Release(self.needs.clone()));
         }
@@ -203,7 +205,7 @@ impl RecoveryRounds {
         match self.settlement {
             RecoveryStage::Done if self.needs.is_empty() => "settled",
             RecoveryStage::Done => "needed",
-            _ if self.quiet == QUIET_ROUNDS => "awaiting",
+            _ if self.quiet == EMPTY_QUESTION_ROUNDS_NEEDED => "awaiting",
             _ => "asking",
         }
     }

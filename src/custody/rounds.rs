@@ -9,11 +9,11 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use crate::thin::CollectBTree;
 
 /// The longest wait for other nodes' answers to one question. Four round trips are added.
-const ANSWER_MAX: Duration = Duration::from_secs(2);
+const PEER_QUESTION_TIMEOUT: Duration = Duration::from_secs(2);
 /// The time after which an unanswered question is first repeated. Two round trips are added.
-const REPEAT_AFTER: Duration = Duration::from_millis(100);
+const REPEAT_QUESTION_AFTER: Duration = Duration::from_millis(100);
 /// The time between two checks whether an awaited node has fallen silent.
-const CHECK_EVERY: Duration = Duration::from_millis(20);
+const SILENT_PEER_CHECK_EVERY: Duration = Duration::from_millis(20);
 
 /// The shortest and the longest pause between two rounds of questions. Within these bounds, the pause is an eighth of
 /// the time since the last relevant change.
@@ -85,7 +85,7 @@ impl QuestionRoundPauseRange {
 
     /// Returns the longest time from one question to the next.
     pub fn period(&self, round_trip: Duration) -> Duration {
-        ANSWER_MAX + 4 * round_trip + *self.0.end()
+        PEER_QUESTION_TIMEOUT + 4 * round_trip + *self.0.end()
     }
 }
 
@@ -120,7 +120,8 @@ impl<A> Rounds<A> {
         round_trip: Duration,
         now: Instant,
     ) {
-        let (deadline, again) = (now + ANSWER_MAX + 4 * round_trip, REPEAT_AFTER + 2 * round_trip);
+        let (deadline, again) =
+            (now + PEER_QUESTION_TIMEOUT + 4 * round_trip, REPEAT_QUESTION_AFTER + 2 * round_trip);
         let open = OpenQuestion { asked, answers: BTreeMap::new(), deadline, repeat: (now + again, again) };
         assert!(self.open.replace(open).is_none(), "two questions are open");
     }
@@ -154,7 +155,7 @@ impl<A> Rounds<A> {
         }
         let (due, again) = open.repeat;
         let step = if now < due {
-            QuestionRoundStep::Wait(now + CHECK_EVERY)
+            QuestionRoundStep::Wait(now + SILENT_PEER_CHECK_EVERY)
         } else {
             open.repeat = (now + 2 * again, 2 * again);
             let doubted =
@@ -224,10 +225,10 @@ mod tests {
         let mut rounds = Rounds::new(QuestionRoundPauseRange::PROMPT, now);
         rounds.handle_asked(ways.clone(), Duration::ZERO, now);
         ways.insert(replaced.clone(), QuestionPath::Link(3, 0));
-        let step = rounds.poll_question(|node| ways[node], now + REPEAT_AFTER);
+        let step = rounds.poll_question(|node| ways[node], now + REPEAT_QUESTION_AFTER);
         assert!(matches!(step, QuestionRoundStep::Repeat(nodes) if nodes == [replaced.clone(), far.clone()]));
         [replaced, far, node("stranger@h")].into_iter().for_each(|from| rounds.handle_answer(from, ()));
-        let step = rounds.poll_question(|node| ways[node], now + ANSWER_MAX);
+        let step = rounds.poll_question(|node| ways[node], now + PEER_QUESTION_TIMEOUT);
         assert!(matches!(step, QuestionRoundStep::Done(answers) if !answers.are_complete()));
     }
 }

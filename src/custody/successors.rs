@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::QUIET_ROUNDS;
+use super::EMPTY_QUESTION_ROUNDS_NEEDED;
 use crate::thin::CollectBTree;
 
 /// For each origin with messages kept for one node: in how many successive rounds of questions no member needed them.
@@ -19,7 +19,10 @@ impl UnneededRoundsByOrigin {
         let rounds =
             kept.iter().filter(is_quiet).map(|origin| (*origin, self.0.get(origin).map_or(1, |it| it + 1)));
         self.0 = rounds.collect();
-        self.0.extract_if(.., |_, rounds| *rounds >= QUIET_ROUNDS).map(|(origin, _)| origin).collect_set()
+        self.0
+            .extract_if(.., |_, rounds| *rounds >= EMPTY_QUESTION_ROUNDS_NEEDED)
+            .map(|(origin, _)| origin)
+            .collect_set()
     }
 }
 

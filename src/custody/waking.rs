@@ -13,9 +13,9 @@ use super::{ClaimsAnswer, RoundAnswers};
 
 /// The shortest suspension of this process after which a peer may count the node as silent, and continue its sessions
 /// from the replica.
-const STANDSTILL: Duration = Duration::from_millis(700);
+const PROCESS_SUSPENSION_THRESHOLD: Duration = Duration::from_millis(700);
 /// The longest wait for peers after a suspension. Then the node serves its clients as one side of a partition.
-const WAIT_MAX: Duration = Duration::from_secs(5);
+const PEER_WAIT_AFTER_SUSPENSION_MAX: Duration = Duration::from_secs(5);
 
 /// Detects that the process was suspended, by a gap between periodic beats.
 #[derive(Debug, Default)]
@@ -80,8 +80,8 @@ impl SuspensionDetector {
         let awaited = std::mem::replace(&mut self.peers, peers);
         let standstill = now.saturating_duration_since(last?);
         // Links survive a short suspension, so peers answer at once, and a short deadline is enough.
-        (standstill > STANDSTILL).then(|| WaitAfterSuspension {
-            deadline: now + standstill.min(WAIT_MAX),
+        (standstill > PROCESS_SUSPENSION_THRESHOLD).then(|| WaitAfterSuspension {
+            deadline: now + standstill.min(PEER_WAIT_AFTER_SUSPENSION_MAX),
             awaited,
             claims: BTreeMap::new(),
         })
@@ -95,7 +95,7 @@ impl SuspensionDetector {
     /// Returns until when client input may be read without another beat to show that the process was not suspended.
     /// `None` means no limit.
     pub fn trusted_until(&self) -> Option<Instant> {
-        self.last.map(|last| last + STANDSTILL)
+        self.last.map(|last| last + PROCESS_SUSPENSION_THRESHOLD)
     }
 }
 

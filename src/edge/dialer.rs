@@ -16,9 +16,9 @@ use crate::net::web_socket::WebSocketClient;
 use crate::pki::{client_config, client_config_with, explain_to_client};
 
 /// The most bytes that wait in TLS. A ping cannot overtake them.
-const UNSENT_MAX: usize = 8 << 10;
+const TLS_UNSENT_BYTES_MAX: usize = 8 << 10;
 /// The way in which a box gets other authorities.
-const AUTHORITIES: &str = "`rumormq edges add --replace --ca-file FILE` at the hub";
+const REPLACE_EDGE_CA_HINT: &str = "`rumormq edges add --replace --ca-file FILE` at the hub";
 
 /// The ways to a hub.
 pub(super) struct HubDialer {
@@ -82,8 +82,9 @@ impl HubDialer {
             None => Box::new(tcp),
             Some(tls) => {
                 let name = ServerName::try_from(address.host().to_owned()).map_err(io::Error::other)?;
-                let opening = tls.connect_with(name, tcp, |it| it.set_buffer_limit(Some(UNSENT_MAX)));
-                Box::new(opening.await.map_err(|error| explain_to_client(&error, AUTHORITIES))?)
+                let opening =
+                    tls.connect_with(name, tcp, |it| it.set_buffer_limit(Some(TLS_UNSENT_BYTES_MAX)));
+                Box::new(opening.await.map_err(|error| explain_to_client(&error, REPLACE_EDGE_CA_HINT))?)
             }
         };
         match address.is_web_socket {

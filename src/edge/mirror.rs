@@ -13,19 +13,20 @@ use std::time::{Duration, Instant};
 use super::EdgeControlMessage;
 use crate::access::edge::EdgeTopics;
 use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
-use crate::sparkplug::{CERTIFICATES, certified_birth};
+use crate::sparkplug::{SPARKPLUG_CERTIFICATE_PREFIX, certified_birth};
 use crate::thin::CollectBTree;
 use crate::topic::{Topic, TopicFilter};
 
 /// The time from a connect to the first round, in which backlogs show, and the time between two rounds.
-const ROUND_AFTER: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(600));
+const RETAINED_SYNC_ROUND_DELAYS: (Duration, Duration) =
+    (Duration::from_millis(500), Duration::from_secs(600));
 /// The shortest time between two answers on one connection. Each reads all retained messages of the grant.
-const ANSWER_EVERY: Duration = Duration::from_secs(10);
-/// The most bytes of an inventory, of which each topic takes [`ENTRY_BYTES`] beside its name.
-const INVENTORY_MAX: usize = 32 << 20;
-const ENTRY_BYTES: usize = 64;
+const RETAINED_SYNC_ANSWER_PAUSE_MIN: Duration = Duration::from_secs(10);
+/// The most bytes of an inventory, of which each topic takes [`INVENTORY_ENTRY_OVERHEAD_BYTES`] beside its name.
+const RETAINED_INVENTORY_BYTES_MAX: usize = 32 << 20;
+const INVENTORY_ENTRY_OVERHEAD_BYTES: usize = 64;
 /// The bytes after which a part of an inventory ends.
-const PART_BYTES: usize = 64 << 10;
+const RETAINED_INVENTORY_PART_BYTES: usize = 64 << 10;
 
 type MirrorDigest = [u8; 8];
 
@@ -64,7 +65,7 @@ pub(super) struct EdgeRetainedMirror {
 /// The topics of one filter that take the connection's lane.
 #[derive(Clone)]
 struct MirroredFilter {
-    /// The levels before them at both ends: [`CERTIFICATES`], or none.
+    /// The levels before them at both ends: [`SPARKPLUG_CERTIFICATE_PREFIX`], or none.
     root: &'static str,
     /// The levels that follow at this end.
     prefix: String,
@@ -106,7 +107,7 @@ impl EdgeRetainedMirror {
             sent,
             received,
             round: None,
-            next_round: now + ROUND_AFTER.0,
+            next_round: now + RETAINED_SYNC_ROUND_DELAYS.0,
             last_round: seed,
             question: None,
             next_answer: now,
@@ -118,18 +119,23 @@ impl EdgeRetainedMirror {
     /// Also compares the certificates of the Sparkplug births that go up. An end that does not, ignores their digests.
     pub fn add_certificates(&mut self, is_hub: bool) {
         let up = if is_hub { &mut self.received } else { &mut self.sent };
-        up.extend(up.clone().into_iter().map(|way| MirroredFilter { root: CERTIFICATES, ..way }));
+        up.extend(
+            up.clone().into_iter().map(|way| MirroredFilter { root: SPARKPLUG_CERTIFICATE_PREFIX, ..way }),
+        );
     }
 
     pub fn handle_control(&mut self, control: EdgeControlMessage, now: Instant) {
         match (control, &mut self.round) {
             (EdgeControlMessage::Digests { round, digests }, _) => self.question = Some((round, digests)),
             (EdgeControlMessage::Inventory { round, digests }, Some(own)) if round == self.last_round => {
-                own.bytes += digests.iter().map(|(topic, _)| topic.len() + ENTRY_BYTES).sum::<usize>();
+                own.bytes += digests
+                    .iter()
+                    .map(|(topic, _)| topic.len() + INVENTORY_ENTRY_OVERHEAD_BYTES)
+                    .sum::<usize>();
                 own.inventory.extend(digests);
                 // On a thin WAN link, an inventory may take longer than the time between two rounds.
-                self.next_round = now + ROUND_AFTER.1;
-                self.round.take_if(|own| own.bytes > 2 * INVENTORY_MAX);
+                self.next_round = now + RETAINED_SYNC_ROUND_DELAYS.1;
+                self.round.take_if(|own| own.bytes > 2 * RETAINED_INVENTORY_BYTES_MAX);
             }
             (EdgeControlMessage::End { round, filters, count, is_full }, Some(own))
                 if round == self.last_round && count == own.inventory.len() =>
@@ -149,7 +155,8 @@ impl EdgeRetainedMirror {
         if let Some(round) = self.round.take_if(|round| round.is_ended.is_some()) {
             self.send_differences(round, store);
         } else if now >= self.next_round && !self.sent.is_empty() {
-            (self.last_round, self.next_round) = (self.last_round.wrapping_add(1), now + ROUND_AFTER.1);
+            (self.last_round, self.next_round) =
+                (self.last_round.wrapping_add(1), now + RETAINED_SYNC_ROUND_DELAYS.1);
             let (last_change, inventory) = (store.last_change(), BTreeMap::new());
             self.round = Some(RetainedMirrorRound { last_change, inventory, bytes: 0, is_ended: None });
             let digests = self.sent.iter().map(|way| (way.name(), digest_of_all(way, store))).collect();
@@ -159,7 +166,7 @@ impl EdgeRetainedMirror {
             }));
         }
         if let Some((round, digests)) = self.question.take_if(|_| now >= self.next_answer) {
-            self.next_answer = now + ANSWER_EVERY;
+            self.next_answer = now + RETAINED_SYNC_ANSWER_PAUSE_MIN;
             self.answer(round, &digests, store, is_full());
         }
     }
@@ -196,7 +203,9 @@ impl EdgeRetainedMirror {
         if std::mem::replace(&mut self.answered, pairs) == self.answered || filters.is_empty() {
             return;
         }
-        if inventory.keys().map(|topic| topic.len() + ENTRY_BYTES).sum::<usize>() > INVENTORY_MAX {
+        if inventory.keys().map(|topic| topic.len() + INVENTORY_ENTRY_OVERHEAD_BYTES).sum::<usize>()
+            > RETAINED_INVENTORY_BYTES_MAX
+        {
             return tracing::warn!(
                 ?filters,
                 "the link of an edge has too many retained messages to compare: give it fewer"
@@ -205,8 +214,8 @@ impl EdgeRetainedMirror {
         let (count, mut entries) = (inventory.len(), inventory.into_iter().peekable());
         while entries.peek().is_some() {
             let (mut digests, mut bytes) = (Vec::new(), 0);
-            while let Some(entry) = entries.next_if(|_| bytes < PART_BYTES) {
-                bytes += entry.0.len() + ENTRY_BYTES;
+            while let Some(entry) = entries.next_if(|_| bytes < RETAINED_INVENTORY_PART_BYTES) {
+                bytes += entry.0.len() + INVENTORY_ENTRY_OVERHEAD_BYTES;
                 digests.push(entry);
             }
             self.output
@@ -315,7 +324,7 @@ pub(super) fn fuzz(mut data: &[u8]) {
     );
     let mut mirror = EdgeRetainedMirror::new(&topics, EdgePriorityLane::Ordinary, true, 0, now);
     loop {
-        mirror.poll(&store, || false, now + ROUND_AFTER.0);
+        mirror.poll(&store, || false, now + RETAINED_SYNC_ROUND_DELAYS.0);
         for output in mirror.output.drain(..) {
             if let RetainedMirrorOutput::Value(topic) = output {
                 assert!(Topic::new(&topic).ok().is_none_or(|topic| topics.goes_down(topic)), "{topic}");

@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 
 pub use service::{apply_grants, end_revoked, last_report, serve};
 pub use token::{EdgeToken, HubAddress};
-pub use uplink::{KEEP_ALIVE, Uplink};
+pub use uplink::{UPLINK_KEEP_ALIVE, Uplink};
 
 /// A message between the two ends. A later version appends kinds and fields, which this one ignores.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

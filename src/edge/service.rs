@@ -11,18 +11,18 @@ use super::mirror::{EdgeRetainedMirror, RetainedMirrorOutput, RetainedMirrorStor
 use super::{EdgeControlMessage, EdgeSelfReport};
 use crate::access::edge::{EdgeTopics, edge_session};
 use crate::access::lane::EdgePriorityLane;
-use crate::broker::{Broker, EDGE_CONTROL, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_topic};
+use crate::broker::{Broker, EDGE_CONTROL_TOPIC, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_topic};
 use crate::codec::packet::QoS;
 use crate::machine::{clock, spawn_blocking};
 use crate::topic::{Topic, TopicFilter};
 
 /// The shortest time between two turns, and the time between two reviews of the edges' sessions.
-const TURN_EVERY: Duration = Duration::from_millis(50);
-const REVIEW_EVERY: Duration = Duration::from_secs(1);
+const EDGE_SERVICE_LOOP_PAUSE: Duration = Duration::from_millis(50);
+const ENFORCE_EDGE_GRANTS_EVERY: Duration = Duration::from_secs(1);
 /// The shortest time between two reports of one connection that are kept.
-const REPORT_EVERY: Duration = Duration::from_secs(5);
+const STORE_EDGE_REPORT_EVERY: Duration = Duration::from_secs(5);
 /// The most bytes of the version in a report.
-const VERSION_MAX: usize = 32;
+const EDGE_VERSION_LEN_MAX: usize = 32;
 
 struct EdgeService {
     broker: Arc<Broker>,
@@ -66,7 +66,7 @@ pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>
         }
         let Ok(turn) = spawn_blocking(move || (service.poll(), service)).await else { return };
         (due, service) = turn;
-        tokio::time::sleep(TURN_EVERY).await;
+        tokio::time::sleep(EDGE_SERVICE_LOOP_PAUSE).await;
     }
 }
 
@@ -151,7 +151,7 @@ impl EdgeService {
             }
         }
         if has_changed || self.next_review.is_some_and(|due| due <= now) {
-            self.next_review = self.review().then_some(now + REVIEW_EVERY);
+            self.next_review = self.review().then_some(now + ENFORCE_EDGE_GRANTS_EVERY);
         }
         self.links
             .retain_mut(|served| served.link.upgrade().map(|link| served.poll(&broker, &link)).is_some());
@@ -203,7 +203,7 @@ impl ServedEdgeLink {
         for control in link.take_inbox().iter().filter_map(|payload| postcard::from_bytes(payload).ok()) {
             match (control, &link.rights) {
                 (EdgeControlMessage::Report(report), Some(rights)) if now >= self.next_report => {
-                    self.next_report = now + REPORT_EVERY;
+                    self.next_report = now + STORE_EDGE_REPORT_EVERY;
                     keep_report(broker, rights, report);
                 }
                 (control, _) => self.mirror.handle_control(control, now),
@@ -215,7 +215,7 @@ impl ServedEdgeLink {
         self.mirror.poll(&*broker.retained, || broker.edges.is_full(link, now), now);
         let offer = |output: &mut RetainedMirrorOutput| {
             let (topic, payload) = match output {
-                RetainedMirrorOutput::Control(control) => (EDGE_CONTROL, Some(control.encode())),
+                RetainedMirrorOutput::Control(control) => (EDGE_CONTROL_TOPIC, Some(control.encode())),
                 RetainedMirrorOutput::Value(topic) => (&**topic, None),
             };
             let offer =
@@ -231,7 +231,7 @@ impl ServedEdgeLink {
 
 fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: EdgeSelfReport) {
     report.version.retain(|character| character.is_ascii_alphanumeric() || ".-+".contains(character));
-    report.version.truncate(VERSION_MAX);
+    report.version.truncate(EDGE_VERSION_LEN_MAX);
     let new = RetainedEdgeReport { report, enrolment: crc32fast::hash(rights.secret.as_bytes()) };
     let former = kept_report(broker, &rights.name).filter(|former| former.enrolment == new.enrolment);
     // One box counts its starts upward.

@@ -12,10 +12,10 @@ use crate::access::edge::EdgeTopics;
 use crate::access::token_text::{self, TokenTextError, new_secret};
 use crate::topic::check_name;
 
-const PREFIX: &str = "rumormq-edge-1.";
+const EDGE_TOKEN_PREFIX: &str = "rumormq-edge-1.";
 /// The most addresses and authorities.
-const ADDRESSES_MAX: usize = 16;
-const AUTHORITIES_MAX: usize = 16;
+const HUB_ADDRESSES_MAX: usize = 16;
+const HUB_CA_CERTIFICATES_MAX: usize = 16;
 
 /// The content of a token from `rumormq edges add`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,7 +62,7 @@ impl EdgeToken {
     /// # Errors
     /// The text is not a whole token.
     pub fn parse(text: &str) -> Result<EdgeToken, String> {
-        EdgeToken::from_json(&token_text::decode(PREFIX, text).map_err(|error| match error {
+        EdgeToken::from_json(&token_text::decode(EDGE_TOKEN_PREFIX, text).map_err(|error| match error {
             TokenTextError::OtherKind => {
                 "it is not an enrolment token from `rumormq edges add` of this release"
             }
@@ -78,7 +78,7 @@ impl EdgeToken {
 
     pub(crate) fn to_text(&self) -> String {
         let content = serde_json::to_vec(self).expect("texts are JSON");
-        token_text::encode(PREFIX, &content)
+        token_text::encode(EDGE_TOKEN_PREFIX, &content)
     }
 
     /// Returns the authorities in the token, if it has any.
@@ -94,9 +94,11 @@ impl EdgeToken {
 
     fn check(&self) -> Result<(), String> {
         check_name(&self.name)?;
-        if !(1..=ADDRESSES_MAX).contains(&self.addresses.len()) || self.authorities.len() > AUTHORITIES_MAX {
+        if !(1..=HUB_ADDRESSES_MAX).contains(&self.addresses.len())
+            || self.authorities.len() > HUB_CA_CERTIFICATES_MAX
+        {
             return Err(format!(
-                "an enrolment token has 1 to {ADDRESSES_MAX} addresses, and up to {AUTHORITIES_MAX} certificates"
+                "an enrolment token has 1 to {HUB_ADDRESSES_MAX} addresses, and up to {HUB_CA_CERTIFICATES_MAX} certificates"
             ));
         }
         if self.secret.len() > 256 {

@@ -15,20 +15,23 @@ use super::{EdgeControlMessage, EdgeSelfReport};
 use crate::access::edge::{EdgeTopics, edge_session};
 use crate::access::lane::EdgePriorityLane;
 use crate::access::token_text::new_secret;
-use crate::broker::{COMPRESSION, EDGE_CONTROL, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER, Limits};
+use crate::broker::{
+    BRIDGE_KEEP_ORDER_PROPERTY, EDGE_COMPRESSION_PROPERTY, EDGE_CONTROL_TOPIC, EDGE_GRANT_PROPERTY,
+    EDGE_URGENT_SESSION_PROPERTY, Limits,
+};
 use crate::codec::encoded;
 use crate::codec::packet::{
     ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, Publish, QoS,
 };
 use crate::machine::spawn_blocking;
-use crate::net::compression::{CompressibleStream, FIRST_BYTE};
+use crate::net::compression::{COMPRESSED_STREAM_FIRST_BYTE, CompressibleStream};
 use crate::net::packet_stream::PacketStream;
 use crate::store::DataDir;
 use crate::topic::Topic;
 
 /// The time between two pings. Proxies such as nginx close a connection that is silent for a minute.
-pub const KEEP_ALIVE: Duration = Duration::from_secs(30);
-const FILE: &str = "edge.json";
+pub const UPLINK_KEEP_ALIVE: Duration = Duration::from_secs(30);
+const EDGE_STATE_FILE_NAME: &str = "edge.json";
 
 /// The edge's end of the link.
 pub struct Uplink {
@@ -54,8 +57,8 @@ impl Uplink {
     /// Reads the box's secret, or makes one. That is on disk before the hub can hear of it, so an enrolment whose answer is
     /// lost can be repeated. Returns `None` for a node that is no edge. It blocks.
     pub fn open(token: Option<EdgeToken>, dir: Arc<DataDir>) -> Result<Option<Uplink>, String> {
-        let path = dir.path().join(FILE);
-        let former = match dir.files().read(FILE) {
+        let path = dir.path().join(EDGE_STATE_FILE_NAME);
+        let former = match dir.files().read(EDGE_STATE_FILE_NAME) {
             Ok(content) => Some(serde_json::from_slice::<EdgeStateFile>(&content).map_err(|_| {
                 format!("{} is damaged: remove it, and give the edge node a new enrolment token with `rumormq edges add --replace`", path.display())
             })?),
@@ -123,19 +126,22 @@ impl Uplink {
     ) -> io::Result<(PacketStream, Bytes)> {
         let id = edge_session(&self.token.name, lane);
         let checksum = self.saved.topics.urgent_checksum();
-        let urgent = diverts.then_some((EDGE_URGENT, &*checksum));
+        let urgent = diverts.then_some((EDGE_URGENT_SESSION_PROPERTY, &*checksum));
         let password = format!("{}.{}", self.saved.secret, self.token.secret);
         let connect = Connect {
             version: ProtocolVersion::V500,
             clean_start: false,
-            keep_alive_secs: KEEP_ALIVE.as_secs() as u16,
+            keep_alive_secs: UPLINK_KEEP_ALIVE.as_secs() as u16,
             client_id: &id,
             will: None,
             username: Some(&id),
             password: Some(password.as_bytes()),
             properties: PropertySet {
                 receive_maximum: Some(limits.session.receive_maximum),
-                user_properties: [KEEP_ORDER, COMPRESSION].into_iter().chain(urgent).collect(),
+                user_properties: [BRIDGE_KEEP_ORDER_PROPERTY, EDGE_COMPRESSION_PROPERTY]
+                    .into_iter()
+                    .chain(urgent)
+                    .collect(),
                 ..PropertySet::EMPTY
             }
             .into(),
@@ -144,7 +150,7 @@ impl Uplink {
         stream.write_all(&encoded(&Packet::Connect(Box::new(connect)), ProtocolVersion::V500)).await?;
         stream.flush().await?;
         let mut received = &[stream.read_u8().await?][..];
-        if received == [FIRST_BYTE] {
+        if received == [COMPRESSED_STREAM_FIRST_BYTE] {
             stream.compress(std::mem::take(&mut received))?;
         }
         let mut stream = PacketStream::new(Box::new(stream), limits.max_packet_size).after(received);
@@ -154,7 +160,8 @@ impl Uplink {
 
     /// Takes over the grant in a CONNACK. Returns whether it differs from the last one.
     pub async fn adopt(&mut self, connack: &ConnAck<'_>) -> io::Result<bool> {
-        let granted = connack.properties.user_properties.iter().find(|(name, _)| *name == EDGE_GRANT);
+        let granted =
+            connack.properties.user_properties.iter().find(|(name, _)| *name == EDGE_GRANT_PROPERTY);
         let topics: Option<EdgeTopics> = granted.and_then(|(_, topics)| serde_json::from_str(topics).ok());
         let topics =
             topics.ok_or_else(|| io::Error::other("the broker there is no hub: it gives no grant"))?;
@@ -180,7 +187,7 @@ impl Uplink {
             dup: false,
             qos: QoS::AtMostOnce,
             retain: false,
-            topic: Topic::new(EDGE_CONTROL).ok(),
+            topic: Topic::new(EDGE_CONTROL_TOPIC).ok(),
             packet_id: None,
             properties: Properties::NONE,
             payload: &EdgeControlMessage::Report(self.report.clone()).encode(),
@@ -191,7 +198,7 @@ impl Uplink {
 
 impl EdgeStateFile {
     fn write(&self, dir: &DataDir) -> Result<(), String> {
-        dir.replace(FILE, &serde_json::to_vec(self).expect("texts are JSON"))
+        dir.replace(EDGE_STATE_FILE_NAME, &serde_json::to_vec(self).expect("texts are JSON"))
             .map_err(|error| error.to_string())
     }
 }

@@ -10,7 +10,7 @@ const IP_HEADER: usize = 20;
 /// Most bytes behind the IP header of a frame. A larger packet is fragmented.
 pub(super) const IP_PAYLOAD_MAX: usize = 1480;
 /// A frame that has waited for this long is dropped.
-const WAIT_MAX: Duration = Duration::from_secs(1);
+const FRAME_QUEUE_DELAY_MAX: Duration = Duration::from_secs(1);
 
 /// The IP packets that are under way. `T` stands for the content of a packet.
 pub(super) struct EmulatedIpChannel<T> {
@@ -79,7 +79,9 @@ impl<T> EmulatedIpChannel<T> {
         let NetworkProfile { round_trip_ms, jitter_ms, loss_percent, mtu, .. } = self.profile;
         for TransmissionMedium { free_at, turns } in self.media.values_mut() {
             while let Some((node, mut queue)) = turns.pop_front_if(|_| *free_at <= now) {
-                while queue.pop_front_if(|packet| packet.since + WAIT_MAX <= *free_at).is_some() {}
+                while queue.pop_front_if(|packet| packet.since + FRAME_QUEUE_DELAY_MAX <= *free_at).is_some()
+                {
+                }
                 let Some(mut packet) = queue.pop_front() else { continue };
                 let len = packet.remaining.min(IP_PAYLOAD_MAX);
                 *free_at += self.profile.time_for(ETHERNET_HEADER + IP_HEADER + len);

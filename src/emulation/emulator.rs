@@ -8,10 +8,10 @@ use super::tcp::{self, EmulatedTcp, StreamEvent, TcpSegment};
 use super::{NetworkProfile, NodePair};
 
 /// Most bytes of one direction of a stream that are written and not read. The driver sees the reads, so it stops the writer.
-pub const WINDOW: usize = 64 << 10;
+pub const STREAM_UNREAD_BYTES_MAX: usize = 64 << 10;
 const UDP_HEADER: usize = 8;
 /// How long NAT lets in the answers to a datagram.
-const NAT_MEMORY: Duration = Duration::from_secs(30);
+const NAT_MAPPING_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// One end of a stream. The end `2 * n` has dialled the end `2 * n + 1`.
 pub type EndId = usize;
@@ -102,7 +102,7 @@ impl<D> NetworkEmulator<D> {
         self.flush(now, id);
     }
 
-    /// Sends bytes within the [`WINDOW`], or the end of the stream if there are none.
+    /// Sends bytes within the [`STREAM_UNREAD_BYTES_MAX`], or the end of the stream if there are none.
     pub fn write(&mut self, now: Duration, id: EndId, bytes: &[u8]) {
         if let Some(end) = self.ends.get_mut(&id) {
             end.tcp.handle_write(bytes);
@@ -113,7 +113,7 @@ impl<D> NetworkEmulator<D> {
     /// Removes an end, and sends the other end a reset.
     pub fn abort(&mut self, now: Duration, id: EndId) {
         if let Some(end) = self.ends.get(&id) {
-            self.send(now, end.nodes, tcp::HEADER, IpPayload::Reset(id ^ 1));
+            self.send(now, end.nodes, tcp::TCP_HEADER_BYTES, IpPayload::Reset(id ^ 1));
             self.forget(id);
         }
     }
@@ -173,14 +173,16 @@ impl<D> NetworkEmulator<D> {
     fn passes_nat(&self, now: Duration, (from, to): NodePair, payload: &IpPayload<D>) -> bool {
         match payload {
             _ if !self.channel.profile.is_behind_nat(to) => true,
-            IpPayload::Datagram(_) => self.mappings.get(&(to, from)).is_some_and(|at| now < *at + NAT_MEMORY),
+            IpPayload::Datagram(_) => {
+                self.mappings.get(&(to, from)).is_some_and(|at| now < *at + NAT_MAPPING_TIMEOUT)
+            }
             IpPayload::Segment(id, _) | IpPayload::Reset(id) => id.is_multiple_of(2),
         }
     }
 
     fn receive(&mut self, now: Duration, (from, to): NodePair, id: EndId, segment: TcpSegment) {
         let Some(end) = self.ends.get_mut(&id) else {
-            return self.send(now, (to, from), tcp::HEADER, IpPayload::Reset(id ^ 1));
+            return self.send(now, (to, from), tcp::TCP_HEADER_BYTES, IpPayload::Reset(id ^ 1));
         };
         let events =
             end.tcp.handle_segment(now, segment, Duration::from_millis(self.channel.profile.jitter_ms));

@@ -17,7 +17,7 @@ mod tcp;
 #[cfg(test)]
 mod tests;
 
-pub use emulator::{EmulatorOutput, EndId, EthernetBytes, NetworkEmulator, WINDOW};
+pub use emulator::{EmulatorOutput, EndId, EthernetBytes, NetworkEmulator, STREAM_UNREAD_BYTES_MAX};
 pub use profile::NetworkProfile;
 pub use tcp::StreamEvent;
 

@@ -4,24 +4,24 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use crate::machine::socket::SEGMENT_MAX;
+use crate::machine::socket::TCP_SEGMENT_BYTES_MAX;
 
 /// The size of a header with timestamps.
-pub(super) const HEADER: usize = 20 + TIMESTAMPS;
-const TIMESTAMPS: usize = 12;
-const SYN_OPTIONS: usize = 8;
+pub(super) const TCP_HEADER_BYTES: usize = 20 + TCP_TIMESTAMP_OPTION_BYTES;
+const TCP_TIMESTAMP_OPTION_BYTES: usize = 12;
+const SYN_OPTIONS_BYTES: usize = 8;
 const ACK_DELAY: Duration = Duration::from_millis(40);
 const FIRST_RTO: Duration = Duration::from_secs(1);
 const RTO_MIN: Duration = Duration::from_millis(200);
 const RTO_MAX: Duration = Duration::from_secs(120);
 /// The timeouts in a row after which a handshake fails, and an open connection.
 const SYN_RETRIES: u32 = 7;
-const RETRIES: u32 = 21;
+const TCP_DATA_RETRIES: u32 = 21;
 /// The congestion window at first and at most, in segments.
-const FIRST_WINDOW: f64 = 10.0;
-const WINDOW_MAX: f64 = 128.0;
+const INITIAL_CONGESTION_WINDOW: f64 = 10.0;
+const CONGESTION_WINDOW_MAX: f64 = 128.0;
 /// The share of the congestion window that CUBIC keeps after a loss.
-const BETA: f64 = 0.7;
+const CUBIC_BETA: f64 = 0.7;
 
 /// An event at one end of a stream.
 #[derive(Debug, PartialEq, Eq)]
@@ -54,7 +54,12 @@ impl TcpSegment {
 
     /// Returns the size with the TCP header.
     pub fn size(&self) -> usize {
-        HEADER + if self.is_syn() { SYN_OPTIONS } else { self.data.as_ref().map_or(0, |data| data.2.len()) }
+        TCP_HEADER_BYTES
+            + if self.is_syn() {
+                SYN_OPTIONS_BYTES
+            } else {
+                self.data.as_ref().map_or(0, |data| data.2.len())
+            }
     }
 }
 
@@ -98,8 +103,8 @@ impl EmulatedTcp {
     pub fn new(dials: bool) -> EmulatedTcp {
         let sender = SendHalf {
             unsent: [Vec::new()].into(),
-            window: FIRST_WINDOW,
-            slow_start_threshold: WINDOW_MAX,
+            window: INITIAL_CONGESTION_WINDOW,
+            slow_start_threshold: CONGESTION_WINDOW_MAX,
             ..SendHalf::default()
         };
         EmulatedTcp { dials, sender, receiver: ReceiveHalf::default() }
@@ -107,7 +112,7 @@ impl EmulatedTcp {
 
     /// Queues bytes, or the end of the stream if there are none. Bytes that have to wait share segments.
     pub fn handle_write(&mut self, mut bytes: &[u8]) {
-        const MSS: usize = SEGMENT_MAX - TIMESTAMPS;
+        const MSS: usize = TCP_SEGMENT_BYTES_MAX - TCP_TIMESTAMP_OPTION_BYTES;
         let unsent = &mut self.sender.unsent;
         if bytes.is_empty() {
             self.sender.has_finished = true;
@@ -183,7 +188,7 @@ impl EmulatedTcp {
     }
 
     pub fn has_timed_out(&self) -> bool {
-        self.sender.timeouts > if self.sender.is_open { RETRIES } else { SYN_RETRIES }
+        self.sender.timeouts > if self.sender.is_open { TCP_DATA_RETRIES } else { SYN_RETRIES }
     }
 
     /// Returns whether both directions have arrived completely.
@@ -214,7 +219,7 @@ impl SendHalf {
         // Only a window that is in use grows.
         if 2.0 * before as f64 >= self.window {
             let step = if self.window < self.slow_start_threshold { 1.0 } else { 1.0 / self.window };
-            self.window = (self.window + acknowledged * step).min(WINDOW_MAX);
+            self.window = (self.window + acknowledged * step).min(CONGESTION_WINDOW_MAX);
         }
         // A segment is lost if a later transmission has arrived (RFC 8985).
         self.declare_lost(|(at, serial)| (at + reordering, serial) < segment.echo);
@@ -246,7 +251,7 @@ impl SendHalf {
         for (number, ((_, serial), bytes)) in self.in_flight.extract_if(.., |_, (stamp, _)| is_lost(*stamp)) {
             self.lost.insert(number, bytes);
             if serial > self.recovery && self.timeouts == 0 {
-                self.window = (self.window * BETA).max(2.0);
+                self.window = (self.window * CUBIC_BETA).max(2.0);
                 (self.slow_start_threshold, self.recovery) = (self.window, self.transmissions);
             }
         }

@@ -106,14 +106,15 @@ fn handshakes_headers_and_acknowledgements_cost_bytes() {
 fn a_stream_arrives_whole_and_near_the_rate_despite_loss() {
     for (name, slowdown_max) in [("wifi", 5), ("radio", 2), ("narrow", 2), ("satellite", 8)] {
         let mut bench = Bench::connected(named(name));
-        let (began, bytes) = (bench.now, Vec::from_iter((0..WINDOW).map(|it| (it % 251) as u8)));
+        let (began, bytes) =
+            (bench.now, Vec::from_iter((0..STREAM_UNREAD_BYTES_MAX).map(|it| (it % 251) as u8)));
         bytes.chunks(1000).for_each(|chunk| bench.network.write(began, 0, chunk));
         let received = bench.run().into_iter().flat_map(|delivery| match delivery {
             EmulatorOutput::Stream(1, StreamEvent::Received(bytes)) => bytes,
             other => panic!("{other:?}"),
         });
         assert!(received.eq(bytes), "{name}");
-        let (time, least) = (bench.now - began, named(name).time_for(WINDOW));
+        let (time, least) = (bench.now - began, named(name).time_for(STREAM_UNREAD_BYTES_MAX));
         assert!((least..slowdown_max * least).contains(&time), "{name}: {time:?} for {least:?}");
     }
 }

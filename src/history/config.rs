@@ -9,8 +9,8 @@ use serde::Deserialize;
 use crate::topic::{TopicFilter, check_name};
 use crate::unit::{ByteSize, ConfigDuration};
 
-const DEFAULT_AGE: Duration = Duration::from_secs(7 * 24 * 3600);
-const BYTES_MIN: usize = 64 << 10;
+const DEFAULT_HISTORY_MAX_AGE: Duration = Duration::from_secs(7 * 24 * 3600);
+const HISTORY_BYTES_MIN: usize = 64 << 10;
 
 /// A table `[[history]]`: records the publishes to some topics for later readers. A program makes one by deserializing
 /// such a table.
@@ -71,7 +71,8 @@ impl TryFrom<HistoryFields> for HistoryConfig {
         HistoryFields { name, filter, max_age, max_bytes }: HistoryFields,
     ) -> Result<HistoryConfig, String> {
         check_name(&name)?;
-        let (max_age, max_bytes) = (max_age.map_or(DEFAULT_AGE, |age| age.0), max_bytes.map(|size| size.0));
+        let (max_age, max_bytes) =
+            (max_age.map_or(DEFAULT_HISTORY_MAX_AGE, |age| age.0), max_bytes.map(|size| size.0));
         let mistake = match TopicFilter::parse(&filter) {
             Err(error) => format!("filter {filter:?}: {error}"),
             Ok(_) if filter.starts_with('$') => {
@@ -80,7 +81,7 @@ impl TryFrom<HistoryFields> for HistoryConfig {
             Ok(_) if !(Duration::from_secs(1)..=HistoryConfig::AGE_MAX).contains(&max_age) => {
                 "max_age is from 1s to 36500d".to_owned()
             }
-            Ok(_) if max_bytes.is_some_and(|bytes| bytes < BYTES_MIN) => {
+            Ok(_) if max_bytes.is_some_and(|bytes| bytes < HISTORY_BYTES_MIN) => {
                 "max_bytes is at least 64KiB".to_owned()
             }
             Ok(filter) => return Ok(HistoryConfig { name, filter, max_age, max_bytes }),

@@ -33,12 +33,12 @@ pub use scan::{HistoryScanAnswer, HistoryScanQuery, NextPage, RecordSelection, s
 pub use tracks::{ClosedHistoryPage, HistoryTracks};
 
 /// The microseconds of a second.
-pub const SECOND: u64 = 1_000_000;
+pub const MICROS_PER_SECOND: u64 = 1_000_000;
 /// How long a tombstone outlives the `max_age` of its records, and the records of a history that is no longer declared.
-pub const AFTERLIFE: u64 = 7 * 24 * 3600 * SECOND;
+pub const HISTORY_EXTRA_RETENTION_US: u64 = 7 * 24 * 3600 * MICROS_PER_SECOND;
 /// The most by which a clock may be ahead, for other nodes to follow it.
-pub const LEAD_MAX: u64 = 60 * SECOND;
+pub const CLOCK_LEAD_MICROS_MAX: u64 = 60 * MICROS_PER_SECOND;
 /// The end of records that are lost, in place of a time.
-pub const LOST: u64 = u64::MAX;
-/// Like [`LOST`], if no node can tell whether there were any such records.
-pub const POSSIBLY_LOST: u64 = LOST - 1;
+pub const RECORDS_LOST_MARKER: u64 = u64::MAX;
+/// Like [`RECORDS_LOST_MARKER`], if no node can tell whether there were any such records.
+pub const RECORDS_POSSIBLY_LOST_MARKER: u64 = RECORDS_LOST_MARKER - 1;

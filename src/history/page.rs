@@ -12,8 +12,8 @@ use crate::codec::packet::{Properties, QoS};
 use crate::message::{ApplicationMessage, ForwardedProperties};
 use crate::topic::Topic;
 
-const HEAD: usize = 16;
-const RECORD_HEAD: usize = 12;
+const HISTORY_PAGE_HEADER_LEN: usize = 16;
+const HISTORY_RECORD_HEADER_LEN: usize = 12;
 
 /// Records that follow each other in a track, or a tombstone.
 #[derive(Clone, Debug)]
@@ -91,7 +91,7 @@ impl HistoryPage {
 
     /// Returns one page with the records of these, each of which follows the one before it.
     pub fn joined<'a>(first: &HistoryPage, others: impl Iterator<Item = &'a [u8]>) -> HistoryPage {
-        let others = others.map(|page| page.get(HEAD..).unwrap_or_default());
+        let others = others.map(|page| page.get(HISTORY_PAGE_HEADER_LEN..).unwrap_or_default());
         match &[&first.0[..]].into_iter().chain(others).collect::<Vec<_>>()[..] {
             [_] => first.clone(),
             pieces => HistoryPage(pieces.concat().into()),
@@ -103,7 +103,7 @@ impl HistoryPage {
         let mut bytes = self.0.to_vec();
         let records = std::iter::successors(self.record_at(0), |(_, body)| self.record_at(body.end));
         for (at, stamp) in records
-            .map(|(stamp, body)| (body.start - RECORD_HEAD, stamp))
+            .map(|(stamp, body)| (body.start - HISTORY_RECORD_HEADER_LEN, stamp))
             .chain(self.number_at(0).map(|after| (0, after)))
         {
             bytes[at..at + 8].copy_from_slice(&stamp.saturating_sub(shift).to_le_bytes());
@@ -128,10 +128,10 @@ impl HistoryPage {
 
     /// Returns the stamp and the place of the body of the record that begins at `at`, or of the first record.
     pub(super) fn record_at(&self, at: usize) -> Option<(u64, std::ops::Range<usize>)> {
-        let at = at.max(HEAD);
+        let at = at.max(HISTORY_PAGE_HEADER_LEN);
         let length = u32::from_le_bytes(*self.0.get(at + 8..)?.first_chunk()?) as usize;
-        let end = (at + RECORD_HEAD).checked_add(length).filter(|end| *end <= self.0.len())?;
-        Some((self.number_at(at)?, at + RECORD_HEAD..end))
+        let end = (at + HISTORY_RECORD_HEADER_LEN).checked_add(length).filter(|end| *end <= self.0.len())?;
+        Some((self.number_at(at)?, at + HISTORY_RECORD_HEADER_LEN..end))
     }
 
     fn number_at(&self, at: usize) -> Option<u64> {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// The most spans. Beyond that the oldest records count as had, so a position stays small.
-const SPANS_MAX: usize = 4096;
+const HISTORY_POSITION_SPANS_MAX: usize = 4096;
 
 /// The records that a reader has had, or does not want.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,7 +55,7 @@ impl HistoryPosition {
             1 => self.spans[from] = new,
             _ => drop(self.spans.splice(from..from + count, [new])),
         }
-        if self.spans.len() > SPANS_MAX {
+        if self.spans.len() > HISTORY_POSITION_SPANS_MAX {
             self.floor = self.spans.iter().map(|span| span.last).min().unwrap_or_default().max(self.floor);
             self.forget_through(self.floor);
         }

@@ -7,14 +7,14 @@ use std::ops::Range;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::LOST;
+use super::RECORDS_LOST_MARKER;
 use super::{HistoryPage, HistoryPosition, HistoryRecord, HistoryTrackPages};
 use crate::topic::{Topic, TopicFilter};
 
 /// The bytes of pages after which a scan ends, so that other readers get their turn.
-const SCAN_MAX: usize = 4 << 20;
+const HISTORY_SCAN_BYTES_MAX: usize = 4 << 20;
 /// The most bytes that an item adds to its body in an answer.
-const ITEM_BYTES: usize = 40;
+const SCAN_ITEM_OVERHEAD_BYTES: usize = 40;
 
 /// A reader's question to a node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -181,7 +181,7 @@ pub fn scan(
             if unwanted == u64::MAX {
                 cursors.swap_remove(0);
             }
-        } else if scanned >= SCAN_MAX {
+        } else if scanned >= HISTORY_SCAN_BYTES_MAX {
             break Some(cursor.bound());
         } else {
             match page_after(cursor.part, cursor.reached) {
@@ -245,7 +245,7 @@ impl HistoryScanCursor {
                 Some((stamp, body)) => break Some(NextRecord { page, stamp, body, last }),
                 None if self.reached >= last => break None,
                 None => {
-                    let page = HistoryPage::tombstone(page.ended().unwrap_or(LOST));
+                    let page = HistoryPage::tombstone(page.ended().unwrap_or(RECORDS_LOST_MARKER));
                     // A gap that reaches beyond the query is told up to its end.
                     let stamp = if self.reached < through { last.min(through) } else { last };
                     break Some(NextRecord { page, stamp, body: 0..0, last });
@@ -282,7 +282,7 @@ impl HistoryScan<'_> {
                 && self.query.position.wants(cursor.track, stamp)
             {
                 let wanted = match topic {
-                    None => Err(page.ended().unwrap_or(LOST)),
+                    None => Err(page.ended().unwrap_or(RECORDS_LOST_MARKER)),
                     Some(_) if ends < self.now => Err(ends),
                     Some(_) => Ok(page.0.slice(body.clone())),
                 };
@@ -342,7 +342,7 @@ impl HistoryScan<'_> {
 
 impl WantedRecord {
     fn bytes(&self) -> usize {
-        ITEM_BYTES + self.body.as_ref().map_or(0, Bytes::len)
+        SCAN_ITEM_OVERHEAD_BYTES + self.body.as_ref().map_or(0, Bytes::len)
     }
 }
 

@@ -176,9 +176,9 @@ fn a_clock_that_is_behind_holds_nobody_up() {
 #[test]
 fn subscriptions_name_their_start() {
     let start = |text, offset| ReplayRequest::parse(text)?.start(offset, 0, &jiff::tz::TimeZone::UTC).ok();
-    assert_eq!(start("$replay/h/1h/#", None), Some(ReplayStart::Ago(3600 * SECOND)));
+    assert_eq!(start("$replay/h/1h/#", None), Some(ReplayStart::Ago(3600 * MICROS_PER_SECOND)));
     assert_eq!(start("$replay/h/1798758000000017/#", None), Some(ReplayStart::At(1_798_758_000_000_017)));
-    assert_eq!(start("$history/h/-90s/a/#", None), Some(ReplayStart::Ago(90 * SECOND)));
+    assert_eq!(start("$history/h/-90s/a/#", None), Some(ReplayStart::Ago(90 * MICROS_PER_SECOND)));
     assert_eq!(start("$history/h/1970-01-01T00:00:01.5Z/#", None), Some(ReplayStart::At(1_500_000)));
     assert_eq!(start("$history/h/Last/#", None), Some(ReplayStart::Last));
     assert_eq!(start("$stream/h", Some("17")), Some(ReplayStart::At(17)));

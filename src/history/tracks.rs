@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{HistoryConfig, HistoryPage, HistoryPageWriter, HistoryTrackPages, LEAD_MAX};
+use super::{CLOCK_LEAD_MICROS_MAX, HistoryConfig, HistoryPage, HistoryPageWriter, HistoryTrackPages};
 use crate::message::ApplicationMessage;
 
 /// The most interrupted tracks that are remembered.
-const INTERRUPTED_MAX: usize = 1000;
+const INTERRUPTED_TRACKS_MAX: usize = 1000;
 
 /// The tracks of this process, one for each history.
 #[derive(Debug, Default)]
@@ -69,11 +69,11 @@ impl HistoryTracks {
 
     /// Notes by how many microseconds the time has moved since the process began. A large step ends all tracks.
     pub fn follow_time(&mut self, moved: i64) {
-        if moved.abs_diff(self.moved) > 2 * LEAD_MAX {
+        if moved.abs_diff(self.moved) > 2 * CLOCK_LEAD_MICROS_MAX {
             self.closed = self.close();
             let ended = std::mem::take(&mut self.by_history).into_values();
             self.interrupted.extend(ended.map(|track| (track.part, self.moved)));
-            self.interrupted.drain(..self.interrupted.len().saturating_sub(INTERRUPTED_MAX));
+            self.interrupted.drain(..self.interrupted.len().saturating_sub(INTERRUPTED_TRACKS_MAX));
             (self.last_stamp, self.moved) = (0, moved);
         }
     }

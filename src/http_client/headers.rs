@@ -6,7 +6,7 @@ use hyper::HeaderMap;
 use hyper::header::{CONTENT_LENGTH, CONTENT_TYPE, HeaderName, HeaderValue, TRANSFER_ENCODING};
 
 /// Most headers in a file.
-const HEADERS_MAX: usize = 32;
+const HEADERS_PER_FILE_MAX: usize = 32;
 
 /// Headers for the requests to a service. They may have credentials, and are never printed.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -26,7 +26,7 @@ pub enum HeaderError {
     #[error("line {0} describes the body, which is JSON and which the node describes itself: remove it")]
     Body(usize),
     /// The file has too many headers.
-    #[error("it has more than {HEADERS_MAX} headers: is this the right file?")]
+    #[error("it has more than {HEADERS_PER_FILE_MAX} headers: is this the right file?")]
     TooMany,
 }
 
@@ -44,7 +44,7 @@ impl ServiceHeaders {
             if name == CONTENT_LENGTH || name == TRANSFER_ENCODING || is_other_type {
                 return Err(HeaderError::Body(number));
             }
-            if headers.len() == HEADERS_MAX {
+            if headers.len() == HEADERS_PER_FILE_MAX {
                 return Err(HeaderError::TooMany);
             }
             headers.append(name, value);

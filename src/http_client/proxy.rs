@@ -16,7 +16,7 @@ use hyper_util::client::proxy::matcher::Matcher;
 use hyper_util::rt::TokioIo;
 use percent_encoding::percent_decode_str;
 
-use super::{AGENT, innermost};
+use super::{HTTP_USER_AGENT, innermost};
 use crate::machine::socket::{self, SocketStream};
 use crate::machine::spawn_in;
 
@@ -94,7 +94,7 @@ impl Proxy {
         server: &str,
         turn: usize,
     ) -> Result<SocketStream, Box<dyn Error + Send + Sync>> {
-        let mut request = Request::connect(server).header(HOST, server).header(USER_AGENT, AGENT);
+        let mut request = Request::connect(server).header(HOST, server).header(USER_AGENT, HTTP_USER_AGENT);
         if let Some(login) = &self.login {
             request = request.header(PROXY_AUTHORIZATION, format!("Basic {}", BASE64_STANDARD.encode(login)));
         }

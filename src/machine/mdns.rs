@@ -12,11 +12,11 @@ use tokio::time::sleep_until;
 use super::{clock, simulated};
 
 /// The most services that are remembered. A further one replaces the oldest.
-const FOUND_MAX: usize = 1024;
+const MDNS_FOUND_SERVICES_MAX: usize = 1024;
 /// For this long after a change of the interfaces, the daemon reads them every second. It cannot be told to read them once.
-const FOLLOWS_FOR: Duration = Duration::from_secs(3);
+const MDNS_INTERFACE_POLLING_WINDOW: Duration = Duration::from_secs(3);
 /// The time between two exchanges of services on a simulated network.
-const EXCHANGE_EVERY: Duration = Duration::from_millis(500);
+const SIMULATED_MDNS_EXCHANGE_EVERY: Duration = Duration::from_millis(500);
 
 /// An instance of a service. Anybody on the network can make one up.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -91,7 +91,7 @@ impl Mdns {
 
     /// Has the daemon follow a change of the machine's interfaces.
     pub fn follow_interfaces(&mut self) {
-        if self.follows_until.replace(clock::now() + FOLLOWS_FOR).is_none() {
+        if self.follows_until.replace(clock::now() + MDNS_INTERFACE_POLLING_WINDOW).is_none() {
             self.read_interfaces_every(1);
         }
     }
@@ -106,7 +106,7 @@ impl Mdns {
         if let Some(machine) = simulated() {
             loop {
                 sleep_until(self.next_exchange.into()).await;
-                self.next_exchange = clock::now() + EXCHANGE_EVERY;
+                self.next_exchange = clock::now() + SIMULATED_MDNS_EXCHANGE_EVERY;
                 let heard = machine.exchange_services(&self.own);
                 if self.found != heard {
                     self.found = heard.into();
@@ -126,7 +126,7 @@ impl Mdns {
         let settled = sleep_until(self.follows_until.unwrap_or_else(clock::now).into());
         tokio::select! {
             next = next => match next {
-                Ok(events) => events.take(FOUND_MAX).for_each(|event| self.handle_event(event)),
+                Ok(events) => events.take(MDNS_FOUND_SERVICES_MAX).for_each(|event| self.handle_event(event)),
                 Err(_) => self.events = None,
             },
             () = settled, if self.follows_until.is_some() => {
@@ -144,7 +144,7 @@ impl Mdns {
                     Some(known) => *known = service,
                     None => self.found.push_front(service),
                 }
-                self.found.truncate(FOUND_MAX);
+                self.found.truncate(MDNS_FOUND_SERVICES_MAX);
             }
             ServiceEvent::ServiceRemoved(_, name) => self.found.retain(|it| it.instance != name),
             _ => {}

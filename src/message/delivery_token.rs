@@ -71,12 +71,12 @@ struct OriginMessageRef {
     state: AtomicU8,
 }
 
-const OPEN: u8 = 0;
-const CONSUMED: u8 = 1;
+const DELIVERY_TOKEN_PENDING: u8 = 0;
+const DELIVERY_TOKEN_CONSUMED: u8 = 1;
 /// Another node has the message and reports on it.
-const MOVED: u8 = 2;
+const DELIVERY_TOKEN_MOVED: u8 = 2;
 /// From here on, the state is the reason code with which a worker has refused the message.
-const REFUSED: u8 = 0x80;
+const DELIVERY_TOKEN_REFUSED_MIN: u8 = 0x80;
 
 /// A token in the form that is sent to another node with its message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,7 +99,7 @@ impl DeliveryToken {
         origin: Arc<dyn DeliveryTokenOrigin>,
         number: u64,
     ) -> DeliveryToken {
-        let copy = Some(OriginMessageRef { origin, number, state: AtomicU8::new(OPEN) });
+        let copy = Some(OriginMessageRef { origin, number, state: AtomicU8::new(DELIVERY_TOKEN_PENDING) });
         DeliveryToken { share, copy, job: OnceLock::new() }
     }
 
@@ -136,21 +136,23 @@ impl DeliveryToken {
     /// Notes that another node has the message and reports on it.
     pub fn release(&self) {
         if let Some(copy) = &self.copy {
-            copy.state.store(MOVED, Ordering::Release);
+            copy.state.store(DELIVERY_TOKEN_MOVED, Ordering::Release);
         }
     }
 
     /// Notes that no other member needs the message.
     pub fn consume(&self) {
-        if let Some(copy) = self.copy.as_ref().filter(|it| it.state.load(Ordering::Acquire) < REFUSED) {
-            copy.state.store(CONSUMED, Ordering::Release);
+        if let Some(copy) =
+            self.copy.as_ref().filter(|it| it.state.load(Ordering::Acquire) < DELIVERY_TOKEN_REFUSED_MIN)
+        {
+            copy.state.store(DELIVERY_TOKEN_CONSUMED, Ordering::Release);
         }
     }
 
     /// Notes the error code of a PUBACK. Only a job of a queue is tried again [MQTT-4.8.2-6].
     pub fn refuse(&self, code: u8) {
         if let Some(copy) = self.copy.as_ref().filter(|_| self.is_lease()) {
-            copy.state.store(code.max(REFUSED), Ordering::Release);
+            copy.state.store(code.max(DELIVERY_TOKEN_REFUSED_MIN), Ordering::Release);
         }
     }
 
@@ -163,9 +165,9 @@ impl DeliveryToken {
 impl Drop for OriginMessageRef {
     fn drop(&mut self) {
         let outcome = match *self.state.get_mut() {
-            OPEN => SharedDeliveryOutcome::Returned,
-            MOVED => return,
-            code @ REFUSED.. => {
+            DELIVERY_TOKEN_PENDING => SharedDeliveryOutcome::Returned,
+            DELIVERY_TOKEN_MOVED => return,
+            code @ DELIVERY_TOKEN_REFUSED_MIN.. => {
                 SharedDeliveryOutcome::Failed { failure: JobFailure::Refused(code), worker: 0 }
             }
             _ => SharedDeliveryOutcome::Consumed,

@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct JobLeaseId(u64);
 
-const MARK: u64 = 1 << 63;
-const QUEUE_SHIFT: u32 = 47;
-const ROUND_BITS: u32 = 4;
+const LEASE_ID_MARKER_BIT: u64 = 1 << 63;
+const LEASE_ID_QUEUE_SHIFT: u32 = 47;
+const LEASE_ID_ROUND_BITS: u32 = 4;
 
 /// The reason why a worker that was sent a job has not done it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,20 +38,23 @@ impl JobFailure {
 
 impl JobLeaseId {
     /// The highest round. Round 0 says that the origin has heard of none.
-    pub const LAST_ROUND: u8 = (1 << ROUND_BITS) - 1;
+    pub const LAST_ROUND: u8 = (1 << LEASE_ID_ROUND_BITS) - 1;
 
     /// Creates a number. Those of one queue rise with `serial`.
     pub fn new(queue: u16, serial: u64, round: u8) -> JobLeaseId {
-        let serial = (serial << ROUND_BITS) & ((1 << QUEUE_SHIFT) - 1);
+        let serial = (serial << LEASE_ID_ROUND_BITS) & ((1 << LEASE_ID_QUEUE_SHIFT) - 1);
         JobLeaseId(
-            MARK | u64::from(queue) << QUEUE_SHIFT | serial | u64::from(round & JobLeaseId::LAST_ROUND),
+            LEASE_ID_MARKER_BIT
+                | u64::from(queue) << LEASE_ID_QUEUE_SHIFT
+                | serial
+                | u64::from(round & JobLeaseId::LAST_ROUND),
         )
     }
 
     /// Returns the lease that the number of a copy stands for, if it stands for one.
     #[inline]
     pub fn of_copy(copy: u64) -> Option<JobLeaseId> {
-        (copy & MARK != 0).then_some(JobLeaseId(copy))
+        (copy & LEASE_ID_MARKER_BIT != 0).then_some(JobLeaseId(copy))
     }
 
     /// Returns the number that travels.
@@ -61,7 +64,7 @@ impl JobLeaseId {
 
     /// Returns the origin's index of the queue.
     pub fn queue(self) -> u16 {
-        (self.0 >> QUEUE_SHIFT) as u16
+        (self.0 >> LEASE_ID_QUEUE_SHIFT) as u16
     }
 
     /// Returns the round of [`SharedDeliveryOutcome::Room`](super::SharedDeliveryOutcome::Room) that the origin had heard of.

@@ -31,9 +31,9 @@ struct ClientAddressUsage {
 }
 
 /// Most addresses that are remembered. Beyond it, clients of further ones are not limited.
-const MAX: usize = 100_000;
+const TRACKED_CLIENT_ADDRESSES_MAX: usize = 100_000;
 /// Least time between two searches for addresses to forget.
-const TIDY_EVERY: Duration = Duration::from_secs(1);
+const IDLE_ADDRESS_PRUNE_EVERY: Duration = Duration::from_secs(1);
 
 /// A connection that counts for its address.
 #[derive(Debug)]
@@ -59,13 +59,15 @@ impl ConnectionsByAddress {
         }
         let network = network_of(address);
         let mut known = self.0.lock();
-        if known.addresses.len() >= MAX
-            && known.swept_at.is_none_or(|swept_at| now.saturating_duration_since(swept_at) >= TIDY_EVERY)
+        if known.addresses.len() >= TRACKED_CLIENT_ADDRESSES_MAX
+            && known
+                .swept_at
+                .is_none_or(|swept_at| now.saturating_duration_since(swept_at) >= IDLE_ADDRESS_PRUNE_EVERY)
         {
             known.swept_at = Some(now);
             known.addresses.retain(|_, address| !address.is_idle(now));
         }
-        if known.addresses.len() >= MAX && !known.addresses.contains_key(&network) {
+        if known.addresses.len() >= TRACKED_CLIENT_ADDRESSES_MAX && !known.addresses.contains_key(&network) {
             return Ok(None);
         }
         let new = || ClientAddressUsage { open: 0, connects: TokenBucket::new(now) };

@@ -19,11 +19,11 @@ use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 
 /// Most handshakes of clients that run at a time, on all listeners.
-const HANDSHAKES_MAX: usize = 4096;
+const CONCURRENT_HANDSHAKES_MAX: usize = 4096;
 /// Most clients that are being told that the node is full. Further ones are disconnected without an answer.
-const REFUSALS_MAX: usize = 256;
+const CONCURRENT_CONNECT_REFUSALS_MAX: usize = 256;
 /// Most sockets that are closed between two looks of the runtime at the others. A listener accepts one in that time.
-const CLOSES_A_TURN: usize = 8;
+const SOCKET_CLOSES_PER_YIELD_MAX: usize = 8;
 
 /// The port of a listener, for the permits of its connections.
 #[derive(Debug)]
@@ -112,9 +112,9 @@ impl ConnectionAdmission {
             in_use: Arc::default(),
             accepted: Mutex::new(TokenBucket::new(clock::now())),
             addresses: Arc::default(),
-            refusals: Arc::new(Semaphore::new(REFUSALS_MAX.min(files / 16))),
-            closes: Semaphore::new(CLOSES_A_TURN),
-            handshakes: Handshakes::new(HANDSHAKES_MAX),
+            refusals: Arc::new(Semaphore::new(CONCURRENT_CONNECT_REFUSALS_MAX.min(files / 16))),
+            closes: Semaphore::new(SOCKET_CLOSES_PER_YIELD_MAX),
+            handshakes: Handshakes::new(CONCURRENT_HANDSHAKES_MAX),
             proxies,
             reports: Mutex::default(),
         })

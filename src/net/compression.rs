@@ -21,14 +21,14 @@ use crate::broker::client::DirectSocketWrite;
 use crate::pki::revocation::VerifiedClientCertificate;
 
 /// The first byte of a compressed stream. No CONNACK begins with it.
-pub const FIRST_BYTE: u8 = 0x28;
+pub const COMPRESSED_STREAM_FIRST_BYTE: u8 = 0x28;
 /// The bits of the distance over which repetitions are found, and of the tables that find them. A hub has a thousand of these.
-const WINDOW_BITS: u32 = 16;
-const TABLE_BITS: u32 = 13;
+const COMPRESSION_WINDOW_BITS: u32 = 16;
+const COMPRESSION_TABLE_BITS: u32 = 13;
 /// The most bytes of one write and of one read. A block is of no use until all of it has arrived.
-const STEP: usize = 16 << 10;
+const COMPRESSION_CHUNK_BYTES_MAX: usize = 16 << 10;
 /// The most bytes that may come without giving any.
-const BARREN_MAX: usize = 2 << WINDOW_BITS;
+const INPUT_BYTES_WITHOUT_OUTPUT_MAX: usize = 2 << COMPRESSION_WINDOW_BITS;
 
 /// A stream that passes bytes unchanged until [`CompressibleStream::compress`] is called.
 pub struct CompressibleStream<S> {
@@ -61,9 +61,9 @@ impl<S> CompressibleStream<S> {
     pub fn compress(&mut self, received: &[u8]) -> io::Result<()> {
         let mut encoder = Encoder::new(Vec::new(), 3)?;
         [
-            CParameter::WindowLog(WINDOW_BITS),
-            CParameter::HashLog(TABLE_BITS),
-            CParameter::ChainLog(TABLE_BITS),
+            CParameter::WindowLog(COMPRESSION_WINDOW_BITS),
+            CParameter::HashLog(COMPRESSION_TABLE_BITS),
+            CParameter::ChainLog(COMPRESSION_TABLE_BITS),
         ]
         .into_iter()
         .try_for_each(|parameter| encoder.set_parameter(parameter))?;
@@ -76,7 +76,7 @@ impl<S> CompressibleStream<S> {
 impl StreamDecompressor {
     fn new(input: &[u8]) -> io::Result<StreamDecompressor> {
         let mut decoder = Decoder::new()?;
-        decoder.set_parameter(DParameter::WindowLogMax(WINDOW_BITS))?;
+        decoder.set_parameter(DParameter::WindowLogMax(COMPRESSION_WINDOW_BITS))?;
         Ok(StreamDecompressor { decoder, input: input.to_vec(), was_full: false, barren: 0 })
     }
 
@@ -100,7 +100,7 @@ impl StreamDecompressor {
             self.input.drain(..step.bytes_read);
             self.was_full = step.bytes_written == output.len();
             self.barren = if step.bytes_written > 0 { 0 } else { self.barren + step.bytes_read.max(1) };
-            if self.barren > BARREN_MAX {
+            if self.barren > INPUT_BYTES_WITHOUT_OUTPUT_MAX {
                 return Err(malformed("it has no content".to_owned()));
             }
             if step.bytes_written > 0 {
@@ -119,7 +119,7 @@ impl CompressionCodec {
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         loop {
-            let room = buffer.initialize_unfilled_to(buffer.remaining().min(4 * STEP));
+            let room = buffer.initialize_unfilled_to(buffer.remaining().min(4 * COMPRESSION_CHUNK_BYTES_MAX));
             let count = self
                 .unpacker
                 .unpack(room)
@@ -128,7 +128,7 @@ impl CompressionCodec {
                 buffer.advance(count);
                 return Poll::Ready(Ok(()));
             }
-            let mut memory = [const { std::mem::MaybeUninit::uninit() }; STEP];
+            let mut memory = [const { std::mem::MaybeUninit::uninit() }; COMPRESSION_CHUNK_BYTES_MAX];
             let mut packed = ReadBuf::uninit(&mut memory);
             ready!(stream.as_mut().poll_read(cx, &mut packed))?;
             if packed.filled().is_empty() {
@@ -147,7 +147,7 @@ impl CompressionCodec {
         ready!(self.poll_drain(stream, cx))?;
         let mut taken = 0;
         for slice in slices {
-            let part = slice.get(..STEP - taken).unwrap_or(slice);
+            let part = slice.get(..COMPRESSION_CHUNK_BYTES_MAX - taken).unwrap_or(slice);
             self.encoder.write_all(part)?;
             taken += part.len();
         }
@@ -251,7 +251,10 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for CompressibleStream<S> {
 /// Unpacks any bytes, as far as a connection would read them in a few turns.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let (Ok(mut unpacker), mut output) = (StreamDecompressor::new(data), [0; STEP]) else { return };
+    let (Ok(mut unpacker), mut output) = (StreamDecompressor::new(data), [0; COMPRESSION_CHUNK_BYTES_MAX])
+    else {
+        return;
+    };
     (0..100).take_while(|_| unpacker.unpack(&mut output).is_ok_and(|count| count > 0)).for_each(drop);
 }
 
@@ -271,9 +274,13 @@ mod tests {
             encoder.flush().unwrap();
             encoder.get_ref().clone()
         };
-        assert_eq!((packed(WINDOW_BITS)[0], unpack(&packed(WINDOW_BITS)).unwrap()), (FIRST_BYTE, 100));
-        assert!(unpack(&packed(WINDOW_BITS + 1)).is_err());
-        let empty_blocks = [&packed(WINDOW_BITS)[..6], &vec![0; BARREN_MAX]].concat();
+        assert_eq!(
+            (packed(COMPRESSION_WINDOW_BITS)[0], unpack(&packed(COMPRESSION_WINDOW_BITS)).unwrap()),
+            (COMPRESSED_STREAM_FIRST_BYTE, 100)
+        );
+        assert!(unpack(&packed(COMPRESSION_WINDOW_BITS + 1)).is_err());
+        let empty_blocks =
+            [&packed(COMPRESSION_WINDOW_BITS)[..6], &vec![0; INPUT_BYTES_WITHOUT_OUTPUT_MAX]].concat();
         assert!(unpack(&empty_blocks).unwrap_err().to_string().contains("no content"));
     }
 }

@@ -19,7 +19,7 @@ pub struct Listener {
 }
 
 /// Pause after an accept failed for lack of memory or file descriptors.
-const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+const ACCEPT_ERROR_PAUSE: Duration = Duration::from_millis(100);
 
 impl Listener {
     /// Binds an IPv4 or IPv6 `address` for clients that use `protocol`. Port 0 is any free one. The broker's limits and
@@ -56,7 +56,7 @@ impl Listener {
                 }
                 Err(error) => {
                     tracing::warn!(%error, "cannot accept a connection: raise the limit of open files (ulimit -n, LimitNOFILE=), or lower max_connections");
-                    tokio::time::sleep(ACCEPT_PAUSE).await;
+                    tokio::time::sleep(ACCEPT_ERROR_PAUSE).await;
                 }
             }
         }

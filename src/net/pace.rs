@@ -32,7 +32,7 @@ struct NamedRateLimit {
 
 /// Shortest time in which a client is not read from. A client that is woken for each packet would cost more than the
 /// packet.
-const PAUSE_MIN: Duration = Duration::from_millis(10);
+const RATE_LIMIT_PAUSE_MIN: Duration = Duration::from_millis(10);
 
 impl ConnectionRateLimits {
     /// Returns the pace for a new connection, or `None` if it may send as fast as it can.
@@ -79,11 +79,11 @@ impl ConnectionRateLimits {
         }
         let timer = self.timer.get_or_insert_with(|| {
             begun(name, !std::mem::replace(&mut self.has_paused, true));
-            Box::pin(tokio::time::sleep(wait.max(PAUSE_MIN)))
+            Box::pin(tokio::time::sleep(wait.max(RATE_LIMIT_PAUSE_MIN)))
         });
         if timer.as_mut().poll(cx).is_ready() {
             // `now` is the beginning of this turn. The next one sees whether the pause is over.
-            timer.as_mut().reset((clock::now() + PAUSE_MIN).into());
+            timer.as_mut().reset((clock::now() + RATE_LIMIT_PAUSE_MIN).into());
             cx.waker().wake_by_ref();
         }
         Poll::Pending

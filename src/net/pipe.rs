@@ -13,12 +13,12 @@ use super::transport::ClientTransport;
 use crate::broker::Broker;
 
 /// Most bytes that are buffered in each direction.
-const CAPACITY: usize = 64 << 10;
+const PIPE_BUFFER_BYTES: usize = 64 << 10;
 
 /// Connects to the broker as a part of the node. The client needs no authentication, may do everything, and counts
 /// against no limit.
 pub fn connect(broker: &Arc<Broker>) -> DuplexStream {
-    let (ours, theirs) = tokio::io::duplex(CAPACITY);
+    let (ours, theirs) = tokio::io::duplex(PIPE_BUFFER_BYTES);
     tokio::spawn(ConnectionTask::new(broker.clone(), InProcessTransport(theirs), ConnectionPermit::INTERNAL));
     ours
 }

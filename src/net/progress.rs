@@ -5,7 +5,7 @@ use std::time::Instant;
 /// Mean rate in bytes a second below which the bytes of a packet do not count as a sign of life. The slowest
 /// connections of devices (2G, at worst about 1,000 bytes a second) are twice as fast. At this rate a packet of 1 MiB
 /// may take 35 minutes, and a packet that arrives byte by byte one and a half times the Keep Alive.
-const MIN_RATE: u128 = 512;
+const KEEP_ALIVE_BYTE_RATE_MIN: u128 = 512;
 
 /// The progress of the packet that is arriving.
 #[derive(Debug, Default)]
@@ -17,7 +17,7 @@ impl IncomingPacketProgress {
     /// Notes how many bytes of the packet have arrived. Returns whether that is a sign of life.
     pub fn handle_bytes(&mut self, received: usize, now: Instant) -> bool {
         let since = *self.since.get_or_insert(now);
-        received as u128 * 1000 >= MIN_RATE * now.saturating_duration_since(since).as_millis()
+        received as u128 * 1000 >= KEEP_ALIVE_BYTE_RATE_MIN * now.saturating_duration_since(since).as_millis()
     }
 }
 

@@ -21,9 +21,9 @@ use crate::machine::socket::SocketStream;
 
 /// Longest header that is read, in bytes. The addresses take at most 52 of them. The rest is other information from the
 /// proxy, which is skipped.
-const HEADER_MAX: usize = 4096;
+const PROXY_HEADER_BYTES_MAX: usize = 4096;
 /// The beginnings of headers: a line of text in version 1, a signature in version 2. MQTT, TLS and HTTP never begin so.
-const BEGINNINGS: [&[u8]; 2] = [b"PROXY ", b"\r\n\r\n\0\r\nQUIT\n"];
+const PROXY_HEADER_SIGNATURES: [&[u8]; 2] = [b"PROXY ", b"\r\n\r\n\0\r\nQUIT\n"];
 
 /// The proxies that are trusted to name the addresses of clients.
 #[derive(Clone, Debug, Default)]
@@ -60,7 +60,7 @@ impl TrustedProxies {
                 false => Ok(Some(TcpTransport::new(stream, peer))),
             };
         }
-        let mut header = [0; HEADER_MAX];
+        let mut header = [0; PROXY_HEADER_BYTES_MAX];
         let mut read = 0;
         loop {
             let more = stream.peek(&mut header[read..]).await.map_err(TransportHandshakeError::Proxy)?;
@@ -74,7 +74,7 @@ impl TrustedProxies {
             let (length, client) = match parse(&header[..read + more]) {
                 ParsedProxyHeader::Header { length, client } => (length, Some(client)),
                 // Everything that has arrived belongs to the header.
-                ParsedProxyHeader::Incomplete if read + more < HEADER_MAX => (read + more, None),
+                ParsedProxyHeader::Incomplete if read + more < PROXY_HEADER_BYTES_MAX => (read + more, None),
                 ParsedProxyHeader::Incomplete | ParsedProxyHeader::Other => {
                     return Err(TransportHandshakeError::NoProxyHeader(peer.ip()));
                 }
@@ -94,7 +94,7 @@ async fn begins_as_header(stream: &mut SocketStream) -> io::Result<bool> {
     let count = stream.peek(&mut first).await?;
     let first = first.get(..count).unwrap_or_default();
     // If fewer bytes have arrived, one is enough: no other protocol begins with it.
-    Ok(BEGINNINGS.iter().any(|beginning| match first.len() < beginning.len() {
+    Ok(PROXY_HEADER_SIGNATURES.iter().any(|beginning| match first.len() < beginning.len() {
         true => !first.is_empty() && beginning.starts_with(first),
         false => first.starts_with(beginning),
     }))
@@ -112,7 +112,7 @@ enum ParsedProxyHeader {
 }
 
 fn parse(bytes: &[u8]) -> ParsedProxyHeader {
-    let begins_well = BEGINNINGS
+    let begins_well = PROXY_HEADER_SIGNATURES
         .iter()
         .any(|beginning| beginning.iter().zip(bytes).all(|(expected, byte)| expected == byte));
     if !begins_well {
@@ -162,7 +162,7 @@ mod tests {
     /// Returns a header of version 2.
     fn v2(command: u8, family: u8, body: &[u8]) -> Vec<u8> {
         let length = u16::try_from(body.len()).unwrap().to_be_bytes();
-        [BEGINNINGS[1], &[command, family], &length, body].concat()
+        [PROXY_HEADER_SIGNATURES[1], &[command, family], &length, body].concat()
     }
 
     #[test]
@@ -253,7 +253,7 @@ mod tests {
         /// No bytes cause a panic or are read beyond their end.
         #[test]
         fn any_bytes_are_handled(beginning in 0_usize..3, bytes in prop::collection::vec(any::<u8>(), 0..200)) {
-            let bytes = [BEGINNINGS.get(beginning).copied().unwrap_or_default(), &bytes].concat();
+            let bytes = [PROXY_HEADER_SIGNATURES.get(beginning).copied().unwrap_or_default(), &bytes].concat();
             if let ParsedProxyHeader::Header { length, .. } = parse(&bytes) {
                 prop_assert!(length <= bytes.len());
             }

@@ -10,7 +10,7 @@ pub(super) struct TokenBucket {
     empty_at: Instant,
 }
 
-const BURST: Duration = Duration::from_secs(1);
+const TOKEN_BUCKET_BURST_WINDOW: Duration = Duration::from_secs(1);
 
 impl TokenBucket {
     /// Creates a bucket of which nothing is used.
@@ -30,7 +30,11 @@ impl TokenBucket {
     pub fn wait(&self, now: Instant) -> Duration {
         let used = self.empty_at.saturating_duration_since(now);
         // At the limit, the wait is the time for the smallest amount.
-        if used < BURST { Duration::ZERO } else { used - BURST + Duration::from_millis(1) }
+        if used < TOKEN_BUCKET_BURST_WINDOW {
+            Duration::ZERO
+        } else {
+            used - TOKEN_BUCKET_BURST_WINDOW + Duration::from_millis(1)
+        }
     }
 
     /// Returns whether nothing is used.

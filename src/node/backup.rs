@@ -14,13 +14,13 @@ use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
 
 /// Bytes after which a page ends. It has more if the last session is large.
-const PAGE: usize = 4 << 20;
+const BACKUP_PAGE_BYTES: usize = 4 << 20;
 /// The longest wait for the messages of one session. An HTTP request has failed by then, so its backup is not taken for whole.
-const ARRIVES_WITHIN: Duration = Duration::from_secs(310);
+const BACKUP_BACKLOG_ARRIVAL_TIMEOUT: Duration = Duration::from_secs(310);
 /// The longest time for a page that is taken back to reach the disk and the keeper.
-const STORED_WITHIN: Duration = Duration::from_secs(25);
+const RESTORED_PAGE_STORE_TIMEOUT: Duration = Duration::from_secs(25);
 /// Most retained messages, users and bans on a page. Each page searches all of them.
-const ENTRIES_MAX: usize = 50_000;
+const BACKUP_PAGE_ENTRIES_MAX: usize = 50_000;
 
 /// Returns the sessions of the clients that follow `after`. If that has a NUL, which no client identifier has, and a
 /// number after it, the page has the part of that client's backlog that begins there. Without a number, it has only
@@ -56,7 +56,7 @@ pub(super) fn sessions(
                 }
                 let rest = when_here(client.id(), || backup.add(client, None, blocks));
                 next = part_of(client.id(), rest)
-                    .or_else(|| (backup.bytes() >= PAGE).then(|| next_page(client.id())));
+                    .or_else(|| (backup.bytes() >= BACKUP_PAGE_BYTES).then(|| next_page(client.id())));
                 ControlFlow::Continue(())
             },
         );
@@ -80,7 +80,7 @@ pub(super) fn sessions(
 /// Returns the result of `add`. If the backlog of `receiver` has just moved here, this waits for its messages.
 fn when_here<T, E>(receiver: &str, mut add: impl FnMut() -> Result<Option<T>, E>) -> Option<T> {
     let began = clock::now();
-    while clock::since(began) < ARRIVES_WITHIN {
+    while clock::since(began) < BACKUP_BACKLOG_ARRIVAL_TIMEOUT {
         match add() {
             Ok(next) => return next,
             Err(_) => std::thread::sleep(Duration::from_millis(200)),
@@ -95,7 +95,7 @@ fn when_here<T, E>(receiver: &str, mut add: impl FnMut() -> Result<Option<T>, E>
 
 /// Returns the retained messages of the topics that follow `after`.
 pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
-    let mut first = FirstEntries::of(&PageRange { after, limit: ENTRIES_MAX });
+    let mut first = FirstEntries::of(&PageRange { after, limit: BACKUP_PAGE_ENTRIES_MAX });
     broker.retained.for_each(None, clock::now(), |message, _| {
         let topic = message.topic.as_str();
         if first.admits(topic) {
@@ -105,7 +105,7 @@ pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
     let (topics, mut next) = first.into_page();
     let (mut retained, mut bytes) = (Vec::new(), 0);
     for topic in topics {
-        if bytes >= PAGE {
+        if bytes >= BACKUP_PAGE_BYTES {
             next = retained.last().map(|last: &RetainedBackup| next_page(&last.topic));
             break;
         }
@@ -120,7 +120,7 @@ pub(super) fn retained(broker: &Broker, after: Option<String>) -> BackupPage {
 
 /// Returns the users and bans whose keys follow `after`.
 pub(super) fn access(broker: &Broker, after: Option<String>) -> BackupPage {
-    let mut first = FirstEntries::of(&PageRange { after, limit: ENTRIES_MAX });
+    let mut first = FirstEntries::of(&PageRange { after, limit: BACKUP_PAGE_ENTRIES_MAX });
     for key in broker.tables.backup_keys() {
         if first.admits(&key) {
             first.insert(key.clone(), key);
@@ -139,7 +139,7 @@ pub(super) fn restore(
     is_awaited: bool,
 ) -> Result<RestoredView, String> {
     let mut restored = RestoredView::default();
-    let store = |()| match is_awaited && !broker.storage.await_stored(STORED_WITHIN) {
+    let store = |()| match is_awaited && !broker.storage.await_stored(RESTORED_PAGE_STORE_TIMEOUT) {
         true => Err("the node cannot store the backup: check its disk, and import the backup again".into()),
         false => Ok(()),
     };

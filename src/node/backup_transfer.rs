@@ -25,16 +25,16 @@ use crate::machine::{clock, spawn};
 use crate::text_file::TextFileKind;
 
 /// The longest time for a transfer. The member drops the page after it.
-const TRANSFER_MAX: Duration = Duration::from_secs(60);
+const BACKUP_PAGE_TRANSFER_TIMEOUT: Duration = Duration::from_secs(60);
 /// The most pages that a member keeps. Further transfers wait.
-const PAGES_MAX: usize = 4;
+const OFFERED_BACKUP_PAGES_MAX: usize = 4;
 /// The bytes of the first piece, which crosses a thin WAN link in time, and those of the largest one.
-const PIECE_MIN: usize = 4 << 10;
-const PIECE_MAX: usize = 512 << 10;
+const BACKUP_PIECE_BYTES_MIN: usize = 4 << 10;
+const BACKUP_PIECE_BYTES_MAX: usize = 512 << 10;
 /// Pieces grow while they arrive within this time.
-const PACE: Duration = Duration::from_millis(500);
+const BACKUP_PIECE_TARGET_LATENCY: Duration = Duration::from_millis(500);
 /// The time before a question is repeated.
-const RETRY: Duration = Duration::from_millis(100);
+const BACKUP_PIECE_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// A question for a piece of a page.
 #[derive(Clone, Serialize, Deserialize)]
@@ -95,7 +95,7 @@ impl OfferedBackupPages {
         }
         let mut pages = self.pages.lock();
         if offset == 0 && !pages.contains_key(&transfer) {
-            if pages.len() >= PAGES_MAX {
+            if pages.len() >= OFFERED_BACKUP_PAGES_MAX {
                 return BackupPieceResponse::Wait;
             }
             pages.insert(transfer, None);
@@ -103,7 +103,7 @@ impl OfferedBackupPages {
             let json = serde_json::to_vec(&make(list, after)).expect("a page is plain data");
             let expiring = self.pages.clone();
             let expiry = spawn(async move {
-                tokio::time::sleep(TRANSFER_MAX).await;
+                tokio::time::sleep(BACKUP_PAGE_TRANSFER_TIMEOUT).await;
                 expiring.lock().remove(&transfer);
             });
             pages = self.pages.lock();
@@ -111,7 +111,7 @@ impl OfferedBackupPages {
         }
         match pages.get(&transfer) {
             Some(Some(OfferedBackupPage { json, .. })) if offset < json.len() => {
-                let end = json.len().min(offset + bytes.min(PIECE_MAX));
+                let end = json.len().min(offset + bytes.min(BACKUP_PIECE_BYTES_MAX));
                 BackupPieceResponse::Piece(json.len(), json[offset..end].to_vec())
             }
             Some(Some(OfferedBackupPage { expiry, .. })) => {
@@ -130,10 +130,17 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
     let MemberPageRequest { member, list, after, token, is_of_operator } = request;
     let unavailable = |why: &str| MemberPageError::Unavailable(why.to_owned());
     let transfer = getrandom::u64().map_err(|error| unavailable(&error.to_string()))?;
-    let mut question =
-        BackupPieceRequest { transfer, list, after, token, is_of_operator, offset: 0, bytes: PIECE_MIN };
+    let mut question = BackupPieceRequest {
+        transfer,
+        list,
+        after,
+        token,
+        is_of_operator,
+        offset: 0,
+        bytes: BACKUP_PIECE_BYTES_MIN,
+    };
     let (mut page, began) = (Vec::new(), clock::now());
-    while clock::since(began) < TRANSFER_MAX {
+    while clock::since(began) < BACKUP_PAGE_TRANSFER_TIMEOUT {
         let asked = clock::now();
         let answer = match cluster.requests.ask_one(&question, &member).await {
             Some(Ok(answer)) => answer,
@@ -151,22 +158,22 @@ pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Resu
                     cluster.requests.ask_one(&question, &member).await;
                     return Ok(page);
                 }
-                if clock::since(asked) < PACE + cluster.context.round_trip() {
-                    question.bytes = PIECE_MAX.min(2 * question.bytes);
+                if clock::since(asked) < BACKUP_PIECE_TARGET_LATENCY + cluster.context.round_trip() {
+                    question.bytes = BACKUP_PIECE_BYTES_MAX.min(2 * question.bytes);
                 }
             }
             BackupPieceResponse::Piece(..) => {
                 return Err(unavailable("its page is larger than a backup allows"));
             }
             BackupPieceResponse::Wait => {
-                question.bytes = PIECE_MIN.max(question.bytes / 4);
-                tokio::time::sleep(RETRY).await;
+                question.bytes = BACKUP_PIECE_BYTES_MIN.max(question.bytes / 4);
+                tokio::time::sleep(BACKUP_PIECE_RETRY_DELAY).await;
             }
             BackupPieceResponse::Refused(reason) => return Err(MemberPageError::Refused(reason)),
             BackupPieceResponse::Gone => return Err(unavailable("it has restarted meanwhile")),
         }
     }
-    Err(unavailable(&format!("its page has not arrived within {} s", TRANSFER_MAX.as_secs())))
+    Err(unavailable(&format!("its page has not arrived within {} s", BACKUP_PAGE_TRANSFER_TIMEOUT.as_secs())))
 }
 
 #[cfg(test)]
@@ -193,7 +200,7 @@ mod tests {
         assert_eq!(ask(&pages, 1, 10), BackupPieceResponse::Piece(12, b"\"}".to_vec()));
         assert_eq!(ask(&pages, 1, 12), BackupPieceResponse::Gone);
         assert_eq!(ask(&pages, 5, 0), first);
-        tokio::time::sleep(2 * TRANSFER_MAX).await;
+        tokio::time::sleep(2 * BACKUP_PAGE_TRANSFER_TIMEOUT).await;
         assert_eq!(ask(&pages, 2, 4), BackupPieceResponse::Gone);
     }
 }

@@ -9,9 +9,9 @@ use crate::store::StateFile;
 /// The memory that is assumed of a machine that does not tell.
 const ASSUMED_MEMORY: usize = 1 << 30;
 /// The free space that is assumed of a volume that does not tell.
-const ASSUMED_FREE: u64 = 8 << 30;
+const ASSUMED_FREE_DISK_BYTES: u64 = 8 << 30;
 /// No machine has this much memory. A control group of version 1 without a limit says more.
-const NO_LIMIT: u64 = 1 << 50;
+const CGROUP_UNLIMITED_MEMORY_MIN: u64 = 1 << 50;
 
 /// Returns the budgets of the configuration. That of the disk is `None` if it depends on the volume.
 pub(super) fn of(config: &Config) -> BacklogBudget {
@@ -38,7 +38,7 @@ pub(super) fn with_disk(budget: BacklogBudget, state: &StateFile, last: Option<u
                 "the volume does not tell its free space, and 8 GiB are assumed: give backlog_disk"
             );
         }
-        ASSUMED_FREE
+        ASSUMED_FREE_DISK_BYTES
     };
     let (free, own) = (state.free_bytes().unwrap_or_else(assume), state.size());
     // A volume that others have filled since the last start is no reason to drop what is on it.
@@ -48,7 +48,7 @@ pub(super) fn with_disk(budget: BacklogBudget, state: &StateFile, last: Option<u
 
 /// Returns the least of the numbers that are limits of memory.
 fn least(limits: impl Iterator<Item = u64>) -> Option<usize> {
-    let least = limits.filter(|limit| (1..NO_LIMIT).contains(limit)).min()?;
+    let least = limits.filter(|limit| (1..CGROUP_UNLIMITED_MEMORY_MIN).contains(limit)).min()?;
     Some(usize::try_from(least).unwrap_or(usize::MAX))
 }
 

@@ -19,19 +19,19 @@ use crate::cluster::observe::LongWorkKind;
 use crate::machine::clock;
 
 /// How long a drained node stays, so that its progress can still be read.
-pub(super) const FAREWELL: Duration = Duration::from_secs(1);
+pub(super) const LINGER_AFTER_DRAIN: Duration = Duration::from_secs(1);
 /// Time between two steps of the drain.
-const TICK: Duration = Duration::from_millis(50);
+const DRAIN_STEP_EVERY: Duration = Duration::from_millis(50);
 /// Time between two checks whether other nodes stay.
-const LOOK_FOR_OTHERS: Duration = Duration::from_millis(500);
+const CLUSTER_SHUTDOWN_CHECK_EVERY: Duration = Duration::from_millis(500);
 /// Time for a disconnected client to connect elsewhere before its session is offered.
-const RETURN: Duration = Duration::from_secs(1);
+const DRAIN_CLIENT_RECONNECT_WAIT: Duration = Duration::from_secs(1);
 /// Most sessions that are offered at a time.
-const OFFERS_MAX: usize = 512;
+const DRAIN_SESSION_OFFERS_MAX: usize = 512;
 /// If all other nodes have left, or have announced it, for this long, the whole cluster is being shut down.
-const SHUT_DOWN: Duration = Duration::from_secs(10);
+const CLUSTER_SHUTDOWN_ASSUMED_AFTER: Duration = Duration::from_secs(10);
 /// Time until an offer is repeated, possibly to another node. A session that is still on its way goes on.
-const OFFER_AGAIN: Duration = Duration::from_secs(3);
+const DRAIN_SESSION_OFFER_RETRY_DELAY: Duration = Duration::from_secs(3);
 
 /// The drain of a node. It does nothing until it is requested.
 pub struct DrainDriver {
@@ -81,7 +81,7 @@ impl DrainDriver {
         super::note(&self.cluster, "has been drained");
         progress.stage = DrainStage::Leaving;
         self.note(progress);
-        tokio::time::sleep(FAREWELL).await;
+        tokio::time::sleep(LINGER_AFTER_DRAIN).await;
     }
 
     fn note(&self, progress: DrainProgress) {
@@ -103,10 +103,10 @@ impl DrainDriver {
         loop {
             let now = clock::now();
             alone_since = self.cluster.sets.all_others_are_leaving().then(|| alone_since.unwrap_or(now));
-            if alone_since.is_some_and(|since| now - since >= SHUT_DOWN) {
+            if alone_since.is_some_and(|since| now - since >= CLUSTER_SHUTDOWN_ASSUMED_AFTER) {
                 return;
             }
-            tokio::time::sleep(LOOK_FOR_OTHERS).await;
+            tokio::time::sleep(CLUSTER_SHUTDOWN_CHECK_EVERY).await;
         }
     }
 
@@ -114,7 +114,7 @@ impl DrainDriver {
     async fn move_all(&self, plan: DrainPlan) -> DrainProgress {
         let (mut remaining, mut progress) = (ClientsLeftToDrain::default(), DrainProgress::default());
         let (mut last, mut may_go) = (clock::now(), 0.0);
-        let mut ticks = tokio::time::interval(TICK);
+        let mut ticks = tokio::time::interval(DRAIN_STEP_EVERY);
         loop {
             let now = ticks.tick().await.into_std();
             let drain_targets = self.cluster.handovers.drain_targets();
@@ -171,7 +171,7 @@ impl DrainDriver {
                 *may_go -= 1.0;
                 progress.clients_sent_away += 1;
             }
-            remaining.away.push_back((now + RETURN, client));
+            remaining.away.push_back((now + DRAIN_CLIENT_RECONNECT_WAIT, client));
         }
     }
 
@@ -179,17 +179,19 @@ impl DrainDriver {
         let context = &self.cluster.context;
         // On a full network, many moves at once would all time out.
         let most = match context.congestion_pause().is_zero() {
-            true => OFFERS_MAX,
-            false => {
-                (OFFER_AGAIN.div_duration_f64(2 * context.round_trip_in_site()) as usize).clamp(1, OFFERS_MAX)
-            }
+            true => DRAIN_SESSION_OFFERS_MAX,
+            false => (DRAIN_SESSION_OFFER_RETRY_DELAY.div_duration_f64(2 * context.round_trip_in_site())
+                as usize)
+                .clamp(1, DRAIN_SESSION_OFFERS_MAX),
         };
         while remaining.offered.len() < most
             && let Some((_, client)) = remaining.away.pop_front_if(|(due, _)| *due <= now)
         {
             match self.broker.intake.whereabouts(&client) {
                 // The client is still disconnecting.
-                ClientDrainState::Here => remaining.away.push_back((now + RETURN, client)),
+                ClientDrainState::Here => {
+                    remaining.away.push_back((now + DRAIN_CLIENT_RECONNECT_WAIT, client))
+                }
                 ClientDrainState::Offline => {
                     self.broker.intake.offer_session(&client, drain_targets);
                     remaining.offered.push((now, client));
@@ -201,7 +203,8 @@ impl DrainDriver {
 
     /// Checks what has happened to the offered sessions.
     fn review_offers(&self, remaining: &mut ClientsLeftToDrain, progress: &mut DrainProgress, now: Instant) {
-        let (away, patience) = (&mut remaining.away, OFFER_AGAIN + self.cluster.context.congestion_pause());
+        let (away, patience) =
+            (&mut remaining.away, DRAIN_SESSION_OFFER_RETRY_DELAY + self.cluster.context.congestion_pause());
         remaining.offered.retain(|(since, client)| match self.broker.intake.whereabouts(client) {
             ClientDrainState::Moved => {
                 progress.sessions_moved += 1;

@@ -19,12 +19,12 @@ use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity};
 
 /// Time between two checks for changes. New members are written at once: after a crash, a node that knows none
 /// serves its clients as if it were alone.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
+const IDENTITY_CHANGE_CHECK_EVERY: Duration = Duration::from_secs(1);
 
 /// The time after which the file is written again, so that the next start knows when the node has last run.
-const REFRESH_MS: u64 = 300_000;
+const IDENTITY_FILE_REFRESH_MS: u64 = 300_000;
 /// How far the clock may be behind the last start without a warning.
-const CLOCK_TOLERANCE_MS: u64 = 60_000;
+const CLOCK_ROLLBACK_TOLERANCE_MS: u64 = 60_000;
 
 /// The data that a node starts with.
 pub(super) struct StartIdentity {
@@ -76,7 +76,8 @@ impl StartIdentity {
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = clock::cluster_ms();
         let incarnation = Incarnation(now.max(last.saturating_add(1)));
-        if let Some(behind) = last_run.time_ms.checked_sub(now).filter(|behind| *behind > CLOCK_TOLERANCE_MS)
+        if let Some(behind) =
+            last_run.time_ms.checked_sub(now).filter(|behind| *behind > CLOCK_ROLLBACK_TOLERANCE_MS)
         {
             tracing::warn!(
                 behind_seconds = behind / 1000,
@@ -193,7 +194,7 @@ impl IdentityWriterState {
     async fn keep(mut self, mut stopping: oneshot::Receiver<FinalIdentityWrite>) {
         loop {
             tokio::select! {
-                () = wakeups::sleep(CHECK_EVERY) => {}
+                () = wakeups::sleep(IDENTITY_CHANGE_CHECK_EVERY) => {}
                 () = self.cluster.transport.identity_changed() => {}
                 asked = &mut stopping => {
                     if let Ok(last) = asked {
@@ -276,6 +277,6 @@ fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
         || written.last_starts != present.last_starts
         || written.hints != present.hints
         || without_times(written) != without_times(present)
-        || written.last_run.time_ms.abs_diff(present.last_run.time_ms) > REFRESH_MS
+        || written.last_run.time_ms.abs_diff(present.last_run.time_ms) > IDENTITY_FILE_REFRESH_MS
         || written.last_run.wall_offset_ms.abs_diff(present.last_run.wall_offset_ms) > 1000
 }

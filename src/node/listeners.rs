@@ -11,7 +11,7 @@ use crate::net::{AllowedWebOrigins, Listener, ListenerTransportProtocol};
 use crate::pki::revocation::RevokedCertificates;
 
 /// The name under which the HTTP API has its certificate. No listener for clients may have it.
-const API: &str = "http";
+const API_LISTENER_NAME: &str = "http";
 
 /// The certificates and keys of the listeners with TLS, by the name of the listener.
 #[derive(Clone)]
@@ -47,7 +47,7 @@ impl TlsByListener {
         }
         let https = config.https_files().map_err(StartError::from);
         match https.and_then(|files| Ok(files.map(TlsConfig::read).transpose()?)) {
-            Ok(tls) => read.extend(tls.map(|tls| (API, tls))),
+            Ok(tls) => read.extend(tls.map(|tls| (API_LISTENER_NAME, tls))),
             Err(fault) => faults.push(fault),
         }
         (read, faults)
@@ -73,7 +73,7 @@ impl TlsByListener {
 
     /// Returns the certificate and the key for `https`.
     pub fn of_api(&self) -> Option<Arc<ReloadableTlsConfig>> {
-        self.0.get(API).cloned()
+        self.0.get(API_LISTENER_NAME).cloned()
     }
 
     /// Uses these files for all later connections.

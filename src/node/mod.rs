@@ -52,7 +52,7 @@ use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::replicas::ReplicaScope;
 use crate::cluster::sites::{SiteConfig, SiteHandshakeSettings};
 use crate::cluster::stream::ForwardLimits;
-use crate::cluster::wakeups::SLOW_ROUND;
+use crate::cluster::wakeups::WAITING_JOB_TICK_EVERY;
 use crate::cluster::{Cluster, ClusterConfig, ClusterSockets, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS};
 use crate::edge::{self, Uplink};
@@ -69,7 +69,7 @@ use configuration::{BridgePlacement, ConfigApplier};
 use departure::{DrainPlan, NodeShutdownState};
 use drain::DrainDriver;
 use identity_file::{IdentityWriter, StartIdentity};
-pub(crate) use inspection::AUDIT_TARGET;
+pub(crate) use inspection::AUDIT_LOG_TARGET;
 use inspection::{AuditWriter, ConsoleInspector, InspectedNodeParts};
 #[cfg(any(test, fuzzing))]
 pub(crate) use joining::fuzz as fuzz_invitation;
@@ -194,13 +194,13 @@ impl From<ListenerTlsFileError> for ReloadError {
 }
 
 /// Time between two calls of the broker's periodic work.
-const TICK: Duration = Duration::from_millis(100);
+const BROKER_TICK_EVERY: Duration = Duration::from_millis(100);
 /// Time for telling clients that the node stops.
-const GOODBYE_MAX: Duration = Duration::from_secs(2);
+const SHUTDOWN_DISCONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time for giving a keeper all that a node has which stops.
-const HAND_ON_MAX: Duration = Duration::from_secs(20);
+const SHUTDOWN_HANDOVER_TIMEOUT: Duration = Duration::from_secs(20);
 /// Longest time in which a node that leaves completes its replica, which may cross a thin WAN link.
-const LAST_REPLICA_MAX: Duration = Duration::from_secs(600);
+const LEAVE_REPLICATION_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// A running node. If it is dropped without [`Node::stop`], it ends like a crash.
 pub struct Node {
@@ -610,7 +610,7 @@ impl Node {
         if let Some(saver) = &self.saver {
             if owes_delayed || self.cluster.replicas.must_hand_over() {
                 if self.cluster.replicas.is_keeper_far() {
-                    saver.flush(&self.cluster, clock::now() + LAST_REPLICA_MAX).await;
+                    saver.flush(&self.cluster, clock::now() + LEAVE_REPLICATION_TIMEOUT).await;
                 }
                 if self.cluster.replicas.replica_holder_of(&self.cluster.context.me()).is_none() {
                     tracing::warn!(
@@ -642,13 +642,13 @@ impl Node {
     /// Says that the node stays a member, and gives `rumormq leave` the time to read it.
     async fn tell_not_leaving(&self, why: &str) {
         note(&self.cluster, &format!("{}, because {why}", crate::admin::LeaveRequest::UNMET));
-        tokio::time::sleep(drain::FAREWELL).await;
+        tokio::time::sleep(drain::LINGER_AFTER_DRAIN).await;
     }
 
     /// Finishes the moves of sessions, and waits until all that this node has is in two places without it, if there are
     /// nodes for that. Unless the node `keeps_state`, it waits for as long as others fetch its backlogs.
     async fn hand_on(&self, keeps_state: bool) {
-        let deadline = clock::now() + HAND_ON_MAX;
+        let deadline = clock::now() + SHUTDOWN_HANDOVER_TIMEOUT;
         self.finish_moves(deadline).await;
         self.cluster.replicas.await_whole().await;
         self.cluster.replicas.await_fetches(keeps_state.then_some(deadline)).await;
@@ -659,7 +659,9 @@ impl Node {
 
     /// Returns the deadline for a step of the node's end that needs other nodes. A move takes about eight round trips.
     fn step_deadline(&self) -> Instant {
-        clock::now() + (GOODBYE_MAX + 8 * self.cluster.context.round_trip()).min(HAND_ON_MAX)
+        clock::now()
+            + (SHUTDOWN_DISCONNECT_TIMEOUT + 8 * self.cluster.context.round_trip())
+                .min(SHUTDOWN_HANDOVER_TIMEOUT)
     }
 
     /// Finishes the moves of sessions, and gives the keeper all changes, at most until `deadline`.
@@ -683,7 +685,7 @@ impl Node {
         self.cluster.transport.announce_stop();
         self.cluster.replicas.note_stopping();
         self.broker.sessions.close_all(why);
-        let deadline = clock::now() + GOODBYE_MAX;
+        let deadline = clock::now() + SHUTDOWN_DISCONNECT_TIMEOUT;
         while self.broker.context.metrics.connections.get() > 0 && clock::now() < deadline {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
@@ -720,8 +722,13 @@ async fn tick(broker: Arc<Broker>, audit: Arc<AuditWriter>) {
     let mut activity = broker.context.activity.watch();
     loop {
         // Expiry by the wall clock has no deadlines. The pulse wakes an idle node at the same times.
-        let has_work = broker.has_work_before(clock::now() + SLOW_ROUND) || broker.intake.watches_load();
-        let lag = clock::since(activity.pause(TICK, if has_work { TICK } else { SLOW_ROUND }).await);
+        let has_work =
+            broker.has_work_before(clock::now() + WAITING_JOB_TICK_EVERY) || broker.intake.watches_load();
+        let lag = clock::since(
+            activity
+                .pause(BROKER_TICK_EVERY, if has_work { BROKER_TICK_EVERY } else { WAITING_JOB_TICK_EVERY })
+                .await,
+        );
         if broker.intake.watches_load() {
             let memory = crate::machine::resident_bytes().unwrap_or(0);
             broker.intake.note_load(ProcessLoadSample { memory, lag });

@@ -12,7 +12,7 @@ use crate::machine::{clock, spawn_in};
 use crate::topic::SubscriptionFilter;
 
 /// The time between two offers of all backlogs of groups, which finds members that have come within reach.
-const REVIEW_EVERY: Duration = Duration::from_millis(100);
+const GROUP_BACKLOG_OFFER_EVERY: Duration = Duration::from_millis(100);
 
 /// Reads the runs that clients wait for.
 pub(super) async fn load_runs(broker: Arc<Broker>) {
@@ -49,7 +49,7 @@ pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
         }
         if began >= next_review {
             // With many groups, the review may take a tenth of all time.
-            next_review = clock::now() + REVIEW_EVERY.max(10 * clock::since(began));
+            next_review = clock::now() + GROUP_BACKLOG_OFFER_EVERY.max(10 * clock::since(began));
         }
         while loads.try_join_next().is_some() {}
         tokio::task::yield_now().await;

@@ -11,7 +11,7 @@ use crate::sink::{SinkStatus, Sinks};
 use crate::thin::SmallCodeSort;
 
 /// The most dead letters in an answer.
-const LETTERS_MAX: usize = 100;
+const SHOWN_DEAD_LETTERS_MAX: usize = 100;
 
 /// Returns the sinks and the rules of this node, for an admin or another node.
 pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
@@ -86,7 +86,8 @@ pub(super) async fn act(
     let mut sum = SinkActedView { missing, ..parts.next()? };
     for part in parts {
         sum.count = sum.count.saturating_add(part.count);
-        sum.letters.extend(part.letters.into_iter().take(LETTERS_MAX.saturating_sub(sum.letters.len())));
+        sum.letters
+            .extend(part.letters.into_iter().take(SHOWN_DEAD_LETTERS_MAX.saturating_sub(sum.letters.len())));
     }
     Some(sum)
 }

@@ -10,13 +10,14 @@ use crate::broker::{Broker, ClientBacklogLag};
 use crate::machine::clock;
 
 /// The time from which on a client is slow, if neither the request nor the setting has one.
-const THRESHOLD: Duration = Duration::from_secs(1);
+const SLOW_CLIENT_DEFAULT_THRESHOLD: Duration = Duration::from_secs(1);
 
 /// Returns a page of the slow subscribers of `node`. It reads each session that is awake briefly.
 pub(super) fn list(broker: &Broker, node: &str, query: &SlowQuery) -> SlowSubscribersPage {
     let (now, now_ms) = (clock::now(), clock::cluster_ms());
     let asked = query.threshold_ms.map(Duration::from_millis);
-    let threshold = asked.or_else(|| broker.context.slow.threshold()).unwrap_or(THRESHOLD);
+    let threshold =
+        asked.or_else(|| broker.context.slow.threshold()).unwrap_or(SLOW_CLIENT_DEFAULT_THRESHOLD);
     let mut late: HashMap<_, _> = broker.context.slow.late(now).into_iter().collect();
     let mut first = FirstEntries::of(&query.part);
     let mut insert = |view: SlowSubscriberView| {

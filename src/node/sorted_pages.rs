@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 use crate::admin::MAX_LIMIT;
 
 /// Most entries of a window. The window keeps references to them, until another list is begun.
-const WINDOW: usize = 1 << 16;
+const PAGINATION_WINDOW_ENTRIES_MAX: usize = 1 << 16;
 
 /// The window of the last search. `C` is an entry, and `Q` is the query, by which lists differ in more than order.
 #[derive(Debug)]
@@ -41,7 +41,7 @@ pub(super) trait NamedEntry {
 
 impl<Q, C> Default for SortedPaginationCache<Q, C> {
     fn default() -> Self {
-        SortedPaginationCache { window: Mutex::default(), size: WINDOW }
+        SortedPaginationCache { window: Mutex::default(), size: PAGINATION_WINDOW_ENTRIES_MAX }
     }
 }
 

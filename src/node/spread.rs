@@ -15,19 +15,19 @@ use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
 
 /// The time between two checks whether a takeover has ended.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
+const TAKEOVER_END_CHECK_EVERY: Duration = Duration::from_secs(1);
 /// Fewer sessions than this are not worth their moves.
-const SURPLUS_MIN: usize = 1000;
+const REBALANCE_SURPLUS_SESSIONS_MIN: usize = 1000;
 /// The sessions that are offered at a time.
-const OFFERS_MAX: usize = 64;
+const REBALANCE_SESSION_OFFERS_MAX: usize = 64;
 /// The time after which the next offers follow. A session that has not moved by then is offered again in the next pass.
-const MOVED_WITHIN: Duration = Duration::from_secs(10);
+const REBALANCE_MOVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Spreads the sessions of each takeover, until the node stops.
 pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
     let mut adopted = Vec::new();
     loop {
-        wakeups::sleep(CHECK_EVERY).await;
+        wakeups::sleep(TAKEOVER_END_CHECK_EVERY).await;
         let new = broker.sessions.take_adopted();
         let is_over = new.is_empty();
         adopted.extend(new);
@@ -36,7 +36,7 @@ pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
         }
         let sessions = std::mem::take(&mut adopted).into_iter().filter_map(|it| it.upgrade());
         let sessions: Vec<_> = sessions.filter(|it| is_away(&broker, it)).collect();
-        if sessions.len() >= SURPLUS_MIN {
+        if sessions.len() >= REBALANCE_SURPLUS_SESSIONS_MIN {
             spread(&broker, &cluster, sessions).await;
         }
     }
@@ -74,8 +74,14 @@ async fn spread(broker: &Broker, cluster: &Cluster, sessions: Vec<Arc<Client>>) 
         let mut unmoved = Vec::new();
         while !plan.is_empty() {
             cluster.context.work.note(LongWorkKind::Spread, plan.len() + unmoved.len(), clock::now());
-            unmoved
-                .extend(offer(broker, cluster, plan.split_off(plan.len().saturating_sub(OFFERS_MAX))).await);
+            unmoved.extend(
+                offer(
+                    broker,
+                    cluster,
+                    plan.split_off(plan.len().saturating_sub(REBALANCE_SESSION_OFFERS_MAX)),
+                )
+                .await,
+            );
         }
         plan = unmoved;
     }
@@ -89,7 +95,7 @@ async fn offer<'a>(
     mut sessions: Vec<(&'a NodeName, Arc<Client>)>,
 ) -> Vec<(&'a NodeName, Arc<Client>)> {
     while !may_offer(broker, cluster) {
-        wakeups::sleep(CHECK_EVERY).await;
+        wakeups::sleep(TAKEOVER_END_CHECK_EVERY).await;
     }
     let targets = cluster.handovers.drain_targets();
     sessions.retain(|(to, client)| {
@@ -97,8 +103,10 @@ async fn offer<'a>(
             targets.iter().find(|it| it.incarnation_id.name == **to).filter(|_| is_away(broker, client));
         target.inspect(|target| cluster.handovers.offer_session(target, client.id())).is_some()
     });
-    wakeups::wait_while(clock::now() + MOVED_WITHIN, || sessions.iter().any(|it| is_away(broker, &it.1)))
-        .await;
+    wakeups::wait_while(clock::now() + REBALANCE_MOVE_TIMEOUT, || {
+        sessions.iter().any(|it| is_away(broker, &it.1))
+    })
+    .await;
     sessions.retain(|(_, client)| is_away(broker, client));
     sessions
 }
@@ -106,7 +114,9 @@ async fn offer<'a>(
 /// Returns how many of the `movable` sessions each other node gets. No node crosses the mean.
 fn shares(own: usize, others: &[usize], movable: usize) -> Vec<usize> {
     let mean = (own + others.iter().sum::<usize>()) / (others.len() + 1);
-    let surplus = Some(own.saturating_sub(mean).min(movable)).filter(|it| *it >= SURPLUS_MIN).unwrap_or(0);
+    let surplus = Some(own.saturating_sub(mean).min(movable))
+        .filter(|it| *it >= REBALANCE_SURPLUS_SESSIONS_MIN)
+        .unwrap_or(0);
     let lacks = || others.iter().map(|other| mean.saturating_sub(*other) as u64);
     let all = lacks().sum::<u64>().max(surplus as u64).max(1);
     lacks().map(|lack| (lack * surplus as u64 / all) as usize).collect()

@@ -26,7 +26,7 @@ struct CachedSessionCensus {
 
 /// Least time between two censuses, which read every session. The time also grows so that they take at most a fiftieth
 /// of the CPU time.
-const CENSUS_EVERY: Duration = Duration::from_secs(2);
+const SESSION_CENSUS_EVERY: Duration = Duration::from_secs(2);
 
 impl NodeStatsCache {
     /// Creates the statistics at the start of the node.
@@ -74,7 +74,7 @@ impl NodeStatsCache {
         }
         let begun = clock::now();
         let census = broker.census.take();
-        let until = now + CENSUS_EVERY.max(50 * clock::since(begun));
+        let until = now + SESSION_CENSUS_EVERY.max(50 * clock::since(begun));
         *self.census.lock() = Some(CachedSessionCensus { census, until });
         census
     }

@@ -19,7 +19,7 @@ use crate::net::packet_stream::PacketStream;
 use crate::net::pipe;
 
 /// The protocol version between the program and the node.
-const VERSION: ProtocolVersion = ProtocolVersion::V500;
+const IN_PROCESS_MQTT_VERSION: ProtocolVersion = ProtocolVersion::V500;
 /// Messages of QoS 1 that the node sends before the program has taken the first.
 const RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
 
@@ -69,7 +69,7 @@ impl Subscription {
         }
         loop {
             let frame = subscription.next_frame().await.ok_or(SubscribeError::Stopped)?;
-            let reason = match codec::decode(&frame, VERSION) {
+            let reason = match codec::decode(&frame, IN_PROCESS_MQTT_VERSION) {
                 Ok(Packet::ConnAck(connack)) => connack.reason,
                 Ok(Packet::SubAck(suback)) => match suback.reasons[..] {
                     [reason] if reason.is_error() => reason,
@@ -110,7 +110,7 @@ impl Subscription {
                 Some(frame) => frame,
                 None => self.next_frame().await?,
             };
-            match codec::decode(&frame, VERSION).ok()? {
+            match codec::decode(&frame, IN_PROCESS_MQTT_VERSION).ok()? {
                 Packet::Publish(publish) => {
                     self.taken = publish.packet_id;
                     let expiry = publish.properties.message_expiry_interval_secs;
@@ -135,7 +135,7 @@ impl Subscription {
     /// bytes.
     fn send(&mut self, packet: &Packet<'_>) -> bool {
         let mut frame = Vec::new();
-        let is_encoded = codec::encode(packet, VERSION, u32::MAX, &mut frame).is_ok();
+        let is_encoded = codec::encode(packet, IN_PROCESS_MQTT_VERSION, u32::MAX, &mut frame).is_ok();
         self.stream.output.extend_from_slice(&frame);
         is_encoded
     }
@@ -149,7 +149,7 @@ impl Subscription {
 /// A client without a name, whose session ends with its connection.
 fn connect() -> Packet<'static> {
     Packet::Connect(Box::new(Connect {
-        version: VERSION,
+        version: IN_PROCESS_MQTT_VERSION,
         clean_start: true,
         keep_alive_secs: 0,
         client_id: "",
@@ -225,7 +225,9 @@ mod tests {
         let mut client = Subscription { stream, early: VecDeque::new(), taken: None };
         client.send(&connect());
         let frame = client.next_frame().await.unwrap();
-        let Ok(Packet::ConnAck(connack)) = codec::decode(&frame, VERSION) else { panic!("{frame:?}") };
+        let Ok(Packet::ConnAck(connack)) = codec::decode(&frame, IN_PROCESS_MQTT_VERSION) else {
+            panic!("{frame:?}")
+        };
         assert_eq!(connack.properties.server_keep_alive_secs, None);
     }
 }

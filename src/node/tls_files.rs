@@ -12,7 +12,7 @@ use crate::text_file::{self, TextFileKind};
 use crate::thin::SmallCodeSort;
 
 /// Most certificates of a file whose end is kept: those that end first. A system's file of authorities has hundreds.
-const EXPIRIES_MAX: usize = 20;
+const CERT_EXPIRIES_PER_FILE_MAX: usize = 20;
 
 /// The files of listeners, links and bridges.
 #[derive(Debug, Default)]
@@ -106,7 +106,7 @@ impl TlsFilesInUse {
         let mut expiries: Vec<CertificateExpiry> =
             certificates.iter().flatten().filter_map(certificate::expiry).collect();
         expiries.thin_sort_by_key(|expiry| expiry.at);
-        expiries.truncate(EXPIRIES_MAX);
+        expiries.truncate(CERT_EXPIRIES_PER_FILE_MAX);
         self.0.push(TlsFileInUse { key, path: path.to_owned(), counts, digest, expiries });
     }
 

@@ -38,7 +38,7 @@ use crate::admin::{
 use crate::broker::{BansFull, Broker, DetailedPublishError, Kick, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, RecordedClusterEvent};
 use crate::cluster::requests::EncodedRequest;
-use crate::cluster::sets::SETS;
+use crate::cluster::sets::REPLICATED_SET_SPECS;
 use crate::cluster::sets::is_shown;
 use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
 use crate::machine::{clock, spawn};
@@ -51,10 +51,10 @@ use crate::thin::{CollectBTree, SmallCodeSort};
 use crate::topic::Topic;
 
 /// The longest wait until a change of users, bans, edges or the configuration is written.
-const ACCESS_STORED_WITHIN: Duration = Duration::from_secs(1);
+const ADMIN_CHANGE_STORE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// If the node is further behind than this, clients should not be sent to it.
-const BEHIND_MAX: Duration = Duration::from_secs(10);
+const READINESS_LAG_MAX: Duration = Duration::from_secs(10);
 
 /// Answers requests about a node.
 pub struct NodeApiBackend {
@@ -298,7 +298,7 @@ impl NodeView for NodeApiBackend {
         Box::pin(async move {
             // Otherwise a node that is alone, and is killed right after its answer, would take the change back.
             let (_, watermark) =
-                tokio::join!(storage.stored(ACCESS_STORED_WITHIN), cluster.sets.spread_access());
+                tokio::join!(storage.stored(ADMIN_CHANGE_STORE_TIMEOUT), cluster.sets.spread_access());
             Some(watermark)
         })
     }
@@ -471,7 +471,7 @@ impl NodeView for NodeApiBackend {
             snapshot.members.iter().filter(|member| !self.cluster.context.is_far(&member.replica.name));
         let live = near.filter(|member| member.state.is_some_and(State::is_live));
         let lag = live.flat_map(|member| &member.lanes).filter_map(|lane| lane.lag).max();
-        match lag.filter(|lag| *lag > BEHIND_MAX) {
+        match lag.filter(|lag| *lag > READINESS_LAG_MAX) {
             Some(lag) => Readiness::NotReady(format!("{} s behind a live member", lag.as_secs())),
             None => Readiness::Ready,
         }
@@ -555,7 +555,7 @@ fn member(status: &MemberStatus) -> MemberView {
         .lanes
         .iter()
         .filter(|lane| is_shown(lane.set, lane.known.seq))
-        .map(|lane| (SETS[usize::from(lane.set.0)].name.to_owned(), set(lane)))
+        .map(|lane| (REPLICATED_SET_SPECS[usize::from(lane.set.0)].name.to_owned(), set(lane)))
         .collect_map();
     MemberView {
         name: status.replica.name.to_string(),
@@ -578,7 +578,8 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
         lag_ops: 0,
         lag_seconds: 0.0,
     };
-    let named = SETS.iter().zip(&snapshot.heads).filter(|(_, (set, head))| is_shown(*set, head.seq));
+    let named =
+        REPLICATED_SET_SPECS.iter().zip(&snapshot.heads).filter(|(_, (set, head))| is_shown(*set, head.seq));
     let sets: BTreeMap<String, SetView> =
         named.map(|(set, (_, head))| (set.name.to_owned(), view(head))).collect_map();
     MemberView {
@@ -607,7 +608,7 @@ fn unheard(name: &NodeName) -> MemberView {
         routes: 0,
         routes_set: SetView::default(),
         sets: (0..)
-            .zip(SETS)
+            .zip(REPLICATED_SET_SPECS)
             .filter(|(at, _)| is_shown(rumormq_gossip::SetId(*at), 0))
             .map(|(_, set)| (set.name.to_owned(), SetView::default()))
             .collect(),

@@ -10,13 +10,13 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 /// Most clients in the list.
-pub const CLIENTS_MAX: usize = 1000;
+pub const SLOW_CLIENTS_MAX: usize = 1000;
 /// How long a client stays in the list after its last late acknowledgement.
-pub const KEPT: Duration = Duration::from_secs(300);
+pub const SLOW_CLIENT_ENTRY_TTL: Duration = Duration::from_secs(300);
 /// Least time between two searches of a full list.
-const FLOOR_KEPT: Duration = Duration::from_secs(1);
+const SLOW_CLIENT_EVICTION_SCAN_EVERY: Duration = Duration::from_secs(1);
 /// Longest topic that is noted, in bytes. Longer ones are cut.
-const TOPIC_MAX: usize = 1024;
+const SLOW_CLIENT_TOPIC_BYTES_MAX: usize = 1024;
 
 /// The clients that were late, if that is being observed.
 #[derive(Debug, Default)]
@@ -91,7 +91,7 @@ impl SlowSubscribers {
 
 impl LateAcks {
     fn is_lately(&self, now: Instant) -> bool {
-        now.saturating_duration_since(self.last) < KEPT
+        now.saturating_duration_since(self.last) < SLOW_CLIENT_ENTRY_TTL
     }
 }
 
@@ -109,7 +109,7 @@ impl SlowClientList {
             }
             return;
         }
-        if self.clients.len() >= CLIENTS_MAX && !self.make_room(took, now) {
+        if self.clients.len() >= SLOW_CLIENTS_MAX && !self.make_room(took, now) {
             return;
         }
         let late = LateAcks { since: now, last: now, worst: took, topic: cut(topic), messages: 1 };
@@ -124,13 +124,13 @@ impl SlowClientList {
             return false;
         }
         self.clients.retain(|_, late| late.is_lately(now));
-        if self.clients.len() >= CLIENTS_MAX {
+        if self.clients.len() >= SLOW_CLIENTS_MAX {
             let fastest = self.clients.iter().min_by_key(|(_, late)| late.worst);
             let Some((client, worst)) = fastest.map(|(client, late)| (client.clone(), late.worst)) else {
                 return true;
             };
             if took <= worst {
-                (self.floor, self.floor_until) = (worst, Some(now + FLOOR_KEPT));
+                (self.floor, self.floor_until) = (worst, Some(now + SLOW_CLIENT_EVICTION_SCAN_EVERY));
                 return false;
             }
             self.clients.remove(&client);
@@ -141,7 +141,7 @@ impl SlowClientList {
 }
 
 fn cut(topic: &str) -> Box<str> {
-    topic[..topic.floor_char_boundary(TOPIC_MAX)].into()
+    topic[..topic.floor_char_boundary(SLOW_CLIENT_TOPIC_BYTES_MAX)].into()
 }
 
 #[cfg(test)]
@@ -200,11 +200,11 @@ mod tests {
     #[test]
     fn a_full_list_has_room_again_when_clients_have_caught_up() {
         let (slow, now) = (slow(1), Instant::now());
-        (0..CLIENTS_MAX).for_each(|client| slow.note(&client.to_string(), "t", ms(60_000), now));
+        (0..SLOW_CLIENTS_MAX).for_each(|client| slow.note(&client.to_string(), "t", ms(60_000), now));
         slow.note("not so slow", "t", ms(5000), now);
-        assert_eq!(slow.late(now).len(), CLIENTS_MAX);
-        slow.note("later", "t", ms(5000), now + KEPT);
-        assert_eq!(slow.late(now + KEPT).len(), 1);
+        assert_eq!(slow.late(now).len(), SLOW_CLIENTS_MAX);
+        slow.note("later", "t", ms(5000), now + SLOW_CLIENT_ENTRY_TTL);
+        assert_eq!(slow.late(now + SLOW_CLIENT_ENTRY_TTL).len(), 1);
     }
 
     proptest! {
@@ -212,7 +212,7 @@ mod tests {
 
         /// The list is always bounded, and no removed client was slower than all clients in it.
         #[test]
-        fn the_slowest_stay(took in prop::collection::vec(1_u64..5000, CLIENTS_MAX..2 * CLIENTS_MAX)) {
+        fn the_slowest_stay(took in prop::collection::vec(1_u64..5000, SLOW_CLIENTS_MAX..2 * SLOW_CLIENTS_MAX)) {
             let (slow, now) = (slow(1), Instant::now());
             for (client, took) in took.iter().enumerate() {
                 slow.note(&client.to_string(), "t", ms(*took), now);
@@ -221,7 +221,7 @@ mod tests {
             kept.sort_unstable();
             let mut all: Vec<Duration> = took.iter().map(|took| ms(*took)).collect();
             all.sort_unstable();
-            prop_assert_eq!(&kept[..], &all[all.len() - CLIENTS_MAX..]);
+            prop_assert_eq!(&kept[..], &all[all.len() - SLOW_CLIENTS_MAX..]);
         }
     }
 }

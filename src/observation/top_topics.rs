@@ -8,13 +8,13 @@ use parking_lot::Mutex;
 use super::heavy_hitters::{HeavyHitter, HeavyHitters};
 
 /// Most counts that run at a time.
-pub const COUNTS_MAX: usize = 4;
+pub const RUNNING_TOPIC_COUNTS_MAX: usize = 4;
 /// Number of topics that each count keeps, by messages and by bytes.
-pub const TOPICS_MAX: usize = 1000;
+pub const TOP_TOPICS_TRACKED_MAX: usize = 1000;
 /// How long a count is kept after its time, until it is fetched.
-const FETCHED_WITHIN: Duration = Duration::from_secs(10);
+const FINISHED_TOPIC_COUNT_TTL: Duration = Duration::from_secs(10);
 /// The number of bytes by which longer topics are counted.
-const TOPIC_MAX: usize = 256;
+const COUNTED_TOPIC_BYTES_MAX: usize = 256;
 
 /// The running counts.
 #[derive(Debug, Default)]
@@ -58,7 +58,7 @@ pub struct TopicRanking {
 
 /// Too many counts are running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{} counts of topics are running already: wait until one ends", COUNTS_MAX)]
+#[error("{} counts of topics are running already: wait until one ends", RUNNING_TOPIC_COUNTS_MAX)]
 pub struct CountsFull;
 
 impl TopTopics {
@@ -74,10 +74,10 @@ impl TopTopics {
         if counts.iter().any(|count| count.id == id) {
             return Ok(());
         }
-        if counts.len() >= COUNTS_MAX {
+        if counts.len() >= RUNNING_TOPIC_COUNTS_MAX {
             return Err(CountsFull);
         }
-        let [messages, bytes] = [(); 2].map(|()| HeavyHitters::new(TOPICS_MAX));
+        let [messages, bytes] = [(); 2].map(|()| HeavyHitters::new(TOP_TOPICS_TRACKED_MAX));
         counts.push(RunningTopicCount { id: id.to_owned(), begun: now, ends: now + time, messages, bytes });
         self.on.store(true, Ordering::Relaxed);
         Ok(())
@@ -85,7 +85,7 @@ impl TopTopics {
 
     /// Counts a publish with a payload of `payload` bytes.
     pub fn add(&self, topic: &str, payload: usize) {
-        let end = topic.floor_char_boundary(TOPIC_MAX);
+        let end = topic.floor_char_boundary(COUNTED_TOPIC_BYTES_MAX);
         let bytes = (topic.len() + payload) as u64;
         for count in self.counts.lock().iter_mut() {
             count.messages.add(&topic[..end], 1);
@@ -112,7 +112,7 @@ impl TopTopics {
     pub fn tidy(&self, now: Instant) {
         if self.is_on() {
             let mut counts = self.counts.lock();
-            counts.retain(|count| now < count.ends + FETCHED_WITHIN);
+            counts.retain(|count| now < count.ends + FINISHED_TOPIC_COUNT_TTL);
             self.on.store(!counts.is_empty(), Ordering::Relaxed);
         }
     }
@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn counts_are_limited_and_end() {
         let (top, now, time) = (TopTopics::default(), Instant::now(), Duration::from_secs(5));
-        (0..COUNTS_MAX).for_each(|id| top.begin(&id.to_string(), time, now).expect("room"));
+        (0..RUNNING_TOPIC_COUNTS_MAX).for_each(|id| top.begin(&id.to_string(), time, now).expect("room"));
         assert_eq!(top.begin("one more", time, now), Err(CountsFull));
         assert_eq!(top.begin("0", time, now), Ok(()), "it is going on");
         top.tidy(now + Duration::from_secs(14));

@@ -11,7 +11,7 @@ use x509_cert::ext::pkix::name::GeneralName;
 use x509_cert::{Certificate, Version};
 
 /// Time before a certificate expires from which on there are warnings.
-const EXPIRES_SOON: Duration = Duration::from_secs(14 * 24 * 3600);
+const CERT_EXPIRY_WARNING_PERIOD: Duration = Duration::from_secs(14 * 24 * 3600);
 
 /// Returns the name of a certificate's owner. That is the common name of its subject. If there is none, it is the first
 /// alternative name that is a DNS name, an e-mail address or a URI. Names that are empty or contain control characters
@@ -115,7 +115,7 @@ pub fn validity_warning(certificate: &CertificateDer<'_>, now: SystemTime) -> Op
         Some(format!("is not valid before {}", validity.not_before))
     } else if now > until {
         Some(format!("has expired on {} and will be refused", validity.not_after))
-    } else if now + EXPIRES_SOON > until {
+    } else if now + CERT_EXPIRY_WARNING_PERIOD > until {
         Some(format!("expires on {}", validity.not_after))
     } else {
         None

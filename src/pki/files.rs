@@ -9,7 +9,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use super::certificate::is_version_1;
 use super::chain::in_order;
-use super::handshake_failure::ISSUE_VERSION_3;
+use super::handshake_failure::X509_V1_REISSUE_ADVICE;
 use super::pem::Pem;
 use super::revocation::{RevocationListError, RevocationLists};
 use crate::machine::clock;
@@ -56,7 +56,7 @@ pub enum PkiFileError {
     },
     /// The certificate is of X.509 version 1, which the library for TLS cannot read.
     #[error(
-        "the certificate in {} is of X.509 version 1, which cannot be used; {ISSUE_VERSION_3}; give the new one with {flag}",
+        "the certificate in {} is of X.509 version 1, which cannot be used; {X509_V1_REISSUE_ADVICE}; give the new one with {flag}",
         path.display()
     )]
     Version1 {

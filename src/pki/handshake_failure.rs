@@ -6,7 +6,7 @@ use std::io;
 use tokio_rustls::rustls::{AlertDescription, CertificateError, Error as TlsError, PeerIncompatible};
 
 /// The way to replace a certificate of X.509 version 1.
-pub(super) const ISSUE_VERSION_3: &str = "issue it again as version 3, which any extension makes it: `openssl x509 -req \
+pub(super) const X509_V1_REISSUE_ADVICE: &str = "issue it again as version 3, which any extension makes it: `openssl x509 -req \
                                           ... -extfile FILE`, with a line such as subjectAltName=DNS:NAME in the file";
 
 /// Returns the text of an error. For a known failure of TLS, the text has the cause and the remedy.
@@ -19,7 +19,7 @@ pub fn explain(error: &(dyn Error + 'static)) -> String {
         Some(TlsError::InvalidCertificate(CertificateError::Other(other)))
             if format!("{other:?}").contains("UnsupportedCertVersion") =>
         {
-            format!("the peer's certificate is of X.509 version 1, which is not accepted; {ISSUE_VERSION_3}")
+            format!("the peer's certificate is of X.509 version 1, which is not accepted; {X509_V1_REISSUE_ADVICE}")
         }
         Some(TlsError::PeerIncompatible(PeerIncompatible::NoCipherSuitesInCommon | PeerIncompatible::NoKxGroupsInCommon)) => {
             "the client offers only CBC ciphers, or other ciphers or curves that this node does not have; enable ECDHE with \

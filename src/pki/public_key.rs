@@ -18,7 +18,7 @@ const ED25519: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.3.101.112");
 
 /// Bytes that keys have, and that random bytes all but never have: the beginnings of the object identifiers of PKCS,
 /// of EC and DSA, and of the Edwards curves, and the names of SSH.
-const MARKS: [&[u8]; 7] = [
+const KEY_MARKER_BYTES: [&[u8]; 7] = [
     b"\x2A\x86\x48\x86\xF7\x0D\x01",
     b"\x06\x07\x2A\x86\x48\xCE",
     b"\x06\x08\x2A\x86\x48\xCE",
@@ -139,7 +139,7 @@ pub fn from_ssh(mut bytes: &[u8]) -> Option<Result<PublicKey, PublicKeyError>> {
 /// Returns whether the bytes have a part of a key or a certificate, of whatever kind.
 pub fn has_marks_of_key(bytes: &[u8]) -> bool {
     let is_pkcs1 = matches!(bytes, [0x30, 0x82, _, _, 0x02, 0x82, ..] | [0x30, 0x81, _, 0x02, 0x81, ..]);
-    is_pkcs1 || MARKS.iter().any(|mark| bytes.windows(mark.len()).any(|part| part == *mark))
+    is_pkcs1 || KEY_MARKER_BYTES.iter().any(|mark| bytes.windows(mark.len()).any(|part| part == *mark))
 }
 
 /// Returns whether the bytes have the form of an uncompressed point on P-256, P-384 or P-521.

@@ -11,7 +11,7 @@ use super::share::ShareGroup;
 use super::subscribers::SubscriberMap;
 use super::{MatchOptions, SubscriberKey};
 use crate::topic::level_hash::LevelHasher;
-use crate::topic::level_tree::{NodeId, ROOT, TopicLevelTree};
+use crate::topic::level_tree::{NodeId, TREE_ROOT_NODE, TopicLevelTree};
 use crate::topic::{Level, ShareName, SubscriptionFilter, Topic, TopicFilter};
 
 /// The trie. Branches that lead to no entry are removed.
@@ -23,7 +23,7 @@ pub(super) struct FilterTrie<S> {
 }
 
 struct FilterNode {
-    /// The children for the wildcards; [`ROOT`] if there is none.
+    /// The children for the wildcards; [`TREE_ROOT_NODE`] if there is none.
     single_level: NodeId,
     multi_level: NodeId,
     receivers: FilterReceivers,
@@ -60,7 +60,11 @@ impl<S> Default for FilterTrie<S> {
 
 impl Default for FilterNode {
     fn default() -> Self {
-        FilterNode { single_level: ROOT, multi_level: ROOT, receivers: FilterReceivers::None }
+        FilterNode {
+            single_level: TREE_ROOT_NODE,
+            multi_level: TREE_ROOT_NODE,
+            receivers: FilterReceivers::None,
+        }
     }
 }
 
@@ -243,16 +247,16 @@ impl<S: SubscriberKey> FilterTrie<S> {
     ) {
         // A leading wildcard does not match topics that begin with $ [MQTT-4.7.2-1].
         let mut wildcards = !topic.is_system();
-        let mut reached: SmallVec<[NodeId; 16]> = SmallVec::from_slice(&[ROOT]);
+        let mut reached: SmallVec<[NodeId; 16]> = SmallVec::from_slice(&[TREE_ROOT_NODE]);
         let mut next: SmallVec<[NodeId; 16]> = SmallVec::new();
         for level in topic.levels() {
             let hash = hasher.level(level);
             for &id in &reached {
                 let node = &self.tree[id];
-                if wildcards && node.multi_level != ROOT {
+                if wildcards && node.multi_level != TREE_ROOT_NODE {
                     self.visit_entry(node.multi_level, &mut visit);
                 }
-                if wildcards && node.single_level != ROOT {
+                if wildcards && node.single_level != TREE_ROOT_NODE {
                     next.push(node.single_level);
                 }
                 next.extend(self.tree.child(id, level, hash));
@@ -267,7 +271,7 @@ impl<S: SubscriberKey> FilterTrie<S> {
         for id in reached {
             self.visit_entry(id, &mut visit);
             // The multi-level wildcard also matches its parent level (4.7.1.2).
-            if self.tree[id].multi_level != ROOT {
+            if self.tree[id].multi_level != TREE_ROOT_NODE {
                 self.visit_entry(self.tree[id].multi_level, &mut visit);
             }
         }
@@ -317,11 +321,11 @@ impl<S: SubscriberKey> FilterTrie<S> {
     }
 
     fn node(&self, hasher: &LevelHasher, filter: &TopicFilter) -> Option<NodeId> {
-        filter.levels().try_fold(ROOT, |id, level| self.child(hasher, id, level))
+        filter.levels().try_fold(TREE_ROOT_NODE, |id, level| self.child(hasher, id, level))
     }
 
     fn node_or_new(&mut self, hasher: &LevelHasher, filter: &TopicFilter) -> NodeId {
-        filter.levels().fold(ROOT, |id, level| {
+        filter.levels().fold(TREE_ROOT_NODE, |id, level| {
             self.child(hasher, id, level).unwrap_or_else(|| self.add_child(hasher, id, level))
         })
     }
@@ -330,8 +334,8 @@ impl<S: SubscriberKey> FilterTrie<S> {
         let node = &self.tree[id];
         match level {
             Level::Literal(text) => self.tree.child(id, text, hasher.level(text)),
-            Level::SingleLevel => Some(node.single_level).filter(|&child| child != ROOT),
-            Level::MultiLevel => Some(node.multi_level).filter(|&child| child != ROOT),
+            Level::SingleLevel => Some(node.single_level).filter(|&child| child != TREE_ROOT_NODE),
+            Level::MultiLevel => Some(node.multi_level).filter(|&child| child != TREE_ROOT_NODE),
         }
     }
 
@@ -353,13 +357,13 @@ impl<S: SubscriberKey> FilterTrie<S> {
 
     /// Removes a node without content or children, and then its ancestors that are left without any.
     fn prune(&mut self, hasher: &LevelHasher, mut id: NodeId) {
-        while id != ROOT && !self.tree.has_edges(id) && self.tree[id].is_empty() {
+        while id != TREE_ROOT_NODE && !self.tree.has_edges(id) && self.tree[id].is_empty() {
             let parent_id = self.tree.parent(id);
             let parent = &mut self.tree[parent_id];
             if parent.single_level == id {
-                parent.single_level = ROOT;
+                parent.single_level = TREE_ROOT_NODE;
             } else if parent.multi_level == id {
-                parent.multi_level = ROOT;
+                parent.multi_level = TREE_ROOT_NODE;
             }
             self.tree.remove(hasher, id);
             id = parent_id;
@@ -369,6 +373,8 @@ impl<S: SubscriberKey> FilterTrie<S> {
 
 impl FilterNode {
     fn is_empty(&self) -> bool {
-        self.receivers == FilterReceivers::None && self.single_level == ROOT && self.multi_level == ROOT
+        self.receivers == FilterReceivers::None
+            && self.single_level == TREE_ROOT_NODE
+            && self.multi_level == TREE_ROOT_NODE
     }
 }

@@ -120,18 +120,18 @@ struct FilterShardLocation {
 }
 
 /// Number of shards without the one for wildcards. A power of two.
-const LITERAL_SHARDS: usize = 64;
+const LITERAL_PREFIX_SHARD_COUNT: usize = 64;
 
 /// The number of literal levels that choose the shard. With one level, all topics of a deployment may begin alike and
 /// share one lock. Each additional level costs one more lock in every uncached match.
-const SHARD_LEVELS: usize = 2;
+const SHARD_KEY_TOPIC_LEVELS: usize = 2;
 
 impl<S> Default for Router<S> {
     fn default() -> Self {
         Router {
             hasher: LevelHasher::default(),
             stamps: Stamps::default(),
-            shards: (0..=LITERAL_SHARDS).map(|_| RouterShard::default()).collect(),
+            shards: (0..=LITERAL_PREFIX_SHARD_COUNT).map(|_| RouterShard::default()).collect(),
             system_filters: AtomicUsize::new(0),
             rules: RwLock::default(),
             rule_filters: Default::default(),
@@ -452,17 +452,17 @@ impl<S: SubscriberKey> Router<S> {
 }
 
 fn shard_of_prefix(prefixes: &Prefixes, levels: usize) -> usize {
-    if levels == 0 { 0 } else { 1 + prefixes.hashes()[levels] as usize % LITERAL_SHARDS }
+    if levels == 0 { 0 } else { 1 + prefixes.hashes()[levels] as usize % LITERAL_PREFIX_SHARD_COUNT }
 }
 
 fn shard_of_filter(prefixes: &Prefixes) -> usize {
-    shard_of_prefix(prefixes, prefixes.levels().min(SHARD_LEVELS))
+    shard_of_prefix(prefixes, prefixes.levels().min(SHARD_KEY_TOPIC_LEVELS))
 }
 
 /// Returns the shards that can have a matching filter, each once. The literal prefix of a matching filter is also a
 /// prefix of the topic.
 fn shards_of_topic(prefixes: &Prefixes) -> impl Iterator<Item = usize> {
-    let shards: [usize; SHARD_LEVELS + 1] =
+    let shards: [usize; SHARD_KEY_TOPIC_LEVELS + 1] =
         std::array::from_fn(|levels| shard_of_prefix(prefixes, prefixes.levels().min(levels)));
     (0..shards.len()).filter(move |&i| !shards[..i].contains(&shards[i])).map(move |i| shards[i])
 }

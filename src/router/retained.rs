@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use crate::topic::Topic;
 use crate::topic::level_hash::LevelHasher;
-use crate::topic::level_tree::{NodeId, ROOT, TopicLevelTree};
+use crate::topic::level_tree::{NodeId, TREE_ROOT_NODE, TopicLevelTree};
 pub use search::RetainedTreeSearch;
 
 /// The retained messages, at most one for each topic.
@@ -64,7 +64,7 @@ impl<M> Default for RetainedTrie<M> {
 impl<M> RetainedTrie<M> {
     /// Sets the topic's message. Returns its position, and the previous message.
     pub fn insert(&mut self, topic: Topic<'_>, message: M) -> (RetainedSlot, Option<M>) {
-        let mut node = ROOT;
+        let mut node = TREE_ROOT_NODE;
         for level in topic.levels() {
             let hash = self.hasher.level(level);
             node = match self.tree.child(node, level, hash) {
@@ -96,7 +96,7 @@ impl<M> RetainedTrie<M> {
     /// Returns the position of the topic's message, if it has one.
     pub fn place(&self, topic: Topic<'_>) -> Option<RetainedSlot> {
         let child = |node, level: &str| self.tree.child(node, level, self.hasher.level(level));
-        let node = topic.levels().try_fold(ROOT, child)?;
+        let node = topic.levels().try_fold(TREE_ROOT_NODE, child)?;
         self.tree[node].message.as_ref().map(|_| self.place_of(node))
     }
 
@@ -138,7 +138,7 @@ impl<M> RetainedTrie<M> {
         self.born += 1;
         self.tree[child].born = self.born;
         self.children.insert((parent, child));
-        if parent != ROOT {
+        if parent != TREE_ROOT_NODE {
             self.grandchildren.insert((self.tree.parent(parent), hash as u32, child));
         }
         child
@@ -146,10 +146,10 @@ impl<M> RetainedTrie<M> {
 
     /// Removes a node without a message or children, and then its ancestors that are left without any.
     fn prune(&mut self, mut node: NodeId) {
-        while node != ROOT && self.tree[node].message.is_none() && !self.tree.has_edges(node) {
+        while node != TREE_ROOT_NODE && self.tree[node].message.is_none() && !self.tree.has_edges(node) {
             let parent = self.tree.parent(node);
             self.children.remove(&(parent, node));
-            if parent != ROOT {
+            if parent != TREE_ROOT_NODE {
                 let hash = self.hasher.level(self.tree.level(node)) as u32;
                 self.grandchildren.remove(&(self.tree.parent(parent), hash, node));
             }

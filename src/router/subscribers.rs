@@ -22,7 +22,7 @@ struct SubscriberIndex {
 }
 
 /// The list is searched up to this length.
-const SEARCHED: usize = 16;
+const SUBSCRIBER_LINEAR_SEARCH_MAX: usize = 16;
 
 impl<S, V> Default for SubscriberMap<S, V> {
     fn default() -> Self {
@@ -81,7 +81,7 @@ impl<S: SubscriberKey, V> SubscriberMap<S, V> {
     }
 
     fn position(&mut self, subscriber: &S) -> Option<usize> {
-        if self.list.len() <= SEARCHED && self.index.is_none() {
+        if self.list.len() <= SUBSCRIBER_LINEAR_SEARCH_MAX && self.index.is_none() {
             return self.list.iter().position(|(other, _)| other == subscriber);
         }
         let index = self.index.get_or_insert_with(|| {

@@ -25,7 +25,7 @@ impl Statement {
         let unknown =
             |count: usize| -> ColumnCache { std::iter::repeat_with(OnceCell::new).take(count).collect() };
         let (outer, inner) = (unknown(self.outer), unknown(self.columns.len() - self.outer));
-        let expansion_left = &Cell::new(functions::EXPANDED_BYTES_MAX);
+        let expansion_left = &Cell::new(functions::FUNCTION_EXPANSION_BYTES_MAX);
         let message = RowScope {
             statement: self,
             input,

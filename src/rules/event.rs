@@ -1,11 +1,11 @@
 //! The occasions on which rules run, and the fields that each has.
 
 /// The fields of a message from an edge. Other messages do not have them.
-pub(super) const EDGE_FIELDS: [&str; 3] = ["edge", "edge_clientid", "edge_timestamp"];
+pub(super) const EDGE_MESSAGE_FIELDS: [&str; 3] = ["edge", "edge_clientid", "edge_timestamp"];
 /// The user properties in which an edge claims the publisher of a message, and its time in milliseconds since 1970.
-pub const EDGE_CLIENT: &str = "rumormq-clientid";
-/// See [`EDGE_CLIENT`].
-pub const EDGE_TIME: &str = "rumormq-timestamp";
+pub const EDGE_CLIENT_USER_PROPERTY: &str = "rumormq-clientid";
+/// See [`EDGE_CLIENT_USER_PROPERTY`].
+pub const EDGE_TIME_USER_PROPERTY: &str = "rumormq-timestamp";
 
 /// An occasion on which rules run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -68,7 +68,7 @@ impl RuleEvent {
         const MESSAGE: &[&str] = &["topic", "payload", "qos", "flags", "pub_props", "publish_received_at"];
         const CONNECTION: &[&str] = &["connection", "mountpoint", "connected_at", "proto_name", "proto_ver"];
         let (kind, own): (_, &[&str]) = match self {
-            RuleEvent::Publish => (MESSAGE, &EDGE_FIELDS),
+            RuleEvent::Publish => (MESSAGE, &EDGE_MESSAGE_FIELDS),
             RuleEvent::MessageDropped | RuleEvent::DeliveryDropped => (MESSAGE, &["reason"]),
             RuleEvent::Connected => (CONNECTION, &["keepalive", "clean_start", "expiry_interval"]),
             RuleEvent::Disconnected => (CONNECTION, &["reason", "disconnected_at"]),

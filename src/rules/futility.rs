@@ -5,7 +5,7 @@
 
 use std::cell::Cell;
 
-use super::functions::{EXPANDED_BYTES_MAX, SqlFunction, SqlFunctionCall, entered};
+use super::functions::{FUNCTION_EXPANSION_BYTES_MAX, SqlFunction, SqlFunctionCall, entered};
 use super::mistake::SqlErrorAtOffset;
 use super::operators::{SqlOperator, are_equal, truth};
 use super::syntax::{Expr, Statement};
@@ -13,18 +13,18 @@ use super::{RowId, RuleEvent, RuleFailure, SqlStatementError, Value};
 use crate::topic::TopicFilter;
 
 /// The most bytes of a constant that is followed further.
-const CONSTANT_BYTES_MAX: usize = 4096;
+const FOLDED_CONSTANT_BYTES_MAX: usize = 4096;
 /// A value of each kind that conditions tell apart. The number stands for all other values.
-const KINDS: [Value; 4] = [Value::Bool(true), Value::Bool(false), Value::Null, Value::Int(0)];
-const ANY: PossibleValues = PossibleValues::Kinds([true; 4]);
-const TRUTH: PossibleValues = PossibleValues::Kinds([true, true, true, false]);
-const NO_TRUTH: PossibleValues = PossibleValues::Kinds([false, false, true, true]);
+const SAMPLE_VALUE_PER_KIND: [Value; 4] = [Value::Bool(true), Value::Bool(false), Value::Null, Value::Int(0)];
+const ANY_SQL_VALUE: PossibleValues = PossibleValues::Kinds([true; 4]);
+const BOOLEAN_OR_NULL: PossibleValues = PossibleValues::Kinds([true, true, true, false]);
+const ANY_NON_BOOLEAN: PossibleValues = PossibleValues::Kinds([false, false, true, true]);
 
 /// The values that an expression may have.
 #[derive(Clone)]
 enum PossibleValues {
     Only(Value),
-    /// For each of [`KINDS`], whether it may be of that kind.
+    /// For each of [`SAMPLE_VALUE_PER_KIND`], whether it may be of that kind.
     Kinds([bool; 4]),
 }
 
@@ -71,8 +71,10 @@ struct SqlStaticAnalyzer {
 impl SqlStaticAnalyzer {
     /// Checks the clauses in the order in which they run.
     fn of(statement: &Statement) -> Result<(), SqlErrorAtOffset> {
-        let mut forecast =
-            SqlStaticAnalyzer { columns: Vec::new(), expansion_left: Cell::new(EXPANDED_BYTES_MAX) };
+        let mut forecast = SqlStaticAnalyzer {
+            columns: Vec::new(),
+            expansion_left: Cell::new(FUNCTION_EXPANSION_BYTES_MAX),
+        };
         for column in &statement.columns {
             forecast.columns.push(forecast.outlook(&column.expr));
         }
@@ -102,7 +104,7 @@ impl SqlStaticAnalyzer {
     }
 
     fn check_condition(&self, keyword: &str, condition: Option<&Expr>) -> Result<(), String> {
-        match condition.map_or(Ok(ANY), |condition| self.outlook(condition)).map(|it| it.kinds()) {
+        match condition.map_or(Ok(ANY_SQL_VALUE), |condition| self.outlook(condition)).map(|it| it.kinds()) {
             Ok([true, ..]) => Ok(()),
             Ok([_, false, _, true]) => {
                 Err(format!("the condition of {keyword} is neither true nor false: compare it with a value"))
@@ -126,14 +128,14 @@ impl SqlStaticAnalyzer {
     fn outlook(&self, expr: &Expr) -> ForecastResult {
         match expr {
             Expr::Constant(value) => Ok(PossibleValues::Only(value.clone())),
-            Expr::Field(name) if !RuleEvent::TRUTH_FIELDS.contains(name) => Ok(NO_TRUTH),
-            Expr::Field(_) | Expr::Name(..) | Expr::Item | Expr::Columns(_) => Ok(ANY),
+            Expr::Field(name) if !RuleEvent::TRUTH_FIELDS.contains(name) => Ok(ANY_NON_BOOLEAN),
+            Expr::Field(_) | Expr::Name(..) | Expr::Item | Expr::Columns(_) => Ok(ANY_SQL_VALUE),
             Expr::Column(index) => self.columns[*index].clone(),
             Expr::Path(root, steps) => {
-                self.outlook(root).map(|root| if steps.is_empty() { root } else { ANY })
+                self.outlook(root).map(|root| if steps.is_empty() { root } else { ANY_SQL_VALUE })
             }
             Expr::Array(elements) => Ok(constants(&self.all(elements)?)
-                .map_or(NO_TRUTH, |values| PossibleValues::of(values.into_iter().collect()))),
+                .map_or(ANY_NON_BOOLEAN, |values| PossibleValues::of(values.into_iter().collect()))),
             Expr::Not(operand) => {
                 let negated =
                     |value: Value| Ok(PossibleValues::Only(truth(&value)?.map(|truth| !truth).into()));
@@ -157,11 +159,13 @@ impl SqlStaticAnalyzer {
     }
 
     fn is_in(&self, operand: &PossibleValues, list: &[Expr]) -> ForecastResult {
-        let PossibleValues::Only(value) = operand else { return Ok(TRUTH) };
+        let PossibleValues::Only(value) = operand else { return Ok(BOOLEAN_OR_NULL) };
         if value.is_null() {
             return Ok(operand.clone());
         }
-        let Some(list) = self.all(list).ok().and_then(|list| constants(&list)) else { return Ok(TRUTH) };
+        let Some(list) = self.all(list).ok().and_then(|list| constants(&list)) else {
+            return Ok(BOOLEAN_OR_NULL);
+        };
         Ok(PossibleValues::Only(list.iter().any(|element| are_equal(value, element)).into()))
     }
 
@@ -197,7 +201,7 @@ impl SqlStaticAnalyzer {
             return Ok(PossibleValues::Only(Value::Null));
         }
         let (unknown, expansion_left) =
-            (if function.may_give_truth { ANY } else { NO_TRUTH }, &self.expansion_left);
+            (if function.may_give_truth { ANY_SQL_VALUE } else { ANY_NON_BOOLEAN }, &self.expansion_left);
         let Some(arguments) = constants(arguments).filter(|_| expansion_left.get() > 0) else {
             return Ok(unknown);
         };
@@ -233,7 +237,7 @@ fn applied(operator: SqlOperator, left: &PossibleValues, right: &ForecastResult)
             operator.apply(left, right).map(PossibleValues::of)
         }
         (left, right) if left.is_null() || right.is_null() => Ok(PossibleValues::Only(Value::Null)),
-        _ => Ok(if operator.is_arithmetic() { NO_TRUTH } else { TRUTH }),
+        _ => Ok(if operator.is_arithmetic() { ANY_NON_BOOLEAN } else { BOOLEAN_OR_NULL }),
     }
 }
 
@@ -245,7 +249,7 @@ fn either(outlooks: impl Iterator<Item = ForecastResult>) -> ForecastResult {
         }
         (one, other) => one.or(other),
     });
-    joined.unwrap_or(Ok(ANY))
+    joined.unwrap_or(Ok(ANY_SQL_VALUE))
 }
 
 fn constants(list: &[PossibleValues]) -> Option<Vec<Value>> {
@@ -257,9 +261,9 @@ fn constants(list: &[PossibleValues]) -> Option<Vec<Value>> {
 impl PossibleValues {
     /// Returns a result of constants. A long one is forgotten, so that the check stays quick.
     fn of(value: Value) -> PossibleValues {
-        match value.to_bytes().is_ok_and(|bytes| bytes.len() <= CONSTANT_BYTES_MAX) {
+        match value.to_bytes().is_ok_and(|bytes| bytes.len() <= FOLDED_CONSTANT_BYTES_MAX) {
             true => PossibleValues::Only(value),
-            false => NO_TRUTH,
+            false => ANY_NON_BOOLEAN,
         }
     }
 
@@ -271,7 +275,10 @@ impl PossibleValues {
         match self {
             PossibleValues::Kinds(kinds) => *kinds,
             PossibleValues::Only(value) => {
-                let kind = KINDS.iter().position(|kind| kind == value).unwrap_or(KINDS.len() - 1);
+                let kind = SAMPLE_VALUE_PER_KIND
+                    .iter()
+                    .position(|kind| kind == value)
+                    .unwrap_or(SAMPLE_VALUE_PER_KIND.len() - 1);
                 std::array::from_fn(|at| at == kind)
             }
         }
@@ -282,7 +289,7 @@ impl PossibleValues {
         match self {
             PossibleValues::Only(value) => vec![value.clone()],
             PossibleValues::Kinds(kinds) => {
-                KINDS.into_iter().zip(kinds).filter(|it| *it.1).map(|it| it.0).collect()
+                SAMPLE_VALUE_PER_KIND.into_iter().zip(kinds).filter(|it| *it.1).map(|it| it.0).collect()
             }
         }
     }

@@ -3,10 +3,10 @@
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-use super::event::EDGE_FIELDS;
+use super::event::EDGE_MESSAGE_FIELDS;
 use super::{ObjectFields, RuleEvent, RuleFailure, Value};
 use crate::message::ApplicationMessage;
-use crate::sparkplug::{BIRTH_MARK, SparkplugBirth};
+use crate::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirth};
 
 /// The certificates of Sparkplug.
 pub(crate) trait Births {
@@ -55,13 +55,13 @@ impl<'a> RuleInput<'a> {
 
     /// Returns the birth of the Sparkplug device that the message is from or for.
     pub(super) fn birth(&self) -> Option<Arc<SparkplugBirth>> {
-        let mark =
-            ["User-Property", BIRTH_MARK].into_iter().try_fold(self.field("pub_props"), |value, key| {
-                match value {
-                    Value::Object(fields) => fields.get(key).cloned(),
-                    _ => None,
-                }
-            });
+        let mark = ["User-Property", BIRTH_ID_USER_PROPERTY].into_iter().try_fold(
+            self.field("pub_props"),
+            |value, key| match value {
+                Value::Object(fields) => fields.get(key).cloned(),
+                _ => None,
+            },
+        );
         let mark = if let Some(Value::Text(mark)) = &mark { Some(mark.as_str()) } else { None };
         self.births?.birth_for(&self.field("topic").to_text().ok()?, mark)
     }
@@ -81,7 +81,7 @@ impl<'a> RuleInput<'a> {
     /// Returns all fields but `id`.
     pub fn fields(&self) -> ObjectFields {
         let all = self.event.fields().filter(|name| *name != "id").map(|name| (name, self.field(name)));
-        let had = all.filter(|(name, value)| !(value.is_null() && EDGE_FIELDS.contains(name)));
+        let had = all.filter(|(name, value)| !(value.is_null() && EDGE_MESSAGE_FIELDS.contains(name)));
         had.map(|(name, value)| (name.into(), value)).collect()
     }
 

@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer};
 use super::{ObjectFields, Value};
 
 /// serde_json rounds whole numbers beyond 64 bits, such as those of SIM cards. None of them is smaller than this.
-const LONG: f64 = i64::MAX as f64;
+const JSON_BIG_INTEGER_MIN: f64 = i64::MAX as f64;
 
 impl Value {
     /// Parses JSON, which nests at most 128 levels deep. Whole numbers of up to 38 digits stay exact.
@@ -32,7 +32,7 @@ struct JsonValueReader<'a> {
 }
 
 impl<'a> JsonValueReader<'a> {
-    /// Returns the digits of the next number that serde_json gives as a float of at least [`LONG`].
+    /// Returns the digits of the next number that serde_json gives as a float of at least [`JSON_BIG_INTEGER_MIN`].
     fn next_long_number(&mut self) -> Option<&'a str> {
         let mut is_in_text = false;
         loop {
@@ -45,7 +45,7 @@ impl<'a> JsonValueReader<'a> {
             };
             let token = str::from_utf8(self.unsearched.split_off(..length)?).unwrap_or_default();
             is_in_text ^= token == "\"";
-            if token.parse().is_ok_and(|number: f64| number.abs() >= LONG)
+            if token.parse().is_ok_and(|number: f64| number.abs() >= JSON_BIG_INTEGER_MIN)
                 && token.parse::<u64>().is_err()
                 && token.parse::<i64>().is_err()
             {
@@ -87,7 +87,8 @@ impl<'de> Visitor<'de> for &mut JsonValueReader<'_> {
     }
 
     fn visit_f64<E>(self, number: f64) -> Result<Value, E> {
-        let exact = (number.abs() >= LONG).then(|| self.next_long_number()?.parse().ok()).flatten();
+        let exact =
+            (number.abs() >= JSON_BIG_INTEGER_MIN).then(|| self.next_long_number()?.parse().ok()).flatten();
         Ok(exact.map_or(Value::Float(number), Value::Int))
     }
 

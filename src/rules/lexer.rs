@@ -6,7 +6,7 @@ use super::Value;
 use super::mistake::SqlErrorAtOffset;
 
 /// Longer symbols come before their beginnings.
-const SYMBOLS: [&str; 21] = [
+const SQL_SYMBOLS: [&str; 21] = [
     "..", "<=", ">=", "<>", "!=", "=~", "==", "<", ">", "=", "+", "-", "*", "/", "(", ")", "[", "]", ",",
     ".", ";",
 ];
@@ -60,7 +60,7 @@ pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, SqlToken)>, SqlErrorAtOffs
                 let length = rest.find(|c| !is_in_word(c)).unwrap_or(rest.len());
                 (SqlToken::Word(rest[..length].into()), length)
             }
-            Some(other) => match SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
+            Some(other) => match SQL_SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
                 Some(symbol) => (SqlToken::Symbol(symbol), symbol.len()),
                 None => return Err(mistake(&format!("{other:?} has no meaning here: {}", advice(other)))),
             },

@@ -29,7 +29,7 @@ mod tests;
 mod trial;
 mod value;
 
-pub use event::{EDGE_CLIENT, EDGE_TIME, RuleEvent};
+pub use event::{EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY, RuleEvent};
 pub use functions::time::{parse_rfc3339, rfc3339};
 pub use futility::why_unseen;
 pub(crate) use input::Births;
@@ -44,7 +44,7 @@ pub use trial::{RuleTrialError, TrialMessage};
 pub use value::{ObjectFields, Value};
 
 /// The user property of a republished message that an event has led to. Its value is the name of the rule.
-pub const EVENT_MARK: &str = "rumormq-event-rule";
+pub const EVENT_RULE_USER_PROPERTY: &str = "rumormq-event-rule";
 
 /// Reads a statement up to the first NUL, and runs it with the rest as the payload. Also reads the bytes as a stored row.
 #[cfg(any(test, fuzzing))]

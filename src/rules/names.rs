@@ -2,7 +2,7 @@
 
 use super::RuleEvent;
 use super::mistake::{SqlErrorAtOffset, nearest};
-use super::syntax::{DEPTH_MAX, Expr, FieldPathStep, Statement, StatementColumn};
+use super::syntax::{EXPRESSION_DEPTH_MAX, Expr, FieldPathStep, Statement, StatementColumn};
 
 /// Replaces each name by its meaning.
 pub(super) fn resolve(mut statement: Statement) -> Result<Statement, SqlErrorAtOffset> {
@@ -48,10 +48,10 @@ impl NamesInScope<'_> {
             let at = *at;
             *root =
                 self.find(name, steps).ok_or_else(|| SqlErrorAtOffset(at, self.unknown(name, *is_quoted)))?;
-            if self.depth_of(root) >= DEPTH_MAX {
+            if self.depth_of(root) >= EXPRESSION_DEPTH_MAX {
                 return Err(SqlErrorAtOffset(
                     at,
-                    format!("with its aliases, this is more than {DEPTH_MAX} levels deep"),
+                    format!("with its aliases, this is more than {EXPRESSION_DEPTH_MAX} levels deep"),
                 ));
             }
         }

@@ -6,19 +6,19 @@ use smol_str::SmolStr;
 use super::lexer::{SqlToken, tokens};
 use super::mistake::{SqlErrorAtOffset, nearest};
 use super::operators::SqlOperator;
-use super::syntax::{DEPTH_MAX, Expr, FieldPathStep, Statement, StatementColumn};
+use super::syntax::{EXPRESSION_DEPTH_MAX, Expr, FieldPathStep, Statement, StatementColumn};
 use super::{RuleEvent, Value, functions};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The most fields of a statement.
-const COLUMNS_MAX: usize = 1000;
+const STATEMENT_COLUMNS_MAX: usize = 1000;
 /// The words that are no names, unless they follow a dot or AS.
-const KEYWORDS: [&str; 19] = [
+const SQL_RESERVED_WORDS: [&str; 19] = [
     "select", "foreach", "do", "incase", "from", "where", "as", "and", "or", "not", "in", "is", "case",
     "when", "then", "else", "end", "div", "mod",
 ];
 /// The operators between two operands, the loosest first. NOT binds between the second and the third.
-const PRECEDENCE: [&[(&str, SqlOperator)]; 5] = [
+const OPERATORS_BY_PRECEDENCE: [&[(&str, SqlOperator)]; 5] = [
     &[("or", SqlOperator::Or)],
     &[("and", SqlOperator::And)],
     &[
@@ -40,7 +40,7 @@ const PRECEDENCE: [&[(&str, SqlOperator)]; 5] = [
         ("mod", SqlOperator::Remainder),
     ],
 ];
-const COMPARISON: usize = 2;
+const COMPARISON_PRECEDENCE: usize = 2;
 
 type ParseResult<T> = Result<T, SqlErrorAtOffset>;
 
@@ -102,10 +102,10 @@ impl SqlParser {
     /// Reads fields. Those that are not `in_foreach` need a name.
     fn columns(&mut self, in_foreach: bool) -> ParseResult<Vec<StatementColumn>> {
         let columns = self.list(|parser| parser.column(in_foreach))?;
-        match columns.len() > COLUMNS_MAX {
+        match columns.len() > STATEMENT_COLUMNS_MAX {
             true => Err(SqlErrorAtOffset(
                 self.at(),
-                format!("there are more than {COLUMNS_MAX} fields: select an object"),
+                format!("there are more than {STATEMENT_COLUMNS_MAX} fields: select an object"),
             )),
             false => Ok(columns),
         }
@@ -130,7 +130,7 @@ impl SqlParser {
         }
         if self.takes("as") {
             let mut path = vec![self.name()?];
-            while path.len() < DEPTH_MAX && self.takes(".") {
+            while path.len() < EXPRESSION_DEPTH_MAX && self.takes(".") {
                 path.push(self.name()?);
             }
             return Ok(StatementColumn { path, is_alias: true, expr, at });
@@ -141,7 +141,7 @@ impl SqlParser {
             Expr::Name(_, name, _) => Some(vec![name.clone()]),
             Expr::Path(root, steps)
                 if let Expr::Name(_, name, _) = &**root
-                    && steps.len() < DEPTH_MAX =>
+                    && steps.len() < EXPRESSION_DEPTH_MAX =>
             {
                 [Some(name.clone())].into_iter().chain(steps.iter().map(key)).collect()
             }
@@ -196,10 +196,10 @@ impl SqlParser {
     }
 
     fn nested(&mut self, read: impl FnOnce(&mut SqlParser) -> ParseResult<Expr>) -> ParseResult<Expr> {
-        if self.depth == DEPTH_MAX {
+        if self.depth == EXPRESSION_DEPTH_MAX {
             return Err(SqlErrorAtOffset(
                 self.at(),
-                format!("this is nested more than {DEPTH_MAX} levels deep"),
+                format!("this is nested more than {EXPRESSION_DEPTH_MAX} levels deep"),
             ));
         }
         self.depth += 1;
@@ -209,21 +209,21 @@ impl SqlParser {
     }
 
     fn chain(&mut self, level: usize) -> ParseResult<Expr> {
-        let Some(operators) = PRECEDENCE.get(level) else { return self.signed() };
-        if level == COMPARISON && self.takes("not") {
+        let Some(operators) = OPERATORS_BY_PRECEDENCE.get(level) else { return self.signed() };
+        if level == COMPARISON_PRECEDENCE && self.takes("not") {
             return Ok(Expr::Not(Box::new(self.nested(|parser| parser.chain(level))?)));
         }
         let (first, mut rest) = (self.chain(level + 1)?, Vec::new());
         while let Some((_, operator)) = operators.iter().find(|(text, _)| self.takes(text)) {
             let (at, operand) = (self.at(), self.chain(level + 1)?);
-            if level == COMPARISON {
+            if level == COMPARISON_PRECEDENCE {
                 check_comparison(*operator, &operand, rest.is_empty())
                     .map_err(|reason| SqlErrorAtOffset(at, reason))?;
             }
             rest.push((*operator, operand));
         }
         match rest.is_empty() {
-            true if level == COMPARISON => self.test_of(first),
+            true if level == COMPARISON_PRECEDENCE => self.test_of(first),
             true => Ok(first),
             false => Ok(Expr::Chain(Box::new(first), rest)),
         }
@@ -292,7 +292,7 @@ impl SqlParser {
         if self.takes("case") {
             return self.case();
         }
-        if matches!(token, SqlToken::End) || KEYWORDS.iter().any(|keyword| self.is_at(keyword)) {
+        if matches!(token, SqlToken::End) || SQL_RESERVED_WORDS.iter().any(|keyword| self.is_at(keyword)) {
             return Err(self.expected("a field or a value"));
         }
         self.next += 1;

@@ -13,8 +13,8 @@ use super::{ObjectFields, RuleEvent, RuleFailure, RulePublishProperties, Value};
 /// The most bytes of a row, and of any value. A frame between nodes has room for them.
 pub const ROW_BYTES_MAX: usize = 15 << 20;
 /// The most levels of a row. JSON has 128, and a statement adds some.
-const LEVELS_MAX: usize = 200;
-const VERSION: u8 = 1;
+const ROW_NESTING_MAX: usize = 200;
+const ROW_FORMAT_VERSION: u8 = 1;
 
 /// A row for sinks, or a dead letter.
 #[derive(Clone, Debug, PartialEq)]
@@ -75,22 +75,22 @@ impl Row {
     /// Returns the stored form, unless the row is too large or too deep.
     pub fn encode(&self) -> Result<Vec<u8>, RuleFailure> {
         let mut out = BoundedBuffer(Vec::with_capacity(256));
-        write(&(VERSION, self.id, &self.origin, &self.reason, self.fields.len()), &mut out)?;
-        write_fields(&self.fields, &mut out, LEVELS_MAX)?;
+        write(&(ROW_FORMAT_VERSION, self.id, &self.origin, &self.reason, self.fields.len()), &mut out)?;
+        write_fields(&self.fields, &mut out, ROW_NESTING_MAX)?;
         self.origin.properties.iter().try_for_each(|properties| write(properties, &mut out)).map(|()| out.0)
     }
 
     /// Reads the stored form.
     pub fn decode(mut bytes: &[u8]) -> Option<Row> {
-        let (VERSION, id, origin, reason, count) = read(&mut bytes)? else { return None };
-        let fields = read_fields(&mut bytes, count, LEVELS_MAX)?;
+        let (ROW_FORMAT_VERSION, id, origin, reason, count) = read(&mut bytes)? else { return None };
+        let fields = read_fields(&mut bytes, count, ROW_NESTING_MAX)?;
         let properties = if bytes.is_empty() { None } else { Some(read(&mut bytes)?) };
         Some(Row { id, origin: RowOrigin { properties, ..origin }, fields, reason })
     }
 
     /// Reads only the identifier of the stored form.
     pub fn decode_id(mut bytes: &[u8]) -> Option<RowId> {
-        read(&mut bytes).and_then(|(version, id): (u8, _)| (VERSION == version).then_some(id))
+        read(&mut bytes).and_then(|(version, id): (u8, _)| (ROW_FORMAT_VERSION == version).then_some(id))
     }
 
     /// Returns the name of the rule that has made it.

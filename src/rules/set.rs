@@ -13,8 +13,8 @@ use crate::topic::check_name;
 use crate::topic::{FilterIndex, Level, NodeId, SubscriptionFilter, Topic};
 
 /// The beginning of the names of sinks' backlogs. They are no shared subscriptions, so no client can have them.
-const BACKLOG_PREFIX: &str = "$sink/";
-const DEAD_SUFFIX: &str = "/dead";
+const SINK_BACKLOG_PREFIX: &str = "$sink/";
+const DEAD_LETTER_BACKLOG_SUFFIX: &str = "/dead";
 
 /// A table `[[rule]]`.
 #[derive(Clone, Deserialize)]
@@ -123,9 +123,10 @@ impl SinkBacklogKeys {
     /// Returns the names of the backlogs of a sink, unless no sink can have this name.
     pub fn of(sink: &str) -> Option<SinkBacklogKeys> {
         check_name(sink).ok()?;
-        let key =
-            |suffix| SubscriptionFilter::parse(&format!("{BACKLOG_PREFIX}{sink}{suffix}")).ok().map(Arc::new);
-        Some(SinkBacklogKeys { rows: key("")?, dead: key(DEAD_SUFFIX)? })
+        let key = |suffix| {
+            SubscriptionFilter::parse(&format!("{SINK_BACKLOG_PREFIX}{sink}{suffix}")).ok().map(Arc::new)
+        };
+        Some(SinkBacklogKeys { rows: key("")?, dead: key(DEAD_LETTER_BACKLOG_SUFFIX)? })
     }
 
     /// Returns the name of the sink.
@@ -135,13 +136,13 @@ impl SinkBacklogKeys {
 
     /// Returns whether this is the backlog of a sink's rows.
     pub fn is_of_rows(key: &SubscriptionFilter) -> bool {
-        SinkBacklogKeys::sink_of(key).is_some() && !key.filter.as_str().ends_with(DEAD_SUFFIX)
+        SinkBacklogKeys::sink_of(key).is_some() && !key.filter.as_str().ends_with(DEAD_LETTER_BACKLOG_SUFFIX)
     }
 
     /// Returns the name of the sink that has this backlog, if a sink has it.
     pub fn sink_of(key: &SubscriptionFilter) -> Option<&str> {
-        let name = key.filter.as_str().strip_prefix(BACKLOG_PREFIX).filter(|_| key.share.is_none())?;
-        Some(name.strip_suffix(DEAD_SUFFIX).unwrap_or(name))
+        let name = key.filter.as_str().strip_prefix(SINK_BACKLOG_PREFIX).filter(|_| key.share.is_none())?;
+        Some(name.strip_suffix(DEAD_LETTER_BACKLOG_SUFFIX).unwrap_or(name))
     }
 }
 

@@ -10,9 +10,9 @@ use super::{RuleEvent, SqlStatementError, Value, names, parser};
 use crate::topic::TopicFilter;
 
 /// The longest statement, in bytes.
-const LENGTH_MAX: usize = 64 << 10;
+const STATEMENT_BYTES_MAX: usize = 64 << 10;
 /// The most levels of an expression, with those of the aliases that it uses.
-pub(super) const DEPTH_MAX: usize = 64;
+pub(super) const EXPRESSION_DEPTH_MAX: usize = 64;
 
 /// A statement in which all names are known.
 #[derive(Debug, Default)]
@@ -89,9 +89,12 @@ pub(super) enum FieldPathStep {
 impl Statement {
     /// Parses a statement, and checks its names.
     pub fn parse(sql: &str) -> Result<Statement, SqlStatementError> {
-        if sql.len() > LENGTH_MAX {
-            return Err(SqlErrorAtOffset(0, format!("it has more than {LENGTH_MAX} bytes: split the rule"))
-                .within(sql));
+        if sql.len() > STATEMENT_BYTES_MAX {
+            return Err(SqlErrorAtOffset(
+                0,
+                format!("it has more than {STATEMENT_BYTES_MAX} bytes: split the rule"),
+            )
+            .within(sql));
         }
         parser::parse(sql).and_then(names::resolve).map_err(|mistake| mistake.within(sql))
     }

@@ -11,7 +11,7 @@ use crate::message::ApplicationMessage;
 use crate::topic::Topic;
 
 /// The most rows of a trial, and their bytes.
-const ROWS_MAX: (usize, usize) = (100_000, 16 << 20);
+const TRIAL_ROWS_AND_BYTES_MAX: (usize, usize) = (100_000, 16 << 20);
 
 /// A message for trying a statement. A statement that has only events gets the first of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -75,7 +75,7 @@ impl TrialMessage {
             &mut |_, fields| {
                 bytes += Value::from(fields.clone()).to_json()?.len();
                 rows.push(fields);
-                (rows.len() <= ROWS_MAX.0 && bytes <= ROWS_MAX.1)
+                (rows.len() <= TRIAL_ROWS_AND_BYTES_MAX.0 && bytes <= TRIAL_ROWS_AND_BYTES_MAX.1)
                     .then_some(())
                     .ok_or("it makes too many rows to show".into())
             },

@@ -21,7 +21,7 @@ use crate::machine::clock::InstantWallConverter;
 use crate::message::{DeliveryToken, Message, PortableDeliveryToken, PortableMessage, QueuedMessage};
 
 /// No real session reaches a higher number. If a peer claims one, there must still be numbers left.
-pub const NUMBER_MAX: u64 = u64::MAX / 2;
+pub const MESSAGE_NUMBER_MAX: u64 = u64::MAX / 2;
 
 /// The protocol state of a session without a connection. `M` is [`PortableQueuedMessage`] on the way to another node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,7 +134,8 @@ impl Session {
         limits: Arc<SessionLimits>,
         now: Instant,
     ) -> Result<Session, InvalidSessionState> {
-        let numbered = Some(image.last()).filter(|last| *last <= NUMBER_MAX).ok_or(InvalidSessionState)?;
+        let numbered =
+            Some(image.last()).filter(|last| *last <= MESSAGE_NUMBER_MAX).ok_or(InvalidSessionState)?;
         let SessionProtocolSnapshot { progress, mut messages, runs, seen } = image;
         if !runs.iter().all(MessageRun::is_linked)
             || !runs.is_sorted_by(|run, next| run.last() < next.first())

@@ -5,7 +5,7 @@ use std::num::NonZeroU16;
 use crate::backlog::UNLIMITED;
 
 /// The most bytes of messages in flight to a client.
-const INFLIGHT_BYTES: usize = 16 << 20;
+const CLIENT_INFLIGHT_BYTES_MAX: usize = 16 << 20;
 
 /// Limits of a session. See `docs/reference/limits.md`.
 #[derive(Clone, Debug)]
@@ -28,7 +28,7 @@ impl SessionLimits {
     #[doc(hidden)]
     #[inline]
     pub fn max_inflight_bytes(&self) -> usize {
-        self.max_queued_bytes.min(INFLIGHT_BYTES)
+        self.max_queued_bytes.min(CLIENT_INFLIGHT_BYTES_MAX)
     }
 }
 

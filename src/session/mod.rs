@@ -62,7 +62,7 @@ use crate::codec::packet::{Ack, Packet, PacketId, Properties, ProtocolVersion, Q
 use crate::topic::Topic;
 
 /// The messages in flight that a client keeps, however many others fetch their backlogs.
-const FETCHING_INFLIGHT_MIN: usize = 128;
+const BACKLOG_FETCH_INFLIGHT_MIN: usize = 128;
 
 /// The values that were agreed on for the current connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -689,7 +689,7 @@ impl Session {
         let mut receive_maximum = usize::from(negotiated.receive_maximum);
         if let Some(fetcher) = &self.queue.fetcher {
             let part = fetcher.part_of(self.limits.max_inflight.get().into());
-            receive_maximum = receive_maximum.min(part.max(FETCHING_INFLIGHT_MIN));
+            receive_maximum = receive_maximum.min(part.max(BACKLOG_FETCH_INFLIGHT_MIN));
         }
         while self.outbox.len() <= self.limits.max_outbox_bytes {
             let on_the_way = self.window.len().saturating_sub(self.resend.len());
@@ -702,8 +702,8 @@ impl Session {
                 continue;
             }
             // The rest follows when the outbox is written. Messages with QoS 0 that fill it do not stop all others.
-            let max_bytes = match self.outbox.len() > outbox::REFILL_MAX {
-                true => self.limits.max_inflight_bytes().min(outbox::REFILL_MAX),
+            let max_bytes = match self.outbox.len() > outbox::OUTBOX_REFILL_BYTES_MAX {
+                true => self.limits.max_inflight_bytes().min(outbox::OUTBOX_REFILL_BYTES_MAX),
                 false => self.limits.max_inflight_bytes(),
             };
             if !self.window.has_room(receive_maximum, max_bytes) {

@@ -11,11 +11,11 @@ use std::num::NonZeroU16;
 use crate::topic::Topic;
 
 /// Most aliases on a connection, even if the client accepts more.
-pub const ALIASES_MAX: u16 = 64;
+pub const OUTBOUND_TOPIC_ALIASES_MAX: u16 = 64;
 /// Longer topics get no alias, because this limits the memory for a connection.
-pub const TOPIC_LEN_MAX: usize = 512;
+pub const ALIASED_TOPIC_LEN_MAX: usize = 512;
 /// An alias takes three bytes in a packet, so shorter topics save nothing.
-const TOPIC_LEN_MIN: usize = 4;
+const ALIASED_TOPIC_LEN_MIN: usize = 4;
 
 /// Aliases by topic, for one connection [MQTT-3.3.2-7].
 #[derive(Debug)]
@@ -48,7 +48,7 @@ impl OutboundAliases {
     /// Creates the aliases for a client with this Topic Alias Maximum. Returns `None` if it accepts no aliases
     /// [MQTT-3.1.2-27].
     pub fn new(topic_alias_maximum: u16) -> Option<Box<OutboundAliases>> {
-        let maximum = topic_alias_maximum.min(ALIASES_MAX); // [MQTT-3.1.2-26]
+        let maximum = topic_alias_maximum.min(OUTBOUND_TOPIC_ALIASES_MAX); // [MQTT-3.1.2-26]
         (maximum > 0).then(|| Box::new(OutboundAliases { slots: Vec::new(), maximum }))
     }
 
@@ -77,7 +77,7 @@ impl OutboundAliases {
     }
 
     fn naming(&mut self, topic: &str, hash: u64) -> TopicAliasUse {
-        if !(TOPIC_LEN_MIN..=TOPIC_LEN_MAX).contains(&topic.len()) {
+        if !(ALIASED_TOPIC_LEN_MIN..=ALIASED_TOPIC_LEN_MAX).contains(&topic.len()) {
             return TopicAliasUse::Name;
         }
         if self.slots.is_empty() {
@@ -159,7 +159,7 @@ mod tests {
 
     #[test]
     fn short_and_very_long_topics_are_written_out() {
-        let long = "x".repeat(TOPIC_LEN_MAX + 1);
+        let long = "x".repeat(ALIASED_TOPIC_LEN_MAX + 1);
         assert_eq!(namings(&mut aliases(9), &["a/b", "a/b", &long, &long]), [TopicAliasUse::Name; 4]);
     }
 
@@ -167,7 +167,12 @@ mod tests {
     #[test]
     fn no_alias_is_above_the_maximum() {
         assert!(OutboundAliases::new(0).is_none());
-        for (asked, highest) in [(1, 1), (5, 5), (ALIASES_MAX, ALIASES_MAX), (u16::MAX, ALIASES_MAX)] {
+        for (asked, highest) in [
+            (1, 1),
+            (5, 5),
+            (OUTBOUND_TOPIC_ALIASES_MAX, OUTBOUND_TOPIC_ALIASES_MAX),
+            (u16::MAX, OUTBOUND_TOPIC_ALIASES_MAX),
+        ] {
             let mut aliases = aliases(asked);
             let mut seen = 0;
             for n in 0..10_000 {

@@ -11,7 +11,7 @@ use std::io::IoSlice;
 use bytes::Bytes;
 
 /// Most slices in one vectored write.
-pub const MAX_SLICES: usize = 64;
+pub const VECTORED_WRITE_SLICES_MAX: usize = 64;
 
 /// Bytes to be written to one connection, in order.
 #[derive(Debug, Default)]
@@ -83,11 +83,11 @@ impl Outbox {
     }
 
     /// Fills `slices` with the next bytes to write. Returns the number of slices.
-    pub fn slices<'a>(&'a self, slices: &mut [IoSlice<'a>; MAX_SLICES]) -> usize {
+    pub fn slices<'a>(&'a self, slices: &mut [IoSlice<'a>; VECTORED_WRITE_SLICES_MAX]) -> usize {
         let mut from = self.written;
         let mut count = 0;
         for (at, payload) in &self.shared {
-            if count + 2 > MAX_SLICES {
+            if count + 2 > VECTORED_WRITE_SLICES_MAX {
                 return count;
             }
             if *at > from {
@@ -98,7 +98,7 @@ impl Outbox {
             count += 1;
             from = *at;
         }
-        if count < MAX_SLICES && from < self.buffer.len() {
+        if count < VECTORED_WRITE_SLICES_MAX && from < self.buffer.len() {
             slices[count] = IoSlice::new(&self.buffer[from..]);
             count += 1;
         }
@@ -159,11 +159,11 @@ impl Outbox {
 }
 
 /// Most bytes in unused buffers that a thread keeps.
-const SPARE_BYTES: usize = 4 << 20;
+const THREAD_BUFFER_POOL_BYTES_MAX: usize = 4 << 20;
 /// Larger buffers are freed. A buffer doubles when it is full, so one read of 64 KiB from a publisher can lead to this size.
-const SPARE_BUFFER_MAX: usize = 128 << 10;
+const POOLED_BUFFER_BYTES_MAX: usize = 128 << 10;
 /// The bytes up to which a backlog fills an outbox at a time. Larger buffers are not used again, and fragment the heap.
-pub(super) const REFILL_MAX: usize = SPARE_BUFFER_MAX / 2;
+pub(super) const OUTBOX_REFILL_BYTES_MAX: usize = POOLED_BUFFER_BYTES_MAX / 2;
 
 thread_local! {
     static SPARE: RefCell<(usize, Vec<Vec<u8>>)> = const { RefCell::new((0, Vec::new())) };
@@ -184,12 +184,12 @@ pub(super) fn spare_buffer() -> Vec<u8> {
 /// Keeps a buffer for [`spare_buffer`], if there is room.
 pub(super) fn recycle_buffer(mut buffer: Vec<u8>) {
     let capacity = buffer.capacity();
-    if capacity == 0 || capacity > SPARE_BUFFER_MAX {
+    if capacity == 0 || capacity > POOLED_BUFFER_BYTES_MAX {
         return;
     }
     buffer.clear();
     SPARE.with_borrow_mut(|(total, buffers)| {
-        if *total + capacity <= SPARE_BYTES {
+        if *total + capacity <= THREAD_BUFFER_POOL_BYTES_MAX {
             *total += capacity;
             buffers.push(buffer);
         }
@@ -202,7 +202,7 @@ mod tests {
     use proptest::prelude::*;
 
     fn contents(outbox: &Outbox) -> Vec<u8> {
-        let mut slices = [IoSlice::new(&[]); MAX_SLICES];
+        let mut slices = [IoSlice::new(&[]); VECTORED_WRITE_SLICES_MAX];
         let count = outbox.slices(&mut slices);
         slices[..count].iter().flat_map(|slice| slice.to_vec()).collect()
     }

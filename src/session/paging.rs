@@ -11,7 +11,7 @@ use crate::machine::clock::InstantWallConverter;
 use crate::message::QueuedMessage;
 
 /// The part of a run that is worth a block, in a queue that is long already.
-const BURSTS_A_RUN: usize = 8;
+const BURST_BLOCK_SIZE_DIVISOR: usize = 8;
 
 impl Session {
     /// Returns the queued messages.
@@ -50,7 +50,8 @@ impl Session {
         let new = self.queue.loose().iter().rev().take_while(|queued| queued.saved == 0);
         self.negotiated.is_none()
             && self.queue.has_runs()
-            && new.map(QueuedMessage::size).sum::<usize>() >= blocks.budget().run_bytes() / BURSTS_A_RUN
+            && new.map(QueuedMessage::size).sum::<usize>()
+                >= blocks.budget().run_bytes() / BURST_BLOCK_SIZE_DIVISOR
     }
 
     /// Seals the queued messages, but for the next `window` bytes if the client is connected. `is_shared` says whether

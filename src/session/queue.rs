@@ -12,7 +12,7 @@ use crate::message::{Message, PublishId, QueuedMessage};
 use crate::sparse::ConstDefault;
 
 /// How often a full queue is searched for expired messages.
-const PURGE_INTERVAL: Duration = Duration::from_secs(1);
+const EXPIRED_MESSAGE_PURGE_EVERY: Duration = Duration::from_secs(1);
 
 /// A first-in, first-out queue. The session limits its size.
 #[derive(Debug, Default)]
@@ -98,7 +98,10 @@ impl SessionQueue {
     /// Drops expired messages, which must not be delivered [MQTT-3.3.2-5]. Returns their number. Searches at most once
     /// a second.
     pub fn purge_expired(&mut self, now: Instant) -> u64 {
-        if self.purged_at.is_some_and(|last| now.saturating_duration_since(last) < PURGE_INTERVAL) {
+        if self
+            .purged_at
+            .is_some_and(|last| now.saturating_duration_since(last) < EXPIRED_MESSAGE_PURGE_EVERY)
+        {
             return 0;
         }
         self.purged_at = Some(now);

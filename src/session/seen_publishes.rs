@@ -7,7 +7,7 @@ use crate::backlog::PublishSet;
 use crate::message::PublishId;
 
 /// Most names that all sessions of the process add to their notes one by one. They take 130 MB at most.
-const ALL_MAX: u64 = 1 << 26;
+const SEEN_PUBLISH_IDS_TOTAL_MAX: u64 = 1 << 26;
 
 static ALL: AtomicU64 = AtomicU64::new(0);
 
@@ -29,7 +29,7 @@ impl SeenPublishes {
             return;
         }
         let (origin, numbers) = std::mem::replace(&mut self.newest, (name.origin, name.number..end));
-        if !numbers.is_empty() && ALL.load(Ordering::Relaxed) < ALL_MAX {
+        if !numbers.is_empty() && ALL.load(Ordering::Relaxed) < SEEN_PUBLISH_IDS_TOTAL_MAX {
             let new = self.names.insert_range(origin, numbers.start..=numbers.end - 1);
             ALL.fetch_add(new, Ordering::Relaxed);
             self.added += new;

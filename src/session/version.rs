@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 
 /// The most lines of a holding, and the most that it notes of others. Beyond them, the oldest are forgotten, and their
 /// messages may come twice from a holding that is as old.
-const SERIES_MAX: usize = 16;
+const SESSION_VERSION_SERIES_MAX: usize = 16;
 /// The most moves that a holding notes. Each takes room in every write of its progress.
-const MOVES_MAX: usize = 8;
+const REMEMBERED_SESSION_MOVES_MAX: usize = 8;
 
 /// How recent a holding's knowledge of its client is. The holding with the highest rank has the packet identifiers
 /// that the client knows.
@@ -97,7 +97,7 @@ impl SessionVersion {
             return false;
         }
         self.all_series.push(NumberSeries { series: name(), number: last });
-        self.all_series.drain(..self.all_series.len().saturating_sub(SERIES_MAX));
+        self.all_series.drain(..self.all_series.len().saturating_sub(SESSION_VERSION_SERIES_MAX));
         self.is_open = true;
         true
     }
@@ -105,7 +105,7 @@ impl SessionVersion {
     /// Notes that the owner with this claim has handed the holding over.
     pub fn note_move(&mut self, claim: u64) {
         self.moved_from.push(claim);
-        self.moved_from.drain(..self.moved_from.len().saturating_sub(MOVES_MAX));
+        self.moved_from.drain(..self.moved_from.len().saturating_sub(REMEMBERED_SESSION_MOVES_MAX));
     }
 
     /// Returns whether the owner with this claim has handed the holding over. If that owner has ended without the
@@ -153,7 +153,7 @@ impl SessionVersion {
                 self.merged.push(*series);
             }
         }
-        self.merged.drain(..self.merged.len().saturating_sub(SERIES_MAX));
+        self.merged.drain(..self.merged.len().saturating_sub(SESSION_VERSION_SERIES_MAX));
     }
 }
 
@@ -187,8 +187,8 @@ mod tests {
     fn a_restart_without_new_messages_adds_no_line_and_old_lines_are_forgotten() {
         let first = continued(&SessionVersion::NONE, 1, 1);
         assert_eq!(continued(&first, 2, 1).all_series, first.all_series);
-        let last =
-            (2..=SERIES_MAX as u64).fold(first.clone(), |last, series| continued(&last, series, series));
+        let last = (2..=SESSION_VERSION_SERIES_MAX as u64)
+            .fold(first.clone(), |last, series| continued(&last, series, series));
         assert!(last.includes(&first, 1));
         assert!(!continued(&last, 99, 99).includes(&first, 1));
     }

@@ -92,15 +92,18 @@ impl Default for InFlightWindow {
 }
 
 /// Most entries in the ring, including complete ones.
-const RING_MAX: usize = 32_768;
+const INFLIGHT_RING_ENTRIES_MAX: usize = 32_768;
 /// The number of packet identifiers that a leap leaves out. A client may hold identifiers of a lost node for as long as
 /// its session lasts. With this part of all identifiers (the golden ratio), further leaps do not lead back there soon.
-const LEAP: u16 = 25_033;
+const PACKET_ID_SKIP_DISTANCE: u16 = 25_033;
 /// The most by which a leap is shorter.
-const LEAP_SPREAD: u16 = 8192;
-const _: () = assert!(LEAP - LEAP_SPREAD >= crate::custody::id_reserve::RESERVED);
+const PACKET_ID_SKIP_JITTER_MAX: u16 = 8192;
+const _: () = assert!(
+    PACKET_ID_SKIP_DISTANCE - PACKET_ID_SKIP_JITTER_MAX
+        >= crate::custody::id_reserve::PACKET_IDS_RESERVED_PER_SAVE
+);
 /// The highest packet identifier. The lowest is 1.
-const IDS: u32 = u16::MAX as u32;
+const HIGHEST_PACKET_ID: u32 = u16::MAX as u32;
 
 impl InFlightWindow {
     /// Returns all that an empty window knows of packet identifiers.
@@ -123,7 +126,7 @@ impl InFlightWindow {
     #[inline(always)]
     pub fn has_room(&self, maximum: usize, max_bytes: usize) -> bool {
         self.in_flight < maximum
-            && self.ring.len() < RING_MAX
+            && self.ring.len() < INFLIGHT_RING_ENTRIES_MAX
             && self.bytes < max_bytes.max(1)
             && (self.leap == 0 || self.ring.is_empty())
     }
@@ -134,7 +137,7 @@ impl InFlightWindow {
     pub fn leap(&mut self) {
         // Each leap brings the identifiers that the client may hold nearer.
         if self.leap == 0 && !(self.ring.is_empty() && self.first == self.leapt_to) {
-            self.leap = LEAP;
+            self.leap = PACKET_ID_SKIP_DISTANCE;
         }
     }
 
@@ -142,7 +145,7 @@ impl InFlightWindow {
     /// it is made at once, so that a copy of this session leaps further.
     pub fn spread_leap(&mut self, random: u64) {
         if self.leaps() {
-            self.leap = LEAP - (random % u64::from(LEAP_SPREAD)) as u16;
+            self.leap = PACKET_ID_SKIP_DISTANCE - (random % u64::from(PACKET_ID_SKIP_JITTER_MAX)) as u16;
             if self.ring.is_empty() {
                 self.make_leap();
             }
@@ -255,7 +258,7 @@ impl InFlightWindow {
     /// Creates a window with these entries, beginning with the packet identifier `first`. Returns `None` if there are
     /// too many.
     pub fn restore(first: PacketId, mut entries: Vec<InFlight>) -> Option<InFlightWindow> {
-        if entries.len() > RING_MAX {
+        if entries.len() > INFLIGHT_RING_ENTRIES_MAX {
             return None;
         }
         let done = entries.iter().take_while(|entry| matches!(entry, InFlight::Done)).count();
@@ -289,7 +292,8 @@ impl InFlightWindow {
 
     /// Returns the packet identifier that is `at` places after `first`.
     pub fn id_after(first: PacketId, at: usize) -> PacketId {
-        let id = (u32::from(first.get()) - 1 + (at % IDS as usize) as u32) % IDS + 1;
+        let id =
+            (u32::from(first.get()) - 1 + (at % HIGHEST_PACKET_ID as usize) as u32) % HIGHEST_PACKET_ID + 1;
         PacketId::new(id as u16).unwrap_or(PacketId::MIN)
     }
 }
@@ -330,7 +334,7 @@ mod tests {
         .take(8)
         .collect();
         for (at, id) in ids.iter().enumerate() {
-            let distance = |other: &u32| id.abs_diff(*other).min(IDS - id.abs_diff(*other));
+            let distance = |other: &u32| id.abs_diff(*other).min(HIGHEST_PACKET_ID - id.abs_diff(*other));
             assert!(ids[..at].iter().all(|other| distance(other) > 5_000), "{ids:?}");
         }
     }

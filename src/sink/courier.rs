@@ -9,7 +9,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
-use super::delivery::{BATCH_BYTES, Sink};
+use super::delivery::{SINK_BATCH_BYTES_MAX, Sink};
 use super::writing::{TargetUnavailable, WriteAttemptOutcome, WriteFailure, WriteFailureBlame, WritePurpose};
 use super::{SinkConfig, Sinks};
 use crate::broker::StoredRow;
@@ -18,14 +18,14 @@ use crate::machine::clock;
 use crate::rules::Row;
 use crate::sensitive::Sensitive;
 
-/// The bytes of the first batch. A batch takes about [`PACE`], so that it does not hold up a thin WAN link.
-const FIRST_BYTES: usize = 16 << 10;
-const PACE: Duration = Duration::from_secs(1);
+/// The bytes of the first batch. A batch takes about [`FORWARDED_BATCH_TARGET_TIME`], so that it does not hold up a thin WAN link.
+const FIRST_FORWARDED_BATCH_BYTES: usize = 16 << 10;
+const FORWARDED_BATCH_TARGET_TIME: Duration = Duration::from_secs(1);
 /// The longest reason of a refusal in an answer, in bytes. The answer has room for those of a whole batch.
-const REASON_MAX: usize = 500;
-const ROWS_MAX: usize = 1000;
+const ROW_REFUSAL_REASON_BYTES_MAX: usize = 500;
+const FORWARDED_BATCH_ROWS_MAX: usize = 1000;
 /// The time for a request of a sink that is not configured here.
-pub(super) const TIMEOUT: Duration = Duration::from_secs(30);
+pub(super) const ROW_FORWARD_DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The request to write rows. Its response is `None` if the other node does not run the sink.
 #[derive(Serialize, Deserialize)]
@@ -69,7 +69,10 @@ pub(super) struct SinkRowForwarder {
 
 impl Default for SinkRowForwarder {
     fn default() -> SinkRowForwarder {
-        SinkRowForwarder { batch_bytes: FIRST_BYTES, turn: getrandom::u32().unwrap_or_default() as usize / 2 }
+        SinkRowForwarder {
+            batch_bytes: FIRST_FORWARDED_BATCH_BYTES,
+            turn: getrandom::u32().unwrap_or_default() as usize / 2,
+        }
     }
 }
 
@@ -99,9 +102,9 @@ impl SinkRowForwarder {
         };
         let request = WriteRowsRequest {
             sink: sink.keys.sink().to_owned(),
-            rows: rows.iter().take(ROWS_MAX).map(|(_, row)| row.to_vec().into()).collect(),
+            rows: rows.iter().take(FORWARDED_BATCH_ROWS_MAX).map(|(_, row)| row.to_vec().into()).collect(),
             purpose,
-            patience: 3 * config.map_or(TIMEOUT, |config| config.timeout),
+            patience: 3 * config.map_or(ROW_FORWARD_DEFAULT_TIMEOUT, |config| config.timeout),
         };
         let (length, began) = (request.rows.iter().map(|row| row.len()).sum::<usize>(), clock::now());
         let answer = sink.cluster.requests.ask_one(&request, peer.name().as_str()).await;
@@ -117,19 +120,21 @@ impl SinkRowForwarder {
                 }
                 Err(unanswered) => TargetUnavailable::because(unanswered).into(),
             };
-        let pace = PACE + 2 * context.round_trip();
+        let pace = FORWARDED_BATCH_TARGET_TIME + 2 * context.round_trip();
         match &mut attempt.failure {
             Some(failure) => {
                 self.turn += 1;
                 if failure.blame == WriteFailureBlame::Target {
                     failure.away.reason =
                         Sensitive::new(format!("{}: {}", peer.name(), failure.away.reason.reveal()));
-                    self.batch_bytes = FIRST_BYTES;
+                    self.batch_bytes = FIRST_FORWARDED_BATCH_BYTES;
                 }
             }
-            None if clock::since(began) > 2 * pace => self.batch_bytes = FIRST_BYTES.max(length / 2),
+            None if clock::since(began) > 2 * pace => {
+                self.batch_bytes = FIRST_FORWARDED_BATCH_BYTES.max(length / 2)
+            }
             None if clock::since(began) < pace => {
-                self.batch_bytes = self.batch_bytes.max(2 * length).min(BATCH_BYTES)
+                self.batch_bytes = self.batch_bytes.max(2 * length).min(SINK_BATCH_BYTES_MAX)
             }
             None => {}
         }
@@ -142,7 +147,8 @@ pub(super) async fn answer(
     WriteRowsRequest { sink, rows, purpose, .. }: WriteRowsRequest,
     sinks: Arc<Sinks>,
 ) -> Option<WriteRowsResponse> {
-    let rows: Vec<Row> = rows.into_iter().take(ROWS_MAX).map_while(|row| Row::decode(&row)).collect();
+    let rows: Vec<Row> =
+        rows.into_iter().take(FORWARDED_BATCH_ROWS_MAX).map_while(|row| Row::decode(&row)).collect();
     let sink = sinks.find(&sink)?;
     let config = sink.own_target()?;
     Some(WriteRowsResponse::of(match rows.is_empty() {
@@ -157,7 +163,7 @@ impl WriteRowsResponse {
     ) -> WriteRowsResponse {
         for (_, reason) in &mut refused {
             let whole = reason.reveal();
-            *reason = Sensitive::new(&whole[..whole.floor_char_boundary(REASON_MAX)]);
+            *reason = Sensitive::new(&whole[..whole.floor_char_boundary(ROW_REFUSAL_REASON_BYTES_MAX)]);
         }
         let (blame, among) = failure.as_ref().map(|it| (it.blame, it.among)).unwrap_or_default();
         WriteRowsResponse {

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, oneshot};
 
-use super::REVIEW_EVERY;
-use super::delivery::{BATCH_BYTES, Sink};
+use super::SINK_BACKLOG_SCAN_EVERY;
+use super::delivery::{SINK_BATCH_BYTES_MAX, Sink};
 use super::targets::republish::message;
 use crate::backlog::{
     BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
@@ -18,10 +18,10 @@ use crate::rules::{Row, Value};
 use crate::topic::Topic;
 
 /// The first level of the default topic. The name of the sink follows.
-const TOPIC_ROOT: &str = "$dead_letters";
+const DEAD_LETTER_TOPIC_ROOT: &str = "$dead_letters";
 /// The most letters that are handled at a time, and that are shown.
-const BATCH: usize = 256;
-const SHOWN: (usize, usize) = (20, 256 << 10);
+const DEAD_LETTER_BATCH_MAX: usize = 256;
+const SHOWN_DEAD_LETTER_LIMITS: (usize, usize) = (20, 256 << 10);
 
 /// An operator's order for the dead letters of a sink.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -51,8 +51,11 @@ pub(super) type DeadLetterCommand = (SinkAction, oneshot::Sender<SinkCommandResu
 pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCommand>) {
     let mut unpublished = 0;
     loop {
-        let pause =
-            if sink.publish_letters(&mut unpublished).await { Default::default() } else { REVIEW_EVERY };
+        let pause = if sink.publish_letters(&mut unpublished).await {
+            Default::default()
+        } else {
+            SINK_BACKLOG_SCAN_EVERY
+        };
         let Ok(Some((action, done))) = tokio::time::timeout(pause, orders.recv()).await else { continue };
         let (dead, rows) = (&sink.keys.dead, &sink.keys.rows);
         let mut acted = SinkCommandResult {
@@ -61,9 +64,16 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
         };
         match action {
             SinkAction::Show => {
-                let stored = sink.broker.rules.first_rows(dead, SHOWN.0, SHOWN.1).await;
-                acted.letters =
-                    sink.decode(dead, &stored).iter().map(|row| sink.letter(row, SHOWN.1)).collect();
+                let stored = sink
+                    .broker
+                    .rules
+                    .first_rows(dead, SHOWN_DEAD_LETTER_LIMITS.0, SHOWN_DEAD_LETTER_LIMITS.1)
+                    .await;
+                acted.letters = sink
+                    .decode(dead, &stored)
+                    .iter()
+                    .map(|row| sink.letter(row, SHOWN_DEAD_LETTER_LIMITS.1))
+                    .collect();
             }
             SinkAction::Discard => {
                 let keys = [Some(dead), sink.config.borrow().is_none().then_some(rows)].into_iter().flatten();
@@ -106,7 +116,7 @@ impl Sink {
         let configured = self.config.borrow().as_ref().and_then(|config| config.dead_letters.clone());
         let hands_over = configured.is_some();
         let from = if hands_over { 0 } else { *unpublished };
-        let topic = configured.unwrap_or_else(|| format!("{TOPIC_ROOT}/{}", self.keys.sink()));
+        let topic = configured.unwrap_or_else(|| format!("{DEAD_LETTER_TOPIC_ROOT}/{}", self.keys.sink()));
         let Ok(topic) = Topic::new(&topic) else { return false };
         let matches = self.broker.router.matches(topic, None);
         if matches.is_empty() {
@@ -118,7 +128,11 @@ impl Sink {
             || !(matches.peers.is_empty() && matches.groups.is_empty());
         let has_receiver =
             |row: &Row| is_wanted || matches.rules.iter().any(|rule| !row.origin.rules.contains(&rule.name));
-        let stored = self.broker.rules.rows_from(&self.keys.dead, from, BATCH, BATCH_BYTES).await;
+        let stored = self
+            .broker
+            .rules
+            .rows_from(&self.keys.dead, from, DEAD_LETTER_BATCH_MAX, SINK_BATCH_BYTES_MAX)
+            .await;
         let publishable = |row: Row| {
             let payload = self.letter(&row, usize::MAX).to_json().or_else(|_| {
                 if hands_over {
@@ -152,7 +166,11 @@ impl Sink {
     /// Gives so many of the oldest letters to the sink again.
     async fn retry(&self, mut count: usize) {
         while count > 0 {
-            let stored = self.broker.rules.first_rows(&self.keys.dead, count.min(BATCH), BATCH_BYTES).await;
+            let stored = self
+                .broker
+                .rules
+                .first_rows(&self.keys.dead, count.min(DEAD_LETTER_BATCH_MAX), SINK_BATCH_BYTES_MAX)
+                .await;
             let letters = self.decode(&self.keys.dead, &stored);
             for (letter, (_, bytes)) in letters.iter().zip(&stored) {
                 match letter.origin.failed_on {

@@ -12,7 +12,7 @@ use super::dead_letters::DeadLetterCommand;
 use super::inquiry::{RowSelection, SinkRetryState, WriteAttemptEffects, WriteAttemptTiming};
 use super::targets::TargetConnection;
 use super::writing::{WriteAttemptOutcome, WriteFailureBlame, WritePurpose};
-use super::{REVIEW_EVERY, SinkConfig};
+use super::{SINK_BACKLOG_SCAN_EVERY, SinkConfig};
 use crate::backlog::{BacklogRemovalReason, BacklogSize, LossReason};
 use crate::broker::{Broker, StoredRow};
 use crate::cluster::Cluster;
@@ -20,13 +20,13 @@ use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::rules::{Row, SinkBacklogKeys};
 use crate::sensitive::Sensitive;
-use crate::suspicion::SHORT_PAUSES;
+use crate::suspicion::CHEAP_RETRY_BACKOFF;
 use crate::topic::SubscriptionFilter;
 
 /// The most bytes of a batch with more than one row.
-pub(super) const BATCH_BYTES: usize = 1 << 20;
+pub(super) const SINK_BATCH_BYTES_MAX: usize = 1 << 20;
 /// The most orders of operators that wait for one sink.
-const ORDERS_MAX: usize = 8;
+const PENDING_SINK_COMMANDS_MAX: usize = 8;
 
 /// A sink on this node.
 pub(super) struct Sink {
@@ -78,7 +78,8 @@ impl Sink {
         broker: Arc<Broker>,
         cluster: Arc<Cluster>,
     ) -> (Arc<Sink>, mpsc::Receiver<DeadLetterCommand>) {
-        let ((orders, receiver), config) = (mpsc::channel(ORDERS_MAX), watch::Sender::new(None));
+        let ((orders, receiver), config) =
+            (mpsc::channel(PENDING_SINK_COMMANDS_MAX), watch::Sender::new(None));
         let (connection, status) = Default::default();
         (Arc::new(Sink { keys, broker, cluster, config, orders, connection, status }), receiver)
     }
@@ -122,7 +123,7 @@ impl Sink {
         // A new connection reads the secrets again, and may reach another server.
         let is_kept = attempt.failure.as_ref().is_none_or(|failure| match failure.blame {
             WriteFailureBlame::Target | WriteFailureBlame::NoAnswer => false,
-            _ => clock::since(open.opened) < SHORT_PAUSES.longest,
+            _ => clock::since(open.opened) < CHEAP_RETRY_BACKOFF.longest,
         });
         *slot = is_kept.then_some(open);
         attempt
@@ -187,19 +188,20 @@ pub(super) async fn run(sink: Arc<Sink>) {
         }
         let (request, waiting) = (inquiry.poll_request(), sink.broker.rules.waiting_rows(&sink.keys.rows));
         let (batch_rows, wait, limit) =
-            config.as_ref().map_or((1000, Duration::ZERO, courier::TIMEOUT), |it| {
+            config.as_ref().map_or((1000, Duration::ZERO, courier::ROW_FORWARD_DEFAULT_TIMEOUT), |it| {
                 (it.batch_rows, it.batch_wait, it.timeout)
             });
         if (1..batch_rows).contains(&waiting.messages) && waiting.oldest < wait {
-            tokio::time::sleep((wait - waiting.oldest).min(REVIEW_EVERY / 20)).await;
+            tokio::time::sleep((wait - waiting.oldest).min(SINK_BACKLOG_SCAN_EVERY / 20)).await;
             continue;
         }
         let (target, purpose) = (sink.own_target(), request.purpose());
-        let bytes = if target.is_some() { BATCH_BYTES } else { courier.batch_bytes };
+        let bytes = if target.is_some() { SINK_BATCH_BYTES_MAX } else { courier.batch_bytes };
         let stored = sink.read(request, batch_rows, bytes).await;
         let ruling = match (purpose, stored.first()) {
             (WritePurpose::Write, None) => {
-                let patience = if waiting.messages > 0 { SHORT_PAUSES.first } else { REVIEW_EVERY };
+                let patience =
+                    if waiting.messages > 0 { CHEAP_RETRY_BACKOFF.first } else { SINK_BACKLOG_SCAN_EVERY };
                 let _ = timeout(patience, begun.changed()).await;
                 continue;
             }

@@ -79,7 +79,7 @@ groups! {
 }
 
 /// The groups of each target. Its first key names the target.
-const TARGETS: [&[&[&str]]; 5] = [
+const CONFIG_KEYS_BY_SINK_TARGET: [&[&[&str]]; 5] = [
     &[HttpKeys::KEYS, HeaderKeys::KEYS, ContentKeys::KEYS, ServiceKeys::KEYS, ServerKeys::KEYS],
     &[InfluxKeys::KEYS, ServiceKeys::KEYS, ServerKeys::KEYS],
     &[KafkaKeys::KEYS, HeaderKeys::KEYS, ContentKeys::KEYS, ServerKeys::KEYS],
@@ -96,8 +96,11 @@ impl ServerKeys {
 
 /// Returns the target of a table, if it has one, and only keys that suit it.
 pub(super) fn kind_of(table: &serde_json::Value) -> Result<&'static str, String> {
-    let named: Vec<_> =
-        TARGETS.iter().map(|groups| groups.concat()).filter(|own| !table[own[0]].is_null()).collect();
+    let named: Vec<_> = CONFIG_KEYS_BY_SINK_TARGET
+        .iter()
+        .map(|groups| groups.concat())
+        .filter(|own| !table[own[0]].is_null())
+        .collect();
     let [own] = &named[..] else {
         return Err("give it one of http, influxdb, kafka, postgres and republish".to_owned());
     };

@@ -44,9 +44,9 @@ use crate::rules::{RuleConfig, SinkBacklogKeys};
 use crate::topic::SubscriptionFilter;
 
 /// The time between two searches for backlogs that this node has taken over.
-const REVIEW_EVERY: Duration = Duration::from_secs(1);
+const SINK_BACKLOG_SCAN_EVERY: Duration = Duration::from_secs(1);
 /// The time in which sinks may empty their backlogs when the node stops.
-const STOP_MAX: Duration = Duration::from_secs(2);
+const SINK_SHUTDOWN_FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The sinks of a node: those that are configured, and those for which rows wait. They end when this is dropped.
 pub struct Sinks {
@@ -107,8 +107,8 @@ impl Sinks {
     pub async fn stop(&self) {
         let (began, is_busy) =
             (clock::now(), |sink: &SinkStatus| sink.waiting.messages > 0 && !sink.is_failing);
-        while self.statuses().iter().any(is_busy) && clock::since(began) < STOP_MAX {
-            tokio::time::sleep(STOP_MAX / 200).await;
+        while self.statuses().iter().any(is_busy) && clock::since(began) < SINK_SHUTDOWN_FLUSH_TIMEOUT {
+            tokio::time::sleep(SINK_SHUTDOWN_FLUSH_TIMEOUT / 200).await;
         }
         self.abort();
     }
@@ -147,7 +147,7 @@ impl Sinks {
 
 async fn serve(sinks: Weak<Sinks>) {
     loop {
-        wakeups::sleep(REVIEW_EVERY).await;
+        wakeups::sleep(SINK_BACKLOG_SCAN_EVERY).await;
         let Some(sinks) = sinks.upgrade() else { return };
         sinks.review();
     }

@@ -10,7 +10,7 @@ use crate::sensitive::Sensitive;
 use crate::thin::SmallCodeSort;
 
 /// After this time, an attempt that needs many requests reports what is done.
-const REPORT_AFTER: Duration = Duration::from_secs(1);
+const SINK_PROGRESS_REPORT_AFTER: Duration = Duration::from_secs(1);
 
 /// A connection to a target.
 pub(super) trait SinkTarget: Send {
@@ -121,7 +121,9 @@ pub(super) async fn attempt<T: SinkTarget>(
         }
     }
     let (began, mut next) = (clock::now(), 0);
-    while next < items.len() && result.failure.is_none() && (next == 0 || clock::since(began) < REPORT_AFTER)
+    while next < items.len()
+        && result.failure.is_none()
+        && (next == 0 || clock::since(began) < SINK_PROGRESS_REPORT_AFTER)
     {
         let late = |_| {
             Err(WriteFailure::of(

@@ -20,12 +20,12 @@ use schema::SparkplugPayload;
 pub use witness::SparkplugBirthTracker;
 
 /// The beginning of the topics of certificates. The topic of the birth follows.
-pub const CERTIFICATES: &str = "$sparkplug/certificates/";
+pub const SPARKPLUG_CERTIFICATE_PREFIX: &str = "$sparkplug/certificates/";
 /// The user property with which data that crosses the link of an edge names its birth, by [`birth_id`]. It is empty if the
 /// birth is not known.
-pub const BIRTH_MARK: &str = "rumormq-birth";
+pub const BIRTH_ID_USER_PROPERTY: &str = "rumormq-birth";
 /// The most bytes of a payload that is decoded, also after it is unpacked. Its metrics may take a hundred times as much memory.
-const PAYLOAD_MAX: usize = 4 << 20;
+const SPARKPLUG_PAYLOAD_BYTES_MAX: usize = 4 << 20;
 
 /// The topic of a message of an edge node or a device. A mountpoint or the prefix of an edge may stand before it.
 struct SparkplugTopic<'a> {
@@ -50,18 +50,23 @@ impl<'a> SparkplugTopic<'a> {
 /// the birth itself.
 pub fn certificate_for(topic: &str) -> Option<(String, bool)> {
     let (group, kind, sender) = SparkplugTopic::parse(topic).filter(|_| !topic.starts_with('$'))?.parts;
-    Some((format!("{CERTIFICATES}{group}{}BIRTH/{sender}", kind.get(..1)?), kind.ends_with("BIRTH")))
+    Some((
+        format!("{SPARKPLUG_CERTIFICATE_PREFIX}{group}{}BIRTH/{sender}", kind.get(..1)?),
+        kind.ends_with("BIRTH"),
+    ))
 }
 
 /// Returns the topic of the birth, if this is the topic of a certificate.
 pub fn certified_birth(topic: &str) -> Option<&str> {
-    topic.strip_prefix(CERTIFICATES).filter(|birth| matches!(certificate_for(birth), Some((_, true))))
+    topic
+        .strip_prefix(SPARKPLUG_CERTIFICATE_PREFIX)
+        .filter(|birth| matches!(certificate_for(birth), Some((_, true))))
 }
 
-/// Returns whether a message with this topic and these user properties is data without a [`BIRTH_MARK`].
+/// Returns whether a message with this topic and these user properties is data without a [`BIRTH_ID_USER_PROPERTY`].
 pub fn is_unmarked_data(topic: &str, users: &[(&str, &str)]) -> bool {
     SparkplugTopic::parse(topic).is_some_and(|it| it.parts.1.ends_with("DATA"))
-        && users.iter().all(|(name, _)| *name != BIRTH_MARK)
+        && users.iter().all(|(name, _)| *name != BIRTH_ID_USER_PROPERTY)
 }
 
 /// Returns a digest of the payload of a birth. It is the same in all releases.
@@ -82,7 +87,7 @@ pub struct SparkplugBirth {
 impl SparkplugBirth {
     /// Reads a birth. One that cannot be read has no metrics.
     pub fn read(payload: &[u8]) -> SparkplugBirth {
-        let (birth, bytes) = decode(payload, PAYLOAD_MAX).unwrap_or_default();
+        let (birth, bytes) = decode(payload, SPARKPLUG_PAYLOAD_BYTES_MAX).unwrap_or_default();
         SparkplugBirth {
             id: birth_id(payload),
             bytes,
@@ -96,7 +101,7 @@ impl SparkplugBirth {
 /// # Errors
 /// It is no such payload, a value cannot be read, or the JSON would be longer than `most` bytes.
 pub fn to_json(payload: &[u8], birth: Option<&SparkplugBirth>, most: usize) -> Result<String, String> {
-    let (mut payload, _) = decode(payload, PAYLOAD_MAX)?;
+    let (mut payload, _) = decode(payload, SPARKPLUG_PAYLOAD_BYTES_MAX)?;
     let unknown = SparkplugBirthMetrics::default();
     birth.map_or(&unknown, |birth| &birth.metrics).complete(&mut payload.metrics, &mut { most })?;
     written(&payload, most)
@@ -105,7 +110,7 @@ pub fn to_json(payload: &[u8], birth: Option<&SparkplugBirth>, most: usize) -> R
 /// Returns a payload as JSON for people, if its topic is one of Sparkplug and it has at most so many bytes.
 pub fn shown(topic: &str, payload: &[u8], payload_max: usize) -> Option<String> {
     SparkplugTopic::parse(topic).filter(|_| (1..=payload_max).contains(&payload.len()))?;
-    let unpacked_max = payload_max.saturating_mul(16).min(PAYLOAD_MAX);
+    let unpacked_max = payload_max.saturating_mul(16).min(SPARKPLUG_PAYLOAD_BYTES_MAX);
     written(&decode(payload, unpacked_max).ok()?.0, 16 * unpacked_max).ok()
 }
 
@@ -155,7 +160,7 @@ mod tests {
         ] {
             assert_eq!(
                 certificate_for(topic),
-                birth.map(|(topic, is_it)| (format!("{CERTIFICATES}{topic}"), is_it))
+                birth.map(|(topic, is_it)| (format!("{SPARKPLUG_CERTIFICATE_PREFIX}{topic}"), is_it))
             );
         }
     }
@@ -208,7 +213,7 @@ mod tests {
             (packed("LZ4", &untyped(5)), "neither GZIP nor DEFLATE"),
             (packed("DEFLATE", &untyped(5)), "cannot be unpacked"),
             (packed("GZIP", &packed("GZIP", &untyped(5))), "compressed twice"),
-            (packed("GZIP", &vec![0; PAYLOAD_MAX + 1]), "more than 4096 KiB"),
+            (packed("GZIP", &vec![0; SPARKPLUG_PAYLOAD_BYTES_MAX + 1]), "more than 4096 KiB"),
         ] {
             let error = to_json(&payload, None, 1000).unwrap_err();
             assert!(error.contains(reason), "{error}");

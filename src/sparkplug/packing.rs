@@ -8,7 +8,7 @@ use prost::Message;
 use super::schema::SparkplugPayload;
 
 /// The `uuid` of a payload whose body is the real one.
-const COMPRESSED: &str = "SPBV1.0_COMPRESSED";
+const SPARKPLUG_COMPRESSED_UUID: &str = "SPBV1.0_COMPRESSED";
 
 /// Returns a payload and its size, both after unpacking. Fails if it has more than `most` bytes.
 pub(super) fn decode(bytes: &[u8], most: usize) -> Result<(SparkplugPayload, usize), String> {
@@ -41,5 +41,5 @@ fn decode_plain(bytes: &[u8], most: usize) -> Result<SparkplugPayload, String> {
 }
 
 fn is_compressed(payload: &SparkplugPayload) -> bool {
-    payload.uuid.as_deref() == Some(COMPRESSED)
+    payload.uuid.as_deref() == Some(SPARKPLUG_COMPRESSED_UUID)
 }

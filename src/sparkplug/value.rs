@@ -7,17 +7,17 @@ use serde::{Serialize, Serializer};
 
 use super::schema::{DataSet, DataSetRow, DataSetValue, Metric, Parameter, PropertyValue};
 
-const INT8: u32 = 1;
-const INT16: u32 = 2;
-const INT32: u32 = 3;
-const INT64: u32 = 4;
-const DATE_TIME: u32 = 13;
-const BYTES: u32 = 17;
-const FILE: u32 = 18;
-const INT8_ARRAY: u32 = 22;
-const DATE_TIME_ARRAY: u32 = 34;
+const DATATYPE_INT8: u32 = 1;
+const DATATYPE_INT16: u32 = 2;
+const DATATYPE_INT32: u32 = 3;
+const DATATYPE_INT64: u32 = 4;
+const DATATYPE_DATE_TIME: u32 = 13;
+const DATATYPE_BYTES: u32 = 17;
+const DATATYPE_FILE: u32 = 18;
+const DATATYPE_INT8_ARRAY: u32 = 22;
+const DATATYPE_DATE_TIME_ARRAY: u32 = 34;
 
-const CUT_SHORT: &str = "an array is truncated";
+const TRUNCATED_ARRAY_ERROR: &str = "an array is truncated";
 
 /// A value, which is read while it is written.
 pub(super) enum SparkplugValue<'a> {
@@ -106,8 +106,10 @@ macro_rules! scalar {
 impl HasSparkplugValue for Metric {
     fn value(&self) -> Option<SparkplugValue<'_>> {
         let bytes = self.bytes_value.as_deref().and_then(|bytes| match self.datatype? {
-            BYTES | FILE => Some(SparkplugValue::Bytes(bytes)),
-            datatype @ INT8_ARRAY..=DATE_TIME_ARRAY => Some(SparkplugValue::Array(datatype, bytes)),
+            DATATYPE_BYTES | DATATYPE_FILE => Some(SparkplugValue::Bytes(bytes)),
+            datatype @ DATATYPE_INT8_ARRAY..=DATATYPE_DATE_TIME_ARRAY => {
+                Some(SparkplugValue::Array(datatype, bytes))
+            }
             _ => None,
         });
         scalar!(self, self.datatype)
@@ -141,10 +143,10 @@ fn cells<'a>(
 /// Signed numbers travel as unsigned ones.
 fn integer(bits: u64, datatype: Option<u32>) -> SparkplugValue<'static> {
     match datatype {
-        Some(INT8) => SparkplugValue::Signed((bits as i8).into()),
-        Some(INT16) => SparkplugValue::Signed((bits as i16).into()),
-        Some(INT32) => SparkplugValue::Signed((bits as i32).into()),
-        Some(INT64 | DATE_TIME) => SparkplugValue::Signed(bits as i64),
+        Some(DATATYPE_INT8) => SparkplugValue::Signed((bits as i8).into()),
+        Some(DATATYPE_INT16) => SparkplugValue::Signed((bits as i16).into()),
+        Some(DATATYPE_INT32) => SparkplugValue::Signed((bits as i32).into()),
+        Some(DATATYPE_INT64 | DATATYPE_DATE_TIME) => SparkplugValue::Signed(bits as i64),
         _ => SparkplugValue::Unsigned(bits),
     }
 }
@@ -186,10 +188,11 @@ fn array<S: Serializer>(datatype: u32, bytes: &[u8], to: S) -> Result<S::Ok, S::
         31 => numbers(bytes, f64::from_le_bytes, to),
         // The number of booleans, and then their bits from the highest on.
         32 => {
-            let (count, bits) = bytes.split_first_chunk().ok_or_else(|| S::Error::custom(CUT_SHORT))?;
+            let (count, bits) =
+                bytes.split_first_chunk().ok_or_else(|| S::Error::custom(TRUNCATED_ARRAY_ERROR))?;
             let count = u32::from_le_bytes(*count) as usize;
             if count.div_ceil(8) > bits.len() {
-                return Err(S::Error::custom(CUT_SHORT));
+                return Err(S::Error::custom(TRUNCATED_ARRAY_ERROR));
             }
             to.collect_seq(
                 bits.iter().flat_map(|byte| (0..8).map(move |at| byte << at & 0x80 != 0)).take(count),
@@ -212,6 +215,6 @@ fn numbers<const N: usize, T: Serialize, S: Serializer>(
 ) -> Result<S::Ok, S::Error> {
     match bytes.as_chunks() {
         (elements, []) => to.collect_seq(elements.iter().copied().map(read)),
-        _ => Err(S::Error::custom(CUT_SHORT)),
+        _ => Err(S::Error::custom(TRUNCATED_ARRAY_ERROR)),
     }
 }

@@ -10,7 +10,7 @@ use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 
 /// The most senders of one connection. The data of further ones gets no names.
-const SENDERS_MAX: usize = 10_000;
+const TRACKED_SPARKPLUG_SENDERS_MAX: usize = 10_000;
 
 /// The births that one connection has carried.
 #[derive(Default)]
@@ -35,7 +35,7 @@ impl SparkplugBirthTracker {
         let ApplicationMessage { topic, qos, payload, properties, .. } = *message;
         let (certificate, is_birth) = certificate_for(topic.as_str())?;
         let (key, published_ms) = (self.births.hasher().hash_one(certificate), published_ms());
-        if is_birth && (self.births.len() < SENDERS_MAX || self.births.contains_key(&key)) {
+        if is_birth && (self.births.len() < TRACKED_SPARKPLUG_SENDERS_MAX || self.births.contains_key(&key)) {
             self.births.insert(key, SeenBirth { id: birth_id(payload), qos, published_ms });
         }
         let is_earlier = |birth: &&SeenBirth| {

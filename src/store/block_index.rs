@@ -8,11 +8,11 @@ use parking_lot::Mutex;
 
 use super::disk::DataDirIo;
 use super::log::word;
-use super::names::{BLOCKS, numbered};
+use super::names::{BLOCK_SEGMENT_SUFFIX, numbered};
 use super::{StoreCorruption, StoreError};
 
 /// The table of the log that maps the id of each block to its [`BlockPosition`].
-pub(super) const POSITIONS: &[u8] = b"#blocks";
+pub(super) const BLOCK_POSITIONS_TABLE: &[u8] = b"#blocks";
 
 /// The position and checksum of a block. A segment holds nothing but the bytes of its blocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,7 +40,7 @@ impl BlockPosition {
 
     /// Returns the bytes at this position without checking them, or `None` if the file is missing or cut off.
     pub fn read(self, disk: &DataDirIo) -> Result<Option<Vec<u8>>, StoreError> {
-        let (name, mut bytes) = (numbered(self.segment, BLOCKS), vec![0; self.len as usize]);
+        let (name, mut bytes) = (numbered(self.segment, BLOCK_SEGMENT_SUFFIX), vec![0; self.len as usize]);
         match disk.files().open_to_read(&name).and_then(|file| file.read(self.offset.into(), &mut bytes)) {
             Ok(()) => Ok(Some(bytes)),
             Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::UnexpectedEof) => {
@@ -62,7 +62,7 @@ impl BlockPosition {
             None => "is missing",
         };
         let what = format!("block {id:016x} of {} bytes {fault}", self.len);
-        Ok(Err(disk.damage(&numbered(self.segment, BLOCKS), self.offset.into(), what)))
+        Ok(Err(disk.damage(&numbered(self.segment, BLOCK_SEGMENT_SUFFIX), self.offset.into(), what)))
     }
 }
 

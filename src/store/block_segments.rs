@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::block_index::{BlockIndex, BlockPosition, POSITIONS};
+use super::block_index::{BLOCK_POSITIONS_TABLE, BlockIndex, BlockPosition};
 use super::disk::DataDirIo;
 use super::engine::FreeDiskSpaceLevel;
 use super::log::SegmentLog;
-use super::names::{BLOCKS, DAMAGED, FREED, number_of, numbered};
+use super::names::{BLOCK_SEGMENT_SUFFIX, DAMAGED_FILE_SUFFIX, FREED_SEGMENT_SUFFIX, number_of, numbered};
 use super::{StoreCorruption, StoreError};
 use crate::machine::files::File;
 
 /// The size of a segment, unless one block is larger. The reserve must hold the live part of a sparse one.
-const SEGMENT_BYTES: u64 = 4 << 20;
+const BLOCK_SEGMENT_BYTES: u64 = 4 << 20;
 
 /// The segments with blocks.
 pub(super) struct BlockSegments {
@@ -52,17 +52,17 @@ impl BlockSegments {
     ) -> Result<BlockSegments, StoreError> {
         let (mut segments, mut freed) = (BTreeMap::new(), BTreeSet::new());
         for name in disk.names()? {
-            if let Some(number) = number_of(&name, BLOCKS) {
+            if let Some(number) = number_of(&name, BLOCK_SEGMENT_SUFFIX) {
                 segments
                     .insert(number, BlockSegment { len: disk.size_of(&name)?, ..BlockSegment::default() });
             }
-            freed.extend(number_of(&name, FREED));
+            freed.extend(number_of(&name, FREED_SEGMENT_SUFFIX));
         }
         let last_number = segments.keys().chain(&freed).copied().max().unwrap_or(0);
         let (index, unlogged) = (Arc::default(), BTreeSet::new());
         let mut blocks = BlockSegments { disk, index, segments, open: None, last_number, unlogged, freed };
         let mut lost = BTreeMap::<u32, usize>::new();
-        log.for_each(POSITIONS, |key, value| {
+        log.for_each(BLOCK_POSITIONS_TABLE, |key, value| {
             let (Ok(id), Some(position)) = (key.try_into(), BlockPosition::decode(value)) else { return };
             let id = u64::from_be_bytes(id);
             blocks.last_number = blocks.last_number.max(position.segment);
@@ -77,7 +77,7 @@ impl BlockSegments {
         damage.extend(lost.into_iter().map(|(number, count)| {
             let len = blocks.segments.get(&number).map(|segment| segment.len);
             let what = format!("the file is {}; blocks lost: {count}", len.map_or("missing", |_| "cut off"));
-            blocks.disk.damage(&numbered(number, BLOCKS), len.unwrap_or(0), what)
+            blocks.disk.damage(&numbered(number, BLOCK_SEGMENT_SUFFIX), len.unwrap_or(0), what)
         }));
         Ok(blocks)
     }
@@ -90,7 +90,7 @@ impl BlockSegments {
     /// Appends a block. It counts only after [`BlockSegments::sync`] and [`BlockSegments::set`].
     pub fn append(&mut self, bytes: &[u8], checksum: u32) -> Result<BlockPosition, StoreError> {
         let len = bytes.len() as u64;
-        if self.open.as_ref().is_some_and(|open| open.end + len > SEGMENT_BYTES) {
+        if self.open.as_ref().is_some_and(|open| open.end + len > BLOCK_SEGMENT_BYTES) {
             self.sync()?;
             self.open = None;
         }
@@ -98,7 +98,7 @@ impl BlockSegments {
             Some(open) => open,
             none => {
                 self.last_number += 1;
-                let name = numbered(self.last_number, BLOCKS);
+                let name = numbered(self.last_number, BLOCK_SEGMENT_SUFFIX);
                 self.segments.insert(self.last_number, BlockSegment::default());
                 let file = self.disk.files().open(&name).map_err(self.disk.failed("create", &name))?;
                 self.disk.sync_names().map_err(self.disk.failed("create", &name))?;
@@ -108,7 +108,7 @@ impl BlockSegments {
         open.is_synced = false;
         open.file
             .write(open.end, bytes)
-            .map_err(self.disk.failed("write", &numbered(open.number, BLOCKS)))?;
+            .map_err(self.disk.failed("write", &numbered(open.number, BLOCK_SEGMENT_SUFFIX)))?;
         let position =
             BlockPosition { segment: open.number, offset: open.end as u32, len: len as u32, checksum };
         open.end += len;
@@ -118,7 +118,9 @@ impl BlockSegments {
     /// Waits until the appended blocks are on disk.
     pub fn sync(&mut self) -> Result<(), StoreError> {
         if let Some(open) = self.open.as_mut().filter(|open| !open.is_synced) {
-            self.disk.sync(&*open.file).map_err(self.disk.failed("write", &numbered(open.number, BLOCKS)))?;
+            self.disk
+                .sync(&*open.file)
+                .map_err(self.disk.failed("write", &numbered(open.number, BLOCK_SEGMENT_SUFFIX)))?;
             open.is_synced = true;
         }
         Ok(())
@@ -162,15 +164,20 @@ impl BlockSegments {
     pub fn cut_off_failed(&mut self, first: u32) {
         for (number, segment) in self.segments.range(first..) {
             // If this fails, the bytes go with their segment.
-            let _ =
-                self.disk.files().open(&numbered(*number, BLOCKS)).and_then(|file| file.resize(segment.len));
+            let _ = self
+                .disk
+                .files()
+                .open(&numbered(*number, BLOCK_SEGMENT_SUFFIX))
+                .and_then(|file| file.resize(segment.len));
         }
     }
 
     /// Sets aside the segments without blocks. After damage to the log they may hold blocks that have lost their positions.
     pub fn set_aside_empty(&mut self) -> Result<(), StoreError> {
         let mut empty = self.segments.extract_if(.., |_, segment| segment.ids.is_empty());
-        empty.try_for_each(|(number, _)| self.disk.set_aside(&numbered(number, BLOCKS), DAMAGED))
+        empty.try_for_each(|(number, _)| {
+            self.disk.set_aside(&numbered(number, BLOCK_SEGMENT_SUFFIX), DAMAGED_FILE_SUFFIX)
+        })
     }
 
     /// Removes the segments without blocks. The log must be settled. If a removal fails, the next call tries again.
@@ -182,13 +189,15 @@ impl BlockSegments {
                 return true;
             }
             if self.unlogged.is_empty() || segment.len == 0 {
-                return disk.remove(&numbered(*number, BLOCKS)).is_err();
+                return disk.remove(&numbered(*number, BLOCK_SEGMENT_SUFFIX)).is_err();
             }
             self.freed.insert(*number);
-            disk.files().rename(&numbered(*number, BLOCKS), &numbered(*number, FREED)).is_err()
+            disk.files()
+                .rename(&numbered(*number, BLOCK_SEGMENT_SUFFIX), &numbered(*number, FREED_SEGMENT_SUFFIX))
+                .is_err()
         });
         self.freed.retain(|number| {
-            let name = numbered(*number, FREED);
+            let name = numbered(*number, FREED_SEGMENT_SUFFIX);
             if self.unlogged.is_empty() {
                 return disk.remove(&name).is_err();
             }
@@ -200,7 +209,7 @@ impl BlockSegments {
     /// Returns whether more than a third of all bytes is dead, beyond a few segments.
     pub fn is_wasteful(&self) -> bool {
         let live: u64 = self.segments.values().map(|segment| segment.live).sum();
-        self.size() > live + live / 2 + 4 * SEGMENT_BYTES
+        self.size() > live + live / 2 + 4 * BLOCK_SEGMENT_BYTES
     }
 
     /// Returns the blocks of the sparsest segment, if moving them is worth the writes.

@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::data_dir::IDENTITY;
+use super::data_dir::IDENTITY_FILE_NAME;
 use super::disk::{DataDirIo, FsyncMode};
 use super::engine::StoreWriteEngine;
 use super::format::DataDirLayout;
-use super::identity::{FORMAT, IdentityDecodeError, StoredIdentity};
-use super::names::{STATE, is_segment};
+use super::identity::{IDENTITY_FORMAT_VERSION, IdentityDecodeError, StoredIdentity};
+use super::names::{STATE_FORMAT_FILE, is_segment};
 use super::{DataDir, StoreCorruption, StoreError};
 
 /// The result of [`check`].
@@ -35,10 +35,10 @@ pub fn check(path: &Path) -> Result<DataDirCheckReport, StoreError> {
 pub(super) fn check_dir(dir: Arc<DataDir>) -> Result<DataDirCheckReport, StoreError> {
     let (disk, mut checked) = (DataDirIo { dir, sync: FsyncMode::No }, DataDirCheckReport::default());
     for name in disk.names()? {
-        if name == IDENTITY {
+        if name == IDENTITY_FILE_NAME {
             check_identity(&disk, &mut checked)?;
         }
-        if name == IDENTITY || name == STATE || is_segment(&name) {
+        if name == IDENTITY_FILE_NAME || name == STATE_FORMAT_FILE || is_segment(&name) {
             checked.bytes += disk.size_of(&name)?;
         }
     }
@@ -56,13 +56,19 @@ pub(super) fn check_dir(dir: Arc<DataDir>) -> Result<DataDirCheckReport, StoreEr
 }
 
 fn check_identity(disk: &DataDirIo, checked: &mut DataDirCheckReport) -> Result<(), StoreError> {
-    match StoredIdentity::decode(&disk.files().read(IDENTITY).map_err(disk.failed("read", IDENTITY))?) {
+    match StoredIdentity::decode(
+        &disk.files().read(IDENTITY_FILE_NAME).map_err(disk.failed("read", IDENTITY_FILE_NAME))?,
+    ) {
         Ok(_) => {}
         Err(IdentityDecodeError::Damaged) => {
-            checked.damage.push(disk.damage(IDENTITY, 0, "the file is unreadable"))
+            checked.damage.push(disk.damage(IDENTITY_FILE_NAME, 0, "the file is unreadable"))
         }
         Err(IdentityDecodeError::TooNew(found)) => {
-            return Err(StoreError::TooNew { path: disk.path(IDENTITY), found, known: FORMAT });
+            return Err(StoreError::TooNew {
+                path: disk.path(IDENTITY_FILE_NAME),
+                found,
+                known: IDENTITY_FORMAT_VERSION,
+            });
         }
     }
     Ok(())

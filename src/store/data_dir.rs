@@ -7,12 +7,12 @@ use parking_lot::Mutex;
 
 use super::StoreError;
 use super::disk::is_full;
-use super::identity::{FORMAT, IdentityDecodeError, StoredIdentity};
+use super::identity::{IDENTITY_FORMAT_VERSION, IdentityDecodeError, StoredIdentity};
 use super::reserve::DiskSpaceReserve;
 use crate::machine::files::{self, DirectoryFiles, OsDirectory};
 
-pub(super) const IDENTITY: &str = "identity";
-const LOCK: &str = "lock";
+pub(super) const IDENTITY_FILE_NAME: &str = "identity";
+const LOCK_FILE_NAME: &str = "lock";
 
 /// A data directory. It belongs to this process alone until the value is dropped.
 #[derive(Debug)]
@@ -40,7 +40,7 @@ impl DataDirLock {
                 Err(StoreError::InUse { path: dir.to_owned(), pid: pid.trim().parse().ok() })
             }
             Err(TryLockError::Error(error)) => {
-                Err(StoreError::Io { action: "lock", path: dir.join(LOCK), error })
+                Err(StoreError::Io { action: "lock", path: dir.join(LOCK_FILE_NAME), error })
             }
         }
     }
@@ -79,10 +79,12 @@ impl DataDir {
 
     /// Opens and locks a directory that exists. It creates no file and changes none.
     pub(super) fn open_to_read(path: &Path) -> Result<DataDir, StoreError> {
-        let lock = match File::open(path.join(LOCK)) {
+        let lock = match File::open(path.join(LOCK_FILE_NAME)) {
             Ok(file) => Some(DataDirLock::take(file, path)?),
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
-            Err(error) => return Err(StoreError::Io { action: "read", path: path.join(LOCK), error }),
+            Err(error) => {
+                return Err(StoreError::Io { action: "read", path: path.join(LOCK_FILE_NAME), error });
+            }
         };
         Ok(DataDir { _lock: lock, ..DataDir::unlocked(path, Box::new(OsDirectory(path.to_owned()))) })
     }
@@ -106,7 +108,7 @@ impl DataDir {
             // The directory's group may have access on purpose, as with `fsGroup` in Kubernetes.
             tracing::warn!(path = %path.display(), "every user of this machine may read the data directory: close it with chmod 700");
         }
-        let lock_path = path.join(LOCK);
+        let lock_path = path.join(LOCK_FILE_NAME);
         let lock = OpenOptions::new()
             .read(true)
             .write(true)
@@ -133,18 +135,20 @@ impl DataDir {
 
     /// Reads the identity of the node. A damaged file is set aside, so that the node can start without it.
     pub fn load_identity(&self) -> Result<FoundIdentity, StoreError> {
-        let path = self.path.join(IDENTITY);
-        let bytes = match self.files.read(IDENTITY) {
+        let path = self.path.join(IDENTITY_FILE_NAME);
+        let bytes = match self.files.read(IDENTITY_FILE_NAME) {
             Ok(bytes) => bytes,
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(FoundIdentity::Nothing),
             Err(error) => return Err(StoreError::Io { action: "read", path, error }),
         };
         match StoredIdentity::decode(&bytes) {
             Ok(identity) => Ok(FoundIdentity::Identity(identity)),
-            Err(IdentityDecodeError::TooNew(found)) => Err(StoreError::TooNew { path, found, known: FORMAT }),
+            Err(IdentityDecodeError::TooNew(found)) => {
+                Err(StoreError::TooNew { path, found, known: IDENTITY_FORMAT_VERSION })
+            }
             Err(IdentityDecodeError::Damaged) => {
-                let kept_as = self.free_name(&format!("{IDENTITY}.damaged"));
-                match self.files.rename(IDENTITY, &kept_as) {
+                let kept_as = self.free_name(&format!("{IDENTITY_FILE_NAME}.damaged"));
+                match self.files.rename(IDENTITY_FILE_NAME, &kept_as) {
                     Ok(()) => Ok(FoundIdentity::Damaged { kept_as: self.path.join(kept_as) }),
                     Err(error) => Err(StoreError::Io { action: "set aside the damaged file", path, error }),
                 }
@@ -154,7 +158,7 @@ impl DataDir {
 
     /// Writes the identity of the node. When this returns, it is on disk.
     pub fn save_identity(&self, identity: &StoredIdentity) -> Result<(), StoreError> {
-        self.replace(IDENTITY, &identity.encode())
+        self.replace(IDENTITY_FILE_NAME, &identity.encode())
     }
 
     /// Replaces a file as a whole. On a full volume it uses the reserve.

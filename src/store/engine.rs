@@ -2,17 +2,17 @@
 //!
 //! Blocks are on disk before the log has their positions. A segment is removed when the log has no position in it.
 
-use super::block_index::{BlockPosition, POSITIONS};
+use super::block_index::{BLOCK_POSITIONS_TABLE, BlockPosition};
 use super::block_segments::BlockSegments;
 use super::disk::{DataDirIo, FsyncMode, is_full};
 use super::log::{LogBatch, LogEntryKind, SegmentLog};
-use super::reserve::RESERVE_BYTES;
+use super::reserve::DISK_RESERVE_BYTES;
 use super::{StoreChanges, StoreCorruption, StoreError};
 
 /// The most steps of compaction that one write takes to make room on a full volume.
-const RESCUE_STEPS: usize = 16;
+const FULL_DISK_COMPACTION_STEPS_MAX: usize = 16;
 /// The part of the reserve that is kept for compacting a segment of the log.
-const COMPACTION_BYTES: u64 = 1280 << 10;
+const COMPACTION_RESERVE_BYTES: u64 = 1280 << 10;
 
 /// The room on the volume. It decides how much dead space is worth a compaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,7 +101,7 @@ impl StoreWriteEngine {
     pub fn tidy(&mut self) -> Result<(), StoreError> {
         let tidied = match self.compact(FreeDiskSpaceLevel::Plenty) {
             Err(error) if lacks_room(&error) => {
-                self.with_reserve(RESERVE_BYTES, |it| it.compact(FreeDiskSpaceLevel::Plenty))
+                self.with_reserve(DISK_RESERVE_BYTES, |it| it.compact(FreeDiskSpaceLevel::Plenty))
             }
             tidied => tidied,
         };
@@ -119,8 +119,8 @@ impl StoreWriteEngine {
         self.blocks.remove_empty();
         if self.has_dead_space(FreeDiskSpaceLevel::Scarce) {
             // The write below tells whether this has made enough room.
-            let _ = self.with_reserve(RESERVE_BYTES, |it| {
-                (0..RESCUE_STEPS).try_for_each(|_| it.compact(FreeDiskSpaceLevel::Scarce))
+            let _ = self.with_reserve(DISK_RESERVE_BYTES, |it| {
+                (0..FULL_DISK_COMPACTION_STEPS_MAX).try_for_each(|_| it.compact(FreeDiskSpaceLevel::Scarce))
             });
         }
         self.refill_reserve();
@@ -129,8 +129,12 @@ impl StoreWriteEngine {
                 let bytes = added + self.batch(changes, &Moves::new()).len() as u64;
                 let bytes = bytes + 64 * changes.block_changes().count() as u64;
                 // Without room for a compaction, the removals would never give their space back.
-                let spare =
-                    self.disk.dir.reserve.size().saturating_sub(COMPACTION_BYTES.min(self.log.size()));
+                let spare = self
+                    .disk
+                    .dir
+                    .reserve
+                    .size()
+                    .saturating_sub(COMPACTION_RESERVE_BYTES.min(self.log.size()));
                 if spare == 0 {
                     return Err(error);
                 }
@@ -248,7 +252,7 @@ impl StoreWriteEngine {
             None => {}
         };
         for (id, position) in self.blocks.unlogged.iter().map(|id| (*id, None)).chain(moves.iter().copied()) {
-            set(POSITIONS, &id.to_be_bytes(), position.map(BlockPosition::encode).as_deref());
+            set(BLOCK_POSITIONS_TABLE, &id.to_be_bytes(), position.map(BlockPosition::encode).as_deref());
         }
         changes.iter().for_each(|(table, key, value)| set(table.0.as_bytes(), key, value));
         batch

@@ -5,12 +5,15 @@
 
 use super::disk::{DataDirIo, FsyncMode};
 use super::log::{LogBatch, LogEntryKind, SegmentLog};
-use super::names::{DAMAGED, EXTENT, MENDED, ORPHANED, RESERVE, STATE, UNFINISHED, is_segment};
-use super::redb_file::{FORMAT, RedbFile, write_format};
+use super::names::{
+    DAMAGED_FILE_SUFFIX, DISK_RESERVE_FILE, LOG_EXTENT_FILE, ORPHANED_SEGMENT_SUFFIX,
+    REPAIRED_STATE_FORMAT_FILE, STATE_FORMAT_FILE, UNFINISHED_STATE_MARKER_FILE, is_segment,
+};
+use super::redb_file::{RedbFile, STORE_FORMAT_VERSION, write_format};
 use super::{StoreCorruption, StoreError};
 
 /// The bytes of a batch of a migration.
-const BATCH_BYTES: usize = 960 << 10;
+const MIGRATION_BATCH_BYTES: usize = 960 << 10;
 
 /// The state that a data directory holds.
 pub(super) enum DataDirLayout {
@@ -29,13 +32,13 @@ impl DataDirLayout {
     pub fn find(disk: &DataDirIo, damage: &mut Vec<StoreCorruption>) -> Result<DataDirLayout, StoreError> {
         let names = disk.names()?;
         let has_segments = has_finished_segments(&names);
-        let layout = match names.iter().any(|name| name == STATE).then(|| RedbFile::open(disk)) {
+        let layout = match names.iter().any(|name| name == STATE_FORMAT_FILE).then(|| RedbFile::open(disk)) {
             None => DataDirLayout::Nothing,
-            Some(Ok(file)) if file.format == FORMAT => return Ok(DataDirLayout::Current),
+            Some(Ok(file)) if file.format == STORE_FORMAT_VERSION => return Ok(DataDirLayout::Current),
             Some(Ok(file)) => DataDirLayout::Old(file),
             Some(Err(StoreError::Damaged { reason, .. })) if has_segments => {
                 damage.push(disk.damage(
-                    STATE,
+                    STATE_FORMAT_FILE,
                     0,
                     format!("the file is unreadable ({reason}); nothing is lost"),
                 ));
@@ -46,7 +49,7 @@ impl DataDirLayout {
         if has_segments {
             let what = "the file was moved away or replaced, so the files state-* do not count; a start renames them \
                         to *.orphaned";
-            damage.push(disk.damage(STATE, 0, what));
+            damage.push(disk.damage(STATE_FORMAT_FILE, 0, what));
         }
         Ok(layout)
     }
@@ -69,38 +72,43 @@ impl DataDirLayout {
 
 /// Deletes the state.
 pub(super) fn delete(disk: &DataDirIo) -> Result<(), StoreError> {
-    disk.files().rename(STATE, UNFINISHED).map_err(disk.failed("remove", STATE))?;
+    disk.files()
+        .rename(STATE_FORMAT_FILE, UNFINISHED_STATE_MARKER_FILE)
+        .map_err(disk.failed("remove", STATE_FORMAT_FILE))?;
     remove_segments(disk)?;
-    [RESERVE, UNFINISHED].into_iter().try_for_each(|name| disk.remove(name))
+    [DISK_RESERVE_FILE, UNFINISHED_STATE_MARKER_FILE].into_iter().try_for_each(|name| disk.remove(name))
 }
 
 fn has_finished_segments(names: &[String]) -> bool {
-    names.iter().any(|name| is_segment(name)) && !names.iter().any(|name| name == UNFINISHED)
+    names.iter().any(|name| is_segment(name))
+        && !names.iter().any(|name| name == UNFINISHED_STATE_MARKER_FILE)
 }
 
 fn create(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
     let names = disk.names()?;
     if has_finished_segments(&names) {
-        let mut orphans = names.iter().filter(|name| is_segment(name) || *name == EXTENT);
-        orphans.try_for_each(|name| disk.set_aside(name, ORPHANED))?;
+        let mut orphans = names.iter().filter(|name| is_segment(name) || *name == LOG_EXTENT_FILE);
+        orphans.try_for_each(|name| disk.set_aside(name, ORPHANED_SEGMENT_SUFFIX))?;
     }
     remove_segments(disk)?;
-    write_format(disk, UNFINISHED, FORMAT)?;
+    write_format(disk, UNFINISHED_STATE_MARKER_FILE, STORE_FORMAT_VERSION)?;
     if let Err(error) = fill(disk, old) {
         // The version that wrote the old file may need the room.
         let _ = remove_segments(disk);
         return Err(error);
     }
-    disk.files().rename(UNFINISHED, STATE).map_err(disk.failed("write", STATE))
+    disk.files()
+        .rename(UNFINISHED_STATE_MARKER_FILE, STATE_FORMAT_FILE)
+        .map_err(disk.failed("write", STATE_FORMAT_FILE))
 }
 
 fn fill(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
     let (mut log, mut batch) = (SegmentLog::create(disk.clone())?, LogBatch::default());
     let Some(old) = old else { return Ok(()) };
-    tracing::info!(path = %disk.path(STATE).display(), "the node's state is converted to format {FORMAT}");
+    tracing::info!(path = %disk.path(STATE_FORMAT_FILE).display(), "the node's state is converted to format {STORE_FORMAT_VERSION}");
     old.for_each(|table, key, value| {
         batch.push(LogEntryKind::Put, table.as_bytes(), key, value);
-        if batch.len() < BATCH_BYTES {
+        if batch.len() < MIGRATION_BATCH_BYTES {
             Ok(())
         } else {
             log.append(std::mem::take(&mut batch), FsyncMode::Yes)
@@ -112,14 +120,19 @@ fn fill(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
 
 fn remove_segments(disk: &DataDirIo) -> Result<(), StoreError> {
     let names = disk.names()?;
-    names.iter().filter(|name| is_segment(name) || *name == EXTENT).try_for_each(|name| disk.remove(name))?;
+    names
+        .iter()
+        .filter(|name| is_segment(name) || *name == LOG_EXTENT_FILE)
+        .try_for_each(|name| disk.remove(name))?;
     disk.files().sync_names().map_err(disk.failed("write", ""))
 }
 
 /// Replaces a damaged file `state`. It is copied aside, because without it the segments would not count.
 fn repair(disk: &DataDirIo) -> Result<(), StoreError> {
-    let content = disk.files().read(STATE).map_err(disk.failed("read", STATE))?;
-    disk.dir.replace(&disk.dir.free_name(&format!("{STATE}.{DAMAGED}")), &content)?;
-    write_format(disk, MENDED, FORMAT)?;
-    disk.files().rename(MENDED, STATE).map_err(disk.failed("write", STATE))
+    let content = disk.files().read(STATE_FORMAT_FILE).map_err(disk.failed("read", STATE_FORMAT_FILE))?;
+    disk.dir.replace(&disk.dir.free_name(&format!("{STATE_FORMAT_FILE}.{DAMAGED_FILE_SUFFIX}")), &content)?;
+    write_format(disk, REPAIRED_STATE_FORMAT_FILE, STORE_FORMAT_VERSION)?;
+    disk.files()
+        .rename(REPAIRED_STATE_FORMAT_FILE, STATE_FORMAT_FILE)
+        .map_err(disk.failed("write", STATE_FORMAT_FILE))
 }

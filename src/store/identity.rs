@@ -9,10 +9,10 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
 /// The format that is written, and the highest that can be read.
-pub(crate) const FORMAT: u32 = 1;
+pub(crate) const IDENTITY_FORMAT_VERSION: u32 = 1;
 
 /// The maximum number of peers that are kept: as many as a cluster has members.
-const MAX_PEERS: usize = 4000;
+const STORED_PEERS_MAX: usize = 4000;
 
 /// The identity of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,7 +104,7 @@ pub struct MemberDiscoveryHints {
 /// The reason why the file's content cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum IdentityDecodeError {
-    /// The file has this format, which is higher than [`FORMAT`].
+    /// The file has this format, which is higher than [`IDENTITY_FORMAT_VERSION`].
     TooNew(u32),
     /// The content has changed since it was written.
     Damaged,
@@ -114,7 +114,7 @@ impl StoredIdentity {
     pub(super) fn encode(&self) -> Vec<u8> {
         let body = serde_json::to_string_pretty(self).expect("names and numbers can be written") + "\n";
         let checksum = checksum(body.as_bytes());
-        format!("rumormq identity, format {FORMAT}, sha256 {checksum}\n{body}").into_bytes()
+        format!("rumormq identity, format {IDENTITY_FORMAT_VERSION}, sha256 {checksum}\n{body}").into_bytes()
     }
 
     pub(super) fn decode(bytes: &[u8]) -> Result<StoredIdentity, IdentityDecodeError> {
@@ -123,8 +123,10 @@ impl StoredIdentity {
         let head = head.strip_prefix("rumormq identity, format ").ok_or(IdentityDecodeError::Damaged)?;
         let (format, rest) = head.split_once(", ").ok_or(IdentityDecodeError::Damaged)?;
         match format.parse::<u32>() {
-            Ok(format) if format > FORMAT => return Err(IdentityDecodeError::TooNew(format)),
-            Ok(FORMAT) => {}
+            Ok(format) if format > IDENTITY_FORMAT_VERSION => {
+                return Err(IdentityDecodeError::TooNew(format));
+            }
+            Ok(IDENTITY_FORMAT_VERSION) => {}
             _ => return Err(IdentityDecodeError::Damaged),
         }
         if rest.strip_prefix("sha256 ") != Some(checksum(body.as_bytes()).as_str()) {
@@ -132,7 +134,7 @@ impl StoredIdentity {
         }
         let mut identity: StoredIdentity =
             serde_json::from_str(body).map_err(|_| IdentityDecodeError::Damaged)?;
-        identity.peers.truncate(MAX_PEERS);
+        identity.peers.truncate(STORED_PEERS_MAX);
         identity.founded_ms.take_if(|founded| Some(*founded) == long_ago() && identity.peers.is_empty());
         Ok(identity)
     }

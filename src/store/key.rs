@@ -4,7 +4,7 @@ use std::borrow::Borrow;
 use std::cmp::Ordering;
 use std::ops::Deref;
 
-const SHORT_MAX: usize = 32;
+const INLINE_KEY_LEN_MAX: usize = 32;
 
 /// A key. It has the order of its bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,7 +13,7 @@ pub struct StoreKey(StoreKeyRepr);
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum StoreKeyRepr {
     /// The bytes, followed by zeros, and their number.
-    Short([u8; SHORT_MAX], u8),
+    Short([u8; INLINE_KEY_LEN_MAX], u8),
     Long(Box<[u8]>),
 }
 
@@ -22,10 +22,10 @@ impl StoreKey {
     #[inline]
     pub fn joined(first: &[u8], second: &[u8]) -> StoreKey {
         let len = first.len() + second.len();
-        if len > SHORT_MAX {
+        if len > INLINE_KEY_LEN_MAX {
             return StoreKey(StoreKeyRepr::Long([first, second].concat().into()));
         }
-        let mut bytes = [0; SHORT_MAX];
+        let mut bytes = [0; INLINE_KEY_LEN_MAX];
         bytes[..first.len()].copy_from_slice(first);
         bytes[first.len()..len].copy_from_slice(second);
         StoreKey(StoreKeyRepr::Short(bytes, len as u8))

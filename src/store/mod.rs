@@ -40,12 +40,12 @@ pub use damage::StoreCorruption;
 pub use data_dir::{DataDir, FoundIdentity};
 pub use disk::FsyncMode;
 pub use fsync::Fsync;
-pub(crate) use identity::FORMAT as IDENTITY_FORMAT;
+pub(crate) use identity::IDENTITY_FORMAT_VERSION as IDENTITY_FORMAT;
 pub use identity::{KnownPeer, LastIncarnationState, MemberDiscoveryHints, StoredIdentity};
 pub use key::StoreKey;
-pub use membership::{COOKIE_FILE, NONCE_FILE, StoredMembership};
+pub use membership::{COOKIE_FILE, JOIN_NONCE_FILE, StoredMembership};
 pub use packed_map::{PackedMap, PackedMapEntry};
-pub(crate) use redb_file::FORMAT as STATE_FORMAT;
+pub(crate) use redb_file::STORE_FORMAT_VERSION as STATE_FORMAT;
 pub use state_file::StateFile;
 
 /// The reason why a data directory cannot be used.

@@ -1,24 +1,24 @@
 //! The names of the files that make up the state of a node.
 
 /// States the format. The segments count only while this file is there.
-pub(super) const STATE: &str = "state";
+pub(super) const STATE_FORMAT_FILE: &str = "state";
 /// Exists while the segments are created, migrated or deleted. Then they are incomplete, and worth nothing.
-pub(super) const UNFINISHED: &str = "state.new";
-/// Replaces a damaged [`STATE`].
-pub(super) const MENDED: &str = "state.mended";
+pub(super) const UNFINISHED_STATE_MARKER_FILE: &str = "state.new";
+/// Replaces a damaged [`STATE_FORMAT_FILE`].
+pub(super) const REPAIRED_STATE_FORMAT_FILE: &str = "state.mended";
 /// States how far the log reaches.
-pub(super) const EXTENT: &str = "state.extent";
+pub(super) const LOG_EXTENT_FILE: &str = "state.extent";
 /// Holds space for the time when the volume is full.
-pub(super) const RESERVE: &str = "state.reserve";
+pub(super) const DISK_RESERVE_FILE: &str = "state.reserve";
 
 /// The suffix of a segment with blocks.
-pub(super) const BLOCKS: &str = "blocks";
+pub(super) const BLOCK_SEGMENT_SUFFIX: &str = "blocks";
 /// The suffix of a segment whose blocks were given up before the log could say so.
-pub(super) const FREED: &str = "freed";
+pub(super) const FREED_SEGMENT_SUFFIX: &str = "freed";
 /// The suffix of a damaged file that was set aside.
-pub(super) const DAMAGED: &str = "damaged";
-/// The suffix of a segment that was set aside because its [`STATE`] was moved away or replaced.
-pub(super) const ORPHANED: &str = "orphaned";
+pub(super) const DAMAGED_FILE_SUFFIX: &str = "damaged";
+/// The suffix of a segment that was set aside because its [`STATE_FORMAT_FILE`] was moved away or replaced.
+pub(super) const ORPHANED_SEGMENT_SUFFIX: &str = "orphaned";
 
 /// The identity of a segment of the log.
 #[derive(Clone, Copy, Debug)]
@@ -41,7 +41,7 @@ impl LogSegmentName {
     }
 }
 
-/// Returns the name of a segment with the suffix [`BLOCKS`] or [`FREED`].
+/// Returns the name of a segment with the suffix [`BLOCK_SEGMENT_SUFFIX`] or [`FREED_SEGMENT_SUFFIX`].
 pub(super) fn numbered(number: u32, suffix: &str) -> String {
     format!("state-{number:08}.{suffix}")
 }
@@ -55,5 +55,5 @@ pub(super) fn number_of(name: &str, suffix: &str) -> Option<u32> {
 /// Returns whether the file is a segment of any kind.
 pub(super) fn is_segment(name: &str) -> bool {
     LogSegmentName::parse(name).is_some()
-        || [BLOCKS, FREED].iter().any(|suffix| number_of(name, suffix).is_some())
+        || [BLOCK_SEGMENT_SUFFIX, FREED_SEGMENT_SUFFIX].iter().any(|suffix| number_of(name, suffix).is_some())
 }

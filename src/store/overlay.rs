@@ -9,7 +9,7 @@ use redb::{BackendError, StorageBackend};
 
 use crate::machine::files::File;
 
-const PAGE: u64 = 4096;
+const OVERLAY_PAGE_BYTES: u64 = 4096;
 
 /// A file, or nothing, and the pages that were written over it.
 #[derive(Clone, Debug, Default)]
@@ -45,8 +45,8 @@ impl FileWithPageOverlay {
         let (below, beyond) = out.split_at_mut((end.min(self.file_len).saturating_sub(offset)) as usize);
         beyond.fill(0);
         self.file.iter().filter(|_| offset < self.file_len).try_for_each(|file| file.read(offset, below))?;
-        for (start, page) in self.pages.range(offset - offset % PAGE..end) {
-            let (from, to) = (offset.max(*start), end.min(start + PAGE));
+        for (start, page) in self.pages.range(offset - offset % OVERLAY_PAGE_BYTES..end) {
+            let (from, to) = (offset.max(*start), end.min(start + OVERLAY_PAGE_BYTES));
             out[(from - offset) as usize..(to - offset) as usize]
                 .copy_from_slice(&page[(from - start) as usize..(to - start) as usize]);
         }
@@ -80,10 +80,10 @@ impl StorageBackend for CopyOnWriteFile {
 
     fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let (mut layers, end) = (self.0.lock(), offset + data.len() as u64);
-        for start in (offset - offset % PAGE..end).step_by(PAGE as usize) {
-            let mut page = vec![0; PAGE as usize];
+        for start in (offset - offset % OVERLAY_PAGE_BYTES..end).step_by(OVERLAY_PAGE_BYTES as usize) {
+            let mut page = vec![0; OVERLAY_PAGE_BYTES as usize];
             layers.read(start, &mut page)?;
-            let (from, to) = (offset.max(start), end.min(start + PAGE));
+            let (from, to) = (offset.max(start), end.min(start + OVERLAY_PAGE_BYTES));
             page[(from - start) as usize..(to - start) as usize]
                 .copy_from_slice(&data[(from - offset) as usize..(to - offset) as usize]);
             layers.pages.insert(start, page);

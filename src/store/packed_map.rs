@@ -8,9 +8,9 @@ use std::ops::Range;
 use super::StoreKey;
 
 /// The most bytes of a page with several entries. A look-up reads half of them.
-const PAGE_MAX: usize = 2048;
+const PACKED_MAP_PAGE_BYTES_MAX: usize = 2048;
 /// The step in which the memory of a page grows and shrinks.
-const STEP: usize = 128;
+const PAGE_CAPACITY_STEP_BYTES: usize = 128;
 
 /// The map. Each entry also has a byte of flags.
 #[derive(Debug, Default)]
@@ -156,7 +156,7 @@ fn replace(page: &mut Vec<u8>, place: Range<usize>, parts: &[&[u8]]) {
     let (before, added) = (page.len(), parts.iter().map(|part| part.len()).sum::<usize>());
     let after = before - place.len() + added;
     if after > before {
-        page.reserve_exact(after.next_multiple_of(STEP) - before);
+        page.reserve_exact(after.next_multiple_of(PAGE_CAPACITY_STEP_BYTES) - before);
         page.resize(after, 0);
     }
     page.copy_within(place.end..before, place.start + added);
@@ -166,20 +166,20 @@ fn replace(page: &mut Vec<u8>, place: Range<usize>, parts: &[&[u8]]) {
         at += part.len();
     }
     page.truncate(after);
-    if page.capacity() > 2 * after + STEP {
-        page.shrink_to(after.next_multiple_of(STEP));
+    if page.capacity() > 2 * after + PAGE_CAPACITY_STEP_BYTES {
+        page.shrink_to(after.next_multiple_of(PAGE_CAPACITY_STEP_BYTES));
     }
 }
 
 /// Halves a page until no part is too large.
 fn split(page: &mut Vec<u8>, further: &mut Vec<(StoreKey, Vec<u8>)>) {
-    while page.len() > PAGE_MAX {
+    while page.len() > PACKED_MAP_PAGE_BYTES_MAX {
         let middle = entries(page).skip(1).min_by_key(|(place, _)| place.start.abs_diff(page.len() / 2));
         let Some((at, key)) = middle.map(|(place, entry)| (place.start, StoreKey::from(entry.key))) else {
             return;
         };
         let mut upper = page.split_off(at);
-        page.shrink_to(at.next_multiple_of(STEP));
+        page.shrink_to(at.next_multiple_of(PAGE_CAPACITY_STEP_BYTES));
         split(&mut upper, further);
         further.push((key, upper));
     }

@@ -8,42 +8,46 @@ use redb::{CompactionMode, Database, ReadableDatabase, ReadableTable, TableDefin
 
 use super::StoreError;
 use super::disk::DataDirIo;
-use super::names::STATE;
+use super::names::STATE_FORMAT_FILE;
 use super::overlay::CopyOnWriteFile;
 
 /// The format that is written, and the highest that can be read.
-pub(crate) const FORMAT: u32 = 2;
-const ABOUT: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
+pub(crate) const STORE_FORMAT_VERSION: u32 = 2;
+const REDB_METADATA_TABLE: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
 /// The memory for recently used pages. It is small, because values are read only once.
-const CACHE_BYTES: usize = 8 << 20;
+const REDB_CACHE_BYTES: usize = 8 << 20;
 
 /// The file `state`, checked and open for reading.
 pub(super) struct RedbFile {
     disk: DataDirIo,
     database: Database,
-    /// 1 or [`FORMAT`].
+    /// 1 or [`STORE_FORMAT_VERSION`].
     pub format: u32,
 }
 
 impl RedbFile {
     pub fn open(disk: &DataDirIo) -> Result<RedbFile, StoreError> {
-        let path = disk.path(STATE);
+        let path = disk.path(STATE_FORMAT_FILE);
         // The engine would take an empty file for a new one.
-        if disk.size_of(STATE)? == 0 {
+        if disk.size_of(STATE_FORMAT_FILE)? == 0 {
             return Err(StoreError::Damaged { path, reason: "it is empty".to_owned() });
         }
         let (database, format) = guarded(disk, || {
             let database = Database::builder()
-                .set_cache_size(CACHE_BYTES)
+                .set_cache_size(REDB_CACHE_BYTES)
                 .set_check_integrity_on_open(true)
-                .create_with_backend(CopyOnWriteFile::over(disk.files().open_to_read(STATE)?)?)?;
-            let format = database.begin_read()?.open_table(ABOUT)?.get("format")?.map_or(0, |it| it.value());
+                .create_with_backend(CopyOnWriteFile::over(disk.files().open_to_read(STATE_FORMAT_FILE)?)?)?;
+            let format = database
+                .begin_read()?
+                .open_table(REDB_METADATA_TABLE)?
+                .get("format")?
+                .map_or(0, |it| it.value());
             Ok((database, format))
         })?;
         match format {
             0 => Err(StoreError::Damaged { path, reason: "it states no format".to_owned() }),
-            1..=FORMAT => Ok(RedbFile { disk: disk.clone(), database, format }),
-            found => Err(StoreError::TooNew { path, found, known: FORMAT }),
+            1..=STORE_FORMAT_VERSION => Ok(RedbFile { disk: disk.clone(), database, format }),
+            found => Err(StoreError::TooNew { path, found, known: STORE_FORMAT_VERSION }),
         }
     }
 
@@ -54,7 +58,8 @@ impl RedbFile {
     ) -> Result<(), StoreError> {
         guarded(&self.disk, || {
             let transaction = self.database.begin_read()?;
-            for table in transaction.list_tables()?.filter(|table| table.name() != ABOUT.name()) {
+            for table in transaction.list_tables()?.filter(|table| table.name() != REDB_METADATA_TABLE.name())
+            {
                 let values = transaction.open_table(TableDefinition::<&[u8], &[u8]>::new(table.name()))?;
                 for entry in values.iter()? {
                     let (key, value) = entry?;
@@ -74,7 +79,7 @@ pub(super) fn write_format(disk: &DataDirIo, name: &str, format: u32) -> Result<
         let overlay = CopyOnWriteFile::default();
         let mut database = Database::builder().create_with_backend(overlay.clone())?;
         let transaction = database.begin_write()?;
-        transaction.open_table(ABOUT)?.insert("format", format)?;
+        transaction.open_table(REDB_METADATA_TABLE)?.insert("format", format)?;
         transaction.commit()?;
         database.compact(CompactionMode::Maximum)?;
         drop(database);
@@ -97,10 +102,10 @@ fn guarded<T>(disk: &DataDirIo, work: impl FnOnce() -> Result<T, redb::Error>) -
     let reason = match catch_unwind(AssertUnwindSafe(work)) {
         Ok(Ok(done)) => return Ok(done),
         Ok(Err(redb::Error::Io(error))) if !is_content(&error) => {
-            return Err(disk.failed("read", STATE)(error));
+            return Err(disk.failed("read", STATE_FORMAT_FILE)(error));
         }
         Ok(Err(error)) => error.to_string(),
         Err(_) => "its pages make no sense".to_owned(),
     };
-    Err(StoreError::Damaged { path: disk.path(STATE), reason })
+    Err(StoreError::Damaged { path: disk.path(STATE_FORMAT_FILE), reason })
 }

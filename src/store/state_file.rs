@@ -19,7 +19,7 @@ use super::block_index::BlockIndex;
 use super::disk::{DataDirIo, FsyncMode};
 use super::engine::StoreWriteEngine;
 use super::format::{self, DataDirLayout};
-use super::names::STATE;
+use super::names::STATE_FORMAT_FILE;
 use super::{DataDir, StoreChanges, StoreCorruption, StoreError, StoreTable};
 
 /// The state that a node keeps. `write`, `tidy` and `for_each` exclude each other. No other method waits for them.
@@ -48,8 +48,8 @@ impl StateFile {
         DataDirLayout::find(&disk, &mut damage)?.make_current(&disk)?;
         let engine = StoreWriteEngine::read(disk.clone(), &mut damage)?;
         let state = StateFile {
-            path: disk.path(STATE),
-            format_bytes: disk.size_of(STATE)?,
+            path: disk.path(STATE_FORMAT_FILE),
+            format_bytes: disk.size_of(STATE_FORMAT_FILE)?,
             disk,
             blocks: engine.blocks.index.clone(),
             engine: Mutex::new(engine),
@@ -64,7 +64,7 @@ impl StateFile {
 
     /// Returns whether an earlier start has left a state.
     pub fn exists(dir: &DataDir) -> bool {
-        dir.files().has(STATE).unwrap_or_default()
+        dir.files().has(STATE_FORMAT_FILE).unwrap_or_default()
     }
 
     /// Returns the path of the file `state`.

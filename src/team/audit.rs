@@ -11,9 +11,9 @@ use serde::{Deserialize, Serialize};
 use super::TeamEntry;
 use crate::thin::SmallCodeSort;
 
-pub(crate) const AUDIT: &str = "audit/";
+pub(crate) const AUDIT_KEY_PREFIX: &str = "audit/";
 /// The most entries for changes, and for each other kind.
-const KEPT: (usize, usize) = (10_000, 1000);
+const AUDIT_ENTRIES_PER_KIND_MAX: (usize, usize) = (10_000, 1000);
 
 /// The entries of all nodes, by their kinds and identifiers. No other lock is taken under this one.
 #[derive(Debug, Default)]
@@ -118,7 +118,7 @@ impl AuditLog {
     }
 
     pub(super) fn show(&self, key: &str, value: &[u8], stamp: Stamp) {
-        let Some(id) = key.strip_prefix(AUDIT) else { return };
+        let Some(id) = key.strip_prefix(AUDIT_KEY_PREFIX) else { return };
         let mut kinds = self.0.write();
         kinds.values_mut().for_each(|entries| _ = entries.remove(id));
         if let Ok(entry) = serde_json::from_slice::<AuditEntry>(value) {
@@ -129,10 +129,14 @@ impl AuditLog {
     pub(super) fn surplus(&self) -> Vec<(String, Stamp)> {
         let kinds = self.0.read();
         let oldest = kinds.iter().flat_map(|(kind, entries)| {
-            let kept = if *kind == AuditKind::Change { KEPT.0 } else { KEPT.1 };
+            let kept = if *kind == AuditKind::Change {
+                AUDIT_ENTRIES_PER_KIND_MAX.0
+            } else {
+                AUDIT_ENTRIES_PER_KIND_MAX.1
+            };
             entries.iter().take(entries.len().saturating_sub(kept))
         });
-        oldest.map(|(id, (_, stamp))| (format!("{AUDIT}{id}"), *stamp)).collect()
+        oldest.map(|(id, (_, stamp))| (format!("{AUDIT_KEY_PREFIX}{id}"), *stamp)).collect()
     }
 }
 
@@ -144,7 +148,7 @@ impl AuditEntry {
 
     /// Returns the entry for the replicated set. It replaces an earlier one with the same identifier.
     pub(crate) fn encoded(&self) -> TeamEntry {
-        super::entry(format!("{AUDIT}{}", self.id), self)
+        super::entry(format!("{AUDIT_KEY_PREFIX}{}", self.id), self)
     }
 }
 

@@ -4,7 +4,7 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use ring::hmac;
 
 /// How long a login lasts.
-pub const LOGIN_LASTS_MS: u64 = 12 * 3600 * 1000;
+pub const OPERATOR_LOGIN_TTL_MS: u64 = 12 * 3600 * 1000;
 
 /// The content of a login.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,23 +9,24 @@ use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
-use super::{LOGIN_LASTS_MS, OperatorLogin, OperatorRights, TeamEntry, entry};
+use super::{OPERATOR_LOGIN_TTL_MS, OperatorLogin, OperatorRights, TeamEntry, entry};
 use crate::access::password::file::{PasswordFile, UserVerifiers};
 use crate::access::token_text::{digest, new_secret};
 use crate::sensitive::Sensitive;
 
-pub(crate) const OPERATOR: &str = "operator/";
-pub(crate) const PASSWORD: &str = "operator-password/";
-pub(crate) const REMOVAL: &str = "operator-removal/";
-pub(crate) const LOGOUT: &str = "operator-logout/";
+pub(crate) const OPERATOR_KEY_PREFIX: &str = "operator/";
+pub(crate) const OPERATOR_PASSWORD_KEY_PREFIX: &str = "operator-password/";
+pub(crate) const OPERATOR_REMOVAL_KEY_PREFIX: &str = "operator-removal/";
+pub(crate) const OPERATOR_LOGOUT_KEY_PREFIX: &str = "operator-logout/";
 /// The beginning of an operator's API token. The name, a dot and the secret follow.
-const TOKEN: &str = "rumormq-operator.";
+const OPERATOR_API_TOKEN_PREFIX: &str = "rumormq-operator.";
 
 const OPERATORS_MAX: usize = 1000;
 /// The longest name, in bytes.
-const NAME_MAX: usize = 200;
+const OPERATOR_NAME_LEN_MAX: usize = 200;
 /// The characters of a name that are escaped in keys, API tokens and logins.
-const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'.').remove(b'_').remove(b'-').remove(b'+').remove(b'@');
+const OPERATOR_NAME_ESCAPED_CHARS: &AsciiSet =
+    &NON_ALPHANUMERIC.remove(b'.').remove(b'_').remove(b'-').remove(b'+').remove(b'@');
 
 /// The operators of a cluster. No other lock is taken under this one.
 #[derive(Default)]
@@ -51,7 +52,7 @@ pub struct Operator {
 pub enum OperatorChangeError {
     /// The name is not valid.
     #[error(
-        "an operator's name has 1 to {NAME_MAX} bytes and no control character, is no credential, and does not begin with a parenthesis"
+        "an operator's name has 1 to {OPERATOR_NAME_LEN_MAX} bytes and no control character, is no credential, and does not begin with a parenthesis"
     )]
     Name,
     /// The hash of the password is not valid.
@@ -115,7 +116,7 @@ impl Operators {
 
     /// Returns whether an operator can have this name, or sign on with it. In the audit log, a parenthesis begins a caller without one.
     pub fn is_name(name: &str) -> bool {
-        (1..=NAME_MAX).contains(&name.len())
+        (1..=OPERATOR_NAME_LEN_MAX).contains(&name.len())
             && !name.starts_with('(')
             && !name.contains(char::is_control)
             && Sensitive::new(name).without_credentials() == name
@@ -134,7 +135,7 @@ impl Operators {
 
     /// Returns the name in a text that has the form of an operator's API token.
     pub fn name_in_token(token: &str) -> Option<String> {
-        let rest = token.strip_prefix(TOKEN)?;
+        let rest = token.strip_prefix(OPERATOR_API_TOKEN_PREFIX)?;
         Some(unescaped(rest.rsplit_once('.').map_or("", |(name, _)| name)))
     }
 
@@ -171,7 +172,7 @@ impl Operators {
             Some(decoy) => format!("(decoy):{}", decoy.verifier),
             None => String::new(),
         };
-        let login = OperatorLogin { name: name.to_owned(), expires_ms: now_ms + LOGIN_LASTS_MS, id };
+        let login = OperatorLogin { name: name.to_owned(), expires_ms: now_ms + OPERATOR_LOGIN_TTL_MS, id };
         (
             PasswordFile::parse(&file).unwrap_or_default(),
             own.map(|password| login.signed(&password.login_key)),
@@ -196,7 +197,7 @@ impl Operators {
             return Err(OperatorChangeError::Exists);
         }
         let name = escaped(name);
-        let token = format!("{TOKEN}{name}.{}", secret()?);
+        let token = format!("{OPERATOR_API_TOKEN_PREFIX}{name}.{}", secret()?);
         let (id, token_digest) = (new_id()?, digest(token.as_bytes()));
         let record = OperatorRecord { id, rights, token_digest, added_ms: now_ms, after: BTreeSet::new() };
         Ok((token, self.0.read().entries(&name, record, verifier)?))
@@ -225,18 +226,22 @@ impl Operators {
     /// There is no such operator.
     pub fn remove(&self, name: &str) -> Result<Vec<TeamEntry>, OperatorChangeError> {
         let name = escaped(&self.find(name).ok_or(OperatorChangeError::Unknown)?.name);
-        let withdrawn = [OPERATOR, PASSWORD].map(|prefix| (format!("{prefix}{name}"), Vec::new()));
-        Ok([entry(format!("{REMOVAL}{name}/{}", new_id()?), &true)].into_iter().chain(withdrawn).collect())
+        let withdrawn = [OPERATOR_KEY_PREFIX, OPERATOR_PASSWORD_KEY_PREFIX]
+            .map(|prefix| (format!("{prefix}{name}"), Vec::new()));
+        Ok([entry(format!("{OPERATOR_REMOVAL_KEY_PREFIX}{name}/{}", new_id()?), &true)]
+            .into_iter()
+            .chain(withdrawn)
+            .collect())
     }
 
     /// Returns the entry that ends a login.
     pub fn log_out(login: &OperatorLogin) -> TeamEntry {
-        entry(format!("{LOGOUT}{:x}", login.id), &login.expires_ms)
+        entry(format!("{OPERATOR_LOGOUT_KEY_PREFIX}{:x}", login.id), &login.expires_ms)
     }
 
     /// Returns the value of the key `operator/NAME` for a backup.
     pub fn back_up(&self, key: &str) -> Option<String> {
-        let (name, register) = (key.strip_prefix(OPERATOR)?, self.0.read());
+        let (name, register) = (key.strip_prefix(OPERATOR_KEY_PREFIX)?, self.0.read());
         let verifier = register.password(name).map(|password| password.verifier.clone());
         serde_json::to_string(&BackedUpOperator { record: register.record(name)?.clone(), verifier }).ok()
     }
@@ -245,7 +250,7 @@ impl Operators {
     /// operator has that name, or was removed after the backup.
     pub fn restore(&self, key: &str, value: &str) -> Option<Result<Vec<TeamEntry>, OperatorChangeError>> {
         let (name, BackedUpOperator { record, verifier }) =
-            (key.strip_prefix(OPERATOR)?, serde_json::from_str(value).ok()?);
+            (key.strip_prefix(OPERATOR_KEY_PREFIX)?, serde_json::from_str(value).ok()?);
         let register = self.0.read();
         let is_outdated = register.records.contains_key(name)
             || register.removals_of(name).any(|it| !record.after.contains(it));
@@ -253,19 +258,21 @@ impl Operators {
     }
 
     pub(super) fn show(&self, key: &str, value: &[u8], stamp: Stamp) -> Option<u64> {
-        if let Some(name) = key.strip_prefix(OPERATOR) {
+        if let Some(name) = key.strip_prefix(OPERATOR_KEY_PREFIX) {
             let records = &mut self.0.write().records;
             records.remove(name);
             records.insert(name.to_owned(), (serde_json::from_slice(value).ok()?, stamp));
-        } else if let Some(name) = key.strip_prefix(PASSWORD) {
+        } else if let Some(name) = key.strip_prefix(OPERATOR_PASSWORD_KEY_PREFIX) {
             let passwords = &mut self.0.write().passwords;
             passwords.remove(name);
             passwords.insert(name.to_owned(), serde_json::from_slice(value).ok()?);
-        } else if let Some((name, id)) = key.strip_prefix(REMOVAL).and_then(|rest| rest.split_once('/')) {
+        } else if let Some((name, id)) =
+            key.strip_prefix(OPERATOR_REMOVAL_KEY_PREFIX).and_then(|rest| rest.split_once('/'))
+        {
             let (removals, removal) = (&mut self.0.write().removals, (name.to_owned(), id.to_owned()));
             removals.remove(&removal);
             removals.extend((!value.is_empty()).then_some(removal));
-        } else if let Some(id) = key.strip_prefix(LOGOUT) {
+        } else if let Some(id) = key.strip_prefix(OPERATOR_LOGOUT_KEY_PREFIX) {
             let (logouts, id) = (&mut self.0.write().logouts, u64::from_str_radix(id, 16).ok()?);
             logouts.remove(&id);
             return serde_json::from_slice(value).ok().inspect(|_| _ = logouts.insert(id));
@@ -277,7 +284,7 @@ impl Operators {
     pub(super) fn void(&self) -> Vec<(String, Stamp)> {
         let register = self.0.read();
         let void = register.records.iter().filter(|(name, _)| register.record(name).is_none());
-        void.map(|(name, (_, stamp))| (format!("{OPERATOR}{name}"), *stamp)).collect()
+        void.map(|(name, (_, stamp))| (format!("{OPERATOR_KEY_PREFIX}{name}"), *stamp)).collect()
     }
 }
 
@@ -328,19 +335,22 @@ impl OperatorRegistry {
             after: self.removals_of(name).chain(&record.after).cloned().collect(),
             ..record
         };
-        Ok(password.into_iter().chain([entry(format!("{OPERATOR}{name}"), &record)]).collect())
+        Ok(password.into_iter().chain([entry(format!("{OPERATOR_KEY_PREFIX}{name}"), &record)]).collect())
     }
 }
 
 fn password_entry(name: &str, of: String, verifier: String) -> Result<TeamEntry, OperatorChangeError> {
     let user = UserVerifiers::parse(name, std::slice::from_ref(&verifier));
     user.ok().and_then(|user| user.password).ok_or(OperatorChangeError::Verifier)?;
-    Ok(entry(format!("{PASSWORD}{name}"), &OperatorPasswordRecord { of, verifier, login_key: secret()? }))
+    Ok(entry(
+        format!("{OPERATOR_PASSWORD_KEY_PREFIX}{name}"),
+        &OperatorPasswordRecord { of, verifier, login_key: secret()? },
+    ))
 }
 
 /// Returns a name as keys, API tokens and logins have it: `CORP\Ann` is `corp%5Cann`.
 fn escaped(name: &str) -> String {
-    utf8_percent_encode(&name.to_ascii_lowercase(), ESCAPED).to_string()
+    utf8_percent_encode(&name.to_ascii_lowercase(), OPERATOR_NAME_ESCAPED_CHARS).to_string()
 }
 
 fn unescaped(name: &str) -> String {

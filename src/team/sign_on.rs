@@ -11,10 +11,10 @@ use crate::access::jwt::ClaimedGroups;
 use crate::access::jwt::JwtCheck;
 
 /// The word that grants payloads, in place of a role.
-const PAYLOADS: &str = "payloads";
+const PAYLOAD_ACCESS_KEYWORD: &str = "payloads";
 
 /// The attributes of a distinguished name, such as `CN=Ops,DC=example`.
-const ATTRIBUTES: [&str; 8] = ["cn", "ou", "dc", "o", "c", "l", "st", "uid"];
+const DISTINGUISHED_NAME_ATTRIBUTES: [&str; 8] = ["cn", "ou", "dc", "o", "c", "l", "st", "uid"];
 
 /// The settings of single sign-on.
 #[derive(Clone, Default)]
@@ -80,15 +80,16 @@ impl SingleSignOnConfig {
 
 /// Returns the role that a word names, or `Some(None)` for payloads.
 fn grant(word: &str) -> Option<Option<Role>> {
-    Role::named(word).map(Some).or(word.eq_ignore_ascii_case(PAYLOADS).then_some(None))
+    Role::named(word).map(Some).or(word.eq_ignore_ascii_case(PAYLOAD_ACCESS_KEYWORD).then_some(None))
 }
 
 impl RoleMapping {
     /// Splits a list at its commas, except for those within distinguished names.
     pub(crate) fn split_list(text: &str) -> Vec<&str> {
         let is_attribute = |part: &str| {
-            part.split_once('=')
-                .is_some_and(|(key, _)| ATTRIBUTES.iter().any(|it| it.eq_ignore_ascii_case(key.trim())))
+            part.split_once('=').is_some_and(|(key, _)| {
+                DISTINGUISHED_NAME_ATTRIBUTES.iter().any(|it| it.eq_ignore_ascii_case(key.trim()))
+            })
         };
         let (mut items, mut start, mut part_start) = (Vec::new(), 0, 0);
         for (at, _) in text.match_indices(',').filter(|(at, _)| !text[..*at].ends_with('\\')) {
@@ -119,7 +120,7 @@ impl FromStr for RoleMapping {
 
 impl fmt::Display for RoleMapping {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}={}", self.group, self.role.map_or(PAYLOADS, Role::name))
+        write!(f, "{}={}", self.group, self.role.map_or(PAYLOAD_ACCESS_KEYWORD, Role::name))
     }
 }
 

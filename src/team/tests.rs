@@ -87,7 +87,7 @@ fn a_login_holds_on_any_node_until_it_ends() {
     show(&other, &add(&one, "bob", ADMIN).1);
     let (first, second) = (login(&one, "ada", 1), login(&one, "ada", 2));
     let holds = |text: &str, now_ms| other.operators.with_login(text, now_ms).is_some();
-    assert!(holds(&first, 1000) && !holds(&first, 1000 + LOGIN_LASTS_MS));
+    assert!(holds(&first, 1000) && !holds(&first, 1000 + OPERATOR_LOGIN_TTL_MS));
     assert!(!holds(&first.replacen("ada", "bob", 1), 1000));
     show(&other, &[Operators::log_out(&other.operators.with_login(&first, 1000).unwrap().1)]);
     assert!(!holds(&first, 1000) && holds(&second, 1000));
@@ -100,7 +100,7 @@ fn a_login_holds_on_any_node_until_it_ends() {
 fn a_backup_has_tokens_and_passwords_but_no_logins_and_undoes_no_removal() {
     let (team, other) = (OperatorsAndAuditLog::default(), OperatorsAndAuditLog::default());
     let (token, _) = add(&team, "ada", VIEWER);
-    let key = format!("{OPERATOR}ada");
+    let key = format!("{OPERATOR_KEY_PREFIX}ada");
     let value = team.operators.back_up(&key).unwrap();
     show(&other, &other.operators.restore(&key, &value).unwrap().unwrap());
     assert!(other.operators.with_token(&token).unwrap().has_password);

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 use super::{AuditEntry, AuditKind};
 
 /// The time for which requests are counted together.
-const WINDOW: Duration = Duration::from_secs(10);
+const AUDIT_THROTTLE_WINDOW: Duration = Duration::from_secs(10);
 /// The most entries of a kind in that time for single requests, and the most for sums of one caller's requests.
-const BURST: (usize, usize) = (50, 20);
+const AUDIT_ENTRIES_PER_WINDOW_MAX: (usize, usize) = (50, 20);
 /// The text in place of the values that differ between the requests of a sum.
-const VARIOUS: &str = "(various)";
+const MIXED_VALUES_PLACEHOLDER: &str = "(various)";
 
 /// The requests to one node in the present window.
 #[derive(Debug, Default)]
@@ -40,11 +40,15 @@ impl AuditThrottle {
         let is_refused = matches!(entry.kind, AuditKind::Refusal | AuditKind::Unauthenticated);
         let is_repeated =
             is_refused && single.iter().any(|other| is_alike(other) && other.subject == entry.subject);
-        if single.len() < BURST.0 && !is_repeated {
+        if single.len() < AUDIT_ENTRIES_PER_WINDOW_MAX.0 && !is_repeated {
             single.push(entry.clone());
             return Some(entry);
         }
-        match sums.iter().position(is_alike).or((sums.len() > BURST.1).then_some(BURST.1)) {
+        match sums
+            .iter()
+            .position(is_alike)
+            .or((sums.len() > AUDIT_ENTRIES_PER_WINDOW_MAX.1).then_some(AUDIT_ENTRIES_PER_WINDOW_MAX.1))
+        {
             Some(at) => add(&mut sums[at], entry),
             None => sums.push(entry),
         }
@@ -53,7 +57,7 @@ impl AuditThrottle {
 
     /// Returns the sums of a window that has ended.
     pub fn poll_sums(&mut self, now: Instant) -> Vec<AuditEntry> {
-        match self.began.take_if(|began| now >= *began + WINDOW) {
+        match self.began.take_if(|began| now >= *began + AUDIT_THROTTLE_WINDOW) {
             Some(_) => self.take_sums(),
             None => Vec::new(),
         }
@@ -74,7 +78,7 @@ fn add(sum: &mut AuditEntry, entry: AuditEntry) {
         (&mut sum.subject, entry.subject),
     ] {
         if *summed != own {
-            *summed = VARIOUS.to_owned();
+            *summed = MIXED_VALUES_PLACEHOLDER.to_owned();
         }
     }
 }

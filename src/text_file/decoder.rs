@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 
 /// Most bytes that are read at a time.
-const PIECE_LEN: usize = 64 << 10;
+const TEXT_READ_CHUNK_BYTES: usize = 64 << 10;
 
 const BYTE_ORDER_MARK: char = '\u{FEFF}';
 
@@ -77,7 +77,7 @@ impl<R: Read> TextFileDecoder<R> {
 
     /// Reads once, so that a line on a pipe does not wait for more. Returns whether the source gave bytes.
     fn fill(&mut self) -> io::Result<bool> {
-        let mut piece = vec![0; PIECE_LEN];
+        let mut piece = vec![0; TEXT_READ_CHUNK_BYTES];
         let len = loop {
             match self.source.read(&mut piece) {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}

@@ -3,7 +3,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::{MAX_LEN, Topic};
+use super::{TOPIC_OR_FILTER_BYTES_MAX, Topic};
 
 /// A valid topic filter (4.7). A `$share/` prefix has no special meaning here; [`SubscriptionFilter`] interprets it.
 /// Clones share the text.
@@ -181,7 +181,7 @@ fn check(filter: &str) -> Result<(), FilterError> {
     if filter.is_empty() {
         return Err(FilterError::Empty);
     }
-    if filter.len() > MAX_LEN {
+    if filter.len() > TOPIC_OR_FILTER_BYTES_MAX {
         return Err(FilterError::TooLong);
     }
     if filter.contains('\0') {

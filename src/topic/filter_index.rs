@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 use smol_str::SmolStr;
 
 use super::level_hash::LevelHasher;
-use super::level_tree::{ROOT, TopicLevelTree};
+use super::level_tree::{TREE_ROOT_NODE, TopicLevelTree};
 use super::{Level, TopicFilter};
 
 pub(crate) use super::level_tree::NodeId;
@@ -25,7 +25,7 @@ pub(crate) struct FilterIndex<V> {
     looks: AtomicUsize,
 }
 
-/// The data of a filter's beginning. [`ROOT`] stands for no node.
+/// The data of a filter's beginning. [`TREE_ROOT_NODE`] stands for no node.
 #[derive(Default)]
 struct FilterIndexNode<V> {
     /// The children whose level is a wildcard.
@@ -68,7 +68,7 @@ impl<V: Default> Default for FilterIndex<V> {
 impl<V: Default> FilterIndex<V> {
     /// Adds a root for filters that are searched together.
     pub fn add_root(&mut self) -> NodeId {
-        self.tree.add_unlinked(ROOT, "")
+        self.tree.add_unlinked(TREE_ROOT_NODE, "")
     }
 
     /// Returns the value of a filter for changing. A new filter has the default value.
@@ -83,13 +83,15 @@ impl<V: Default> FilterIndex<V> {
             id = match level {
                 Level::Literal(text) if is_variable(text) => self.variable(id, text),
                 Level::Literal(text) => self.literal(id, text),
-                Level::SingleLevel if self.tree[id].single_level != ROOT => self.tree[id].single_level,
+                Level::SingleLevel if self.tree[id].single_level != TREE_ROOT_NODE => {
+                    self.tree[id].single_level
+                }
                 Level::SingleLevel => {
                     let child = self.tree.add_unlinked(id, "+");
                     self.tree[id].single_level = child;
                     child
                 }
-                Level::MultiLevel if self.tree[id].multi_level != ROOT => self.tree[id].multi_level,
+                Level::MultiLevel if self.tree[id].multi_level != TREE_ROOT_NODE => self.tree[id].multi_level,
                 Level::MultiLevel => {
                     let child = self.tree.add_unlinked(id, "#");
                     self.tree[id].multi_level = child;
@@ -143,7 +145,7 @@ impl<V: Default> FilterIndex<V> {
                 if wildcards && let Some(found) = accept(&self.tree[node.multi_level].value) {
                     return Some(found);
                 }
-                if wildcards && level != Level::MultiLevel && node.single_level != ROOT {
+                if wildcards && level != Level::MultiLevel && node.single_level != TREE_ROOT_NODE {
                     next.push(node.single_level);
                 }
                 match level {
@@ -234,7 +236,7 @@ impl<V: Default> FilterIndex<V> {
                     push_children(&mut steps, node.first_variable, below);
                 }
             }
-            if wildcards && node.single_level != ROOT {
+            if wildcards && node.single_level != TREE_ROOT_NODE {
                 steps.push(FilterSearchStep::Below(node.single_level, below));
             }
         }
@@ -268,8 +270,9 @@ impl<V: Default> FilterIndex<V> {
         is_first: bool,
         fill: Fill<'_>,
     ) -> impl Iterator<Item = NodeId> {
-        let first = Some(self.tree[parent].first_variable).filter(|&id| id != ROOT);
-        let all = std::iter::successors(first, |&id| Some(self.tree[id].next).filter(|&id| id != ROOT));
+        let first = Some(self.tree[parent].first_variable).filter(|&id| id != TREE_ROOT_NODE);
+        let all =
+            std::iter::successors(first, |&id| Some(self.tree[id].next).filter(|&id| id != TREE_ROOT_NODE));
         all.filter(move |&id| self.filled(id, is_first, fill).is_some_and(|filled| filled == text))
     }
 
@@ -289,7 +292,7 @@ impl<V: Default> FilterIndex<V> {
 }
 
 fn push_children(steps: &mut SmallVec<[FilterSearchStep; 16]>, first: NodeId, depth: usize) {
-    if first != ROOT {
+    if first != TREE_ROOT_NODE {
         steps.push(FilterSearchStep::Children(first, depth));
     }
 }

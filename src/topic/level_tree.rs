@@ -9,17 +9,17 @@ use smol_str::SmolStr;
 
 use super::level_hash::{LevelHasher, mix};
 
-/// The index of a node in the slab. [`ROOT`] is no node's child, so 0 can stand for a missing child.
+/// The index of a node in the slab. [`TREE_ROOT_NODE`] is no node's child, so 0 can stand for a missing child.
 pub(crate) type NodeId = u32;
 
-pub(crate) const ROOT: NodeId = 0;
+pub(crate) const TREE_ROOT_NODE: NodeId = 0;
 
 /// The tree. `N` is the content of a node.
 pub(crate) struct TopicLevelTree<N> {
     nodes: Vec<TopicLevelNode<N>>,
     /// Maps a parent and a level to the child. The keys are read from the child itself.
     edges: HashTable<TopicTreeEdge>,
-    /// Freed nodes, linked by `parent`; [`ROOT`] ends the list.
+    /// Freed nodes, linked by `parent`; [`TREE_ROOT_NODE`] ends the list.
     free: NodeId,
     free_count: usize,
 }
@@ -40,9 +40,13 @@ struct TopicTreeEdge {
 
 impl<N: Default> Default for TopicLevelTree<N> {
     fn default() -> Self {
-        let root =
-            TopicLevelNode { parent: ROOT, edges: 0, level: SmolStr::default(), content: N::default() };
-        TopicLevelTree { nodes: vec![root], edges: HashTable::new(), free: ROOT, free_count: 0 }
+        let root = TopicLevelNode {
+            parent: TREE_ROOT_NODE,
+            edges: 0,
+            level: SmolStr::default(),
+            content: N::default(),
+        };
+        TopicLevelTree { nodes: vec![root], edges: HashTable::new(), free: TREE_ROOT_NODE, free_count: 0 }
     }
 }
 
@@ -66,7 +70,7 @@ impl<N: Default> TopicLevelTree<N> {
     pub(crate) fn path(&self, node: NodeId) -> String {
         let up = std::iter::successors(Some(node), |&node| Some(self.parent(node)));
         let mut levels: SmallVec<[&str; 16]> =
-            up.take_while(|&node| node != ROOT).map(|node| self.level(node)).collect();
+            up.take_while(|&node| node != TREE_ROOT_NODE).map(|node| self.level(node)).collect();
         levels.reverse();
         levels.join("/")
     }
@@ -101,7 +105,7 @@ impl<N: Default> TopicLevelTree<N> {
     /// Adds a node without an edge. The content of its parent must refer to it. `level` appears in its path.
     pub(crate) fn add_unlinked(&mut self, parent: NodeId, level: &str) -> NodeId {
         let node = TopicLevelNode { parent, edges: 0, level: level.into(), content: N::default() };
-        if self.free == ROOT {
+        if self.free == TREE_ROOT_NODE {
             self.nodes.push(node);
             return (self.nodes.len() - 1) as NodeId;
         }

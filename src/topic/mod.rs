@@ -24,4 +24,4 @@ pub use share::{ShareName, SubscriptionFilter};
 mod tests;
 
 /// The most bytes of a topic name or a filter [MQTT-4.7.3-3].
-const MAX_LEN: usize = 65_535;
+const TOPIC_OR_FILTER_BYTES_MAX: usize = 65_535;

@@ -1,7 +1,7 @@
 use std::fmt;
 use std::str::Split;
 
-use super::MAX_LEN;
+use super::TOPIC_OR_FILTER_BYTES_MAX;
 
 /// A valid topic name: at least one character, at most 65,535 bytes, no wildcard, no U+0000 [MQTT-4.7.1-1,
 /// MQTT-4.7.3-1, MQTT-4.7.3-2, MQTT-4.7.3-3].
@@ -31,7 +31,7 @@ impl<'a> Topic<'a> {
     pub fn new(name: &'a str) -> Result<Self, TopicError> {
         // Without an early exit the compiler turns the loop into vector instructions. An invalid name may take longer.
         let refused = name.bytes().fold(false, |refused, byte| refused | matches!(byte, 0 | b'+' | b'#'));
-        if refused || name.is_empty() || name.len() > MAX_LEN {
+        if refused || name.is_empty() || name.len() > TOPIC_OR_FILTER_BYTES_MAX {
             return Err(error_of(name));
         }
         Ok(Topic(name))
@@ -65,7 +65,7 @@ impl fmt::Display for Topic<'_> {
 fn error_of(name: &str) -> TopicError {
     if name.is_empty() {
         TopicError::Empty
-    } else if name.len() > MAX_LEN {
+    } else if name.len() > TOPIC_OR_FILTER_BYTES_MAX {
         TopicError::TooLong
     } else if name.contains('\0') {
         TopicError::Null

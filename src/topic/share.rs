@@ -3,9 +3,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::{FilterError, MAX_LEN, TopicFilter};
+use super::{FilterError, TOPIC_OR_FILTER_BYTES_MAX, TopicFilter};
 
-const PREFIX: &str = "$share/";
+const SHARED_SUBSCRIPTION_PREFIX: &str = "$share/";
 
 /// The name of a share group. It has at least one character, and none of `/`, `+`, `#` and U+0000 [MQTT-4.8.2-1,
 /// MQTT-4.8.2-2]. Clones share the text.
@@ -29,7 +29,7 @@ impl ShareName {
 
     /// Parses a name and copies the text.
     pub fn parse(name: &str) -> Result<Self, FilterError> {
-        if name.is_empty() || name.len() > MAX_LEN || name.contains(['/', '+', '#', '\0']) {
+        if name.is_empty() || name.len() > TOPIC_OR_FILTER_BYTES_MAX || name.contains(['/', '+', '#', '\0']) {
             return Err(FilterError::ShareName);
         }
         Ok(ShareName(name.into()))
@@ -66,10 +66,10 @@ impl SubscriptionFilter {
     /// Parses a filter and copies its parts. A text that begins with `$share/` is a shared subscription or an error;
     /// `$share` alone is an ordinary filter.
     pub fn parse(text: &str) -> Result<Self, FilterError> {
-        let Some(shared) = text.strip_prefix(PREFIX) else {
+        let Some(shared) = text.strip_prefix(SHARED_SUBSCRIPTION_PREFIX) else {
             return Ok(SubscriptionFilter { share: None, filter: TopicFilter::parse(text)? });
         };
-        if text.len() > MAX_LEN {
+        if text.len() > TOPIC_OR_FILTER_BYTES_MAX {
             return Err(FilterError::TooLong);
         }
         let (name, filter) = shared.split_once('/').ok_or(FilterError::ShareIncomplete)?;
@@ -96,7 +96,7 @@ impl fmt::Display for ShareName {
 impl fmt::Display for SubscriptionFilter {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.share {
-            Some(name) => write!(f, "{PREFIX}{name}/{}", self.filter),
+            Some(name) => write!(f, "{SHARED_SUBSCRIPTION_PREFIX}{name}/{}", self.filter),
             None => self.filter.fmt(f),
         }
     }

@@ -26,14 +26,14 @@ const NODE_DIGEST_LEN: usize = 24;
 /// The size of each block of a delta before compression.
 const DELTA_BLOCK_LEN: usize = 16 << 10;
 /// A generous estimate of the bytes that a member publishes. A newcomer may be told of all members at once.
-const MEMBER_STATE_LEN: usize = 2 << 10;
+const MEMBER_STATE_LEN_ESTIMATE: usize = 2 << 10;
 /// Most blocks of a delta. Together they unpack to at most 4 MiB.
-const MAX_DELTA_BLOCKS: usize = (MAX_MEMBERS * MEMBER_STATE_LEN).div_ceil(DELTA_BLOCK_LEN);
+const MAX_DELTA_BLOCKS: usize = (MAX_MEMBERS * MEMBER_STATE_LEN_ESTIMATE).div_ceil(DELTA_BLOCK_LEN);
 
 /// Most excluded members that are remembered.
-const MAX_EXCLUDED: usize = 2 * MAX_MEMBERS;
+const EXCLUDED_MEMBERS_MAX: usize = 2 * MAX_MEMBERS;
 
-const HEAD_LEN: usize = 4;
+const CHITCHAT_HEADER_LEN: usize = 4;
 const SYN: u8 = 0;
 const SYN_ACK: u8 = 1;
 const ACK: u8 = 2;
@@ -69,7 +69,7 @@ impl MemberAdmission {
 
     /// Leaves a member out of all digests from now on.
     pub(super) fn exclude(&mut self, member: MemberId) {
-        if self.excluded.len() >= MAX_EXCLUDED {
+        if self.excluded.len() >= EXCLUDED_MEMBERS_MAX {
             self.excluded.pop_front();
         }
         self.excluded.push_back(member);
@@ -102,7 +102,7 @@ impl MemberAdmission {
         message: &'a [u8],
         from: Option<SocketAddr>,
     ) -> Result<AdmittedMessage<'a>, Rejection> {
-        let (head, body) = message.split_at_checked(HEAD_LEN).ok_or(Rejection::Malformed)?;
+        let (head, body) = message.split_at_checked(CHITCHAT_HEADER_LEN).ok_or(Rejection::Malformed)?;
         match head {
             [.., kind @ (SYN | SYN_ACK)] => {
                 let (entries, rest) = digest(body)?;
@@ -145,7 +145,7 @@ impl MemberAdmission {
         if kept.len() == entries.len() {
             return AdmittedMessage { message: Cow::Borrowed(message), refused };
         }
-        let mut rewritten = message.get(..HEAD_LEN).unwrap_or_default().to_vec();
+        let mut rewritten = message.get(..CHITCHAT_HEADER_LEN).unwrap_or_default().to_vec();
         // There are no more ids than arrived, and their number arrived in two bytes.
         rewritten.extend_from_slice(&(kept.len() as u16).to_le_bytes());
         kept.iter().for_each(|entry| rewritten.extend_from_slice(entry.bytes));
@@ -200,7 +200,7 @@ fn digest(body: &[u8]) -> Result<(Vec<DigestEntry<'_>>, &[u8]), Rejection> {
 
 /// Returns whether a message is the last one of an exchange, and has no news.
 pub(super) fn is_empty_ack(message: &[u8]) -> bool {
-    matches!(message.split_at_checked(HEAD_LEN), Some(([.., ACK], [0])))
+    matches!(message.split_at_checked(CHITCHAT_HEADER_LEN), Some(([.., ACK], [0])))
 }
 
 /// Checks a delta: blocks of kind (1 byte), length (2 bytes) and bytes, up to a kind of zero.

@@ -11,12 +11,12 @@ use ::chitchat::{ChitchatMessage, Deserializable, Serializable};
 use super::admission::{MAX_MEMBERS, MemberAdmission, is_empty_ack};
 use super::counters::GossipCounters;
 use super::fragment::{Fragmenter, Reassembly};
-use super::message::{EXCHANGE_MARK, MembershipMessage, MembershipNotice};
+use super::message::{CHITCHAT_MESSAGE_FIRST_BYTE, MembershipMessage, MembershipNotice};
 use crate::IncarnationId;
 use crate::seal::{ClusterKeys, ClusterTag, Opener, Rejection, Sealer};
 
 /// Least time between two log messages about refused members, or about datagrams that are refused for one reason.
-const COMPLAINT_INTERVAL: Duration = Duration::from_secs(60);
+const REJECTION_LOG_EVERY: Duration = Duration::from_secs(60);
 
 pub(super) struct DatagramCodec {
     sealer: Sealer,
@@ -161,7 +161,7 @@ impl DatagramCodec {
         address: Option<SocketAddr>,
         now: Instant,
     ) -> Result<Option<MembershipMessage>, Rejection> {
-        if message.first() != Some(&EXCHANGE_MARK) {
+        if message.first() != Some(&CHITCHAT_MESSAGE_FIRST_BYTE) {
             let Ok((notice, [])) = postcard::take_from_bytes(message) else {
                 return Err(Rejection::Malformed);
             };
@@ -197,7 +197,7 @@ impl DatagramCodec {
 
 /// Returns whether the `last` log message was long enough ago. If so, notes the next one.
 fn may_log(last: &mut Option<Instant>, now: Instant) -> bool {
-    let may = last.is_none_or(|at| now.duration_since(at) >= COMPLAINT_INTERVAL);
+    let may = last.is_none_or(|at| now.duration_since(at) >= REJECTION_LOG_EVERY);
     if may {
         *last = Some(now);
     }

@@ -30,13 +30,13 @@ use crate::probe::{
 use crate::seal::MAX_DATAGRAM_LEN;
 
 /// Pause after the socket failed to receive, so that a lasting failure does not cause a busy loop.
-const RECEIVE_PAUSE: Duration = Duration::from_millis(50);
+const RECEIVE_ERROR_BACKOFF: Duration = Duration::from_millis(50);
 /// Pause before chitchat is restarted. No probe is answered meanwhile.
-const RESTART_PAUSE: Duration = Duration::from_millis(100);
+const CHITCHAT_RESTART_DELAY: Duration = Duration::from_millis(100);
 /// A node that stops goes on for so many gossip intervals, in which its last keys arrive.
-const INTERVALS_AT_STOP: u32 = 2;
+const SHUTDOWN_GOSSIP_INTERVALS: u32 = 2;
 /// Changes of keys within this time after a push go together.
-const COALESCE: Duration = Duration::from_millis(5);
+const KEY_PUSH_COALESCE_WINDOW: Duration = Duration::from_millis(5);
 
 pub(super) struct MembershipDriver {
     config: MembershipConfig,
@@ -125,7 +125,7 @@ impl MembershipDriver {
                 "the membership protocol failed on a message from a peer and is started again: upgrade the oldest \
                  nodes, and please report this"
             );
-            tokio::time::sleep(RESTART_PAUSE).await;
+            tokio::time::sleep(CHITCHAT_RESTART_DELAY).await;
         }
     }
 
@@ -149,7 +149,7 @@ impl MembershipDriver {
                 biased;
                 asked = async { inputs.stopping.wait_for(|it| *it).await.is_ok() }, if ends.is_none() => {
                     // Without any handle, the membership ends like a crash.
-                    ends = Some(now() + self.config.gossip_interval * if asked { INTERVALS_AT_STOP } else { 0 });
+                    ends = Some(now() + self.config.gossip_interval * if asked { SHUTDOWN_GOSSIP_INTERVALS } else { 0 });
                 }
                 output = session.next_output() => match output? {
                     Some((to, message)) => self.send(to.into(), None, &MembershipMessage::Exchange(message)),
@@ -167,7 +167,7 @@ impl MembershipDriver {
                     }
                     Err(error) => {
                         tracing::warn!(%error, "the gossip socket failed to receive: check the network interface, and restart the node if this continues");
-                        tokio::time::sleep(RECEIVE_PAUSE).await;
+                        tokio::time::sleep(RECEIVE_ERROR_BACKOFF).await;
                     }
                 },
                 () = self.shared.wake.notified() => {}
@@ -184,7 +184,7 @@ impl MembershipDriver {
         let pause = detector.conditions().pause();
         let timeouts = [
             detector.poll_timeout(),
-            self.pushes.poll_timeout(self.version, COALESCE + pause / 2, now),
+            self.pushes.poll_timeout(self.version, KEY_PUSH_COALESCE_WINDOW + pause / 2, now),
             self.exchanges.poll_timeout(pause, now),
             self.seeds.poll_timeout(pause, now),
             self.observer.poll_timeout(),
@@ -212,7 +212,8 @@ impl MembershipDriver {
         }
         // The keys go before the first probe, so that its receiver knows the sender.
         let pause = self.shared.detector().conditions().pause();
-        for DueKeyPush { to, after, way } in self.pushes.poll_pushes(self.version, COALESCE + pause / 2, now)
+        for DueKeyPush { to, after, way } in
+            self.pushes.poll_pushes(self.version, KEY_PUSH_COALESCE_WINDOW + pause / 2, now)
         {
             let keys = session
                 .with(|it| session::own_keys(it, after, way != Some(MemberConnectionKind::Link)))

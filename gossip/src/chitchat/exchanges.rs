@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use crate::probe::MemberId;
 
 /// The most exchanges that wait. Many nodes have the same news, and a difference that lasts asks again.
-const WAITING_MAX: usize = 2;
+const QUEUED_EXCHANGES_MAX: usize = 2;
 /// The least time between two exchanges, besides the network's pause.
-const REST: Duration = Duration::from_millis(50);
+const GOSSIP_EXCHANGE_GAP_MIN: Duration = Duration::from_millis(50);
 /// The prefix of addresses to which nothing is routed (RFC 6666).
-const DISCARD: u128 = 0x100 << 112;
+const IPV6_DISCARD_PREFIX: u128 = 0x100 << 112;
 
 /// The other end of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,7 +25,9 @@ impl From<GossipPartner> for SocketAddr {
     fn from(partner: GossipPartner) -> SocketAddr {
         match partner {
             GossipPartner::Datagram(address) => address,
-            GossipPartner::Way(id) => (Ipv6Addr::from(DISCARD | u128::from(id.number())), 0).into(),
+            GossipPartner::Way(id) => {
+                (Ipv6Addr::from(IPV6_DISCARD_PREFIX | u128::from(id.number())), 0).into()
+            }
         }
     }
 }
@@ -51,7 +53,7 @@ impl GossipExchangeQueue {
     pub fn want(&mut self, with: GossipPartner) {
         if !self.waiting.contains(&with) {
             self.waiting.push_front(with);
-            self.waiting.truncate(WAITING_MAX);
+            self.waiting.truncate(QUEUED_EXCHANGES_MAX);
         }
     }
 
@@ -61,7 +63,8 @@ impl GossipExchangeQueue {
     }
 
     pub fn poll_timeout(&self, pause: Duration, now: Instant) -> Option<Instant> {
-        (!self.waiting.is_empty()).then(|| self.last.map_or(now, |at| at + REST + 4 * pause))
+        (!self.waiting.is_empty())
+            .then(|| self.last.map_or(now, |at| at + GOSSIP_EXCHANGE_GAP_MIN + 4 * pause))
     }
 
     pub fn poll_partner(&mut self, pause: Duration, now: Instant) -> Option<GossipPartner> {

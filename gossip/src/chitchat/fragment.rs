@@ -20,24 +20,24 @@ const UNFRAGMENTED_LEN: usize = 1232;
 /// Longest message. chitchat does not know of fragments, and takes this for the size of a datagram.
 pub(super) const MAX_MESSAGE_LEN: usize = MAX_DATAGRAM_LEN;
 
-const HEAD_LEN: usize = 6;
+const FRAGMENT_HEADER_LEN: usize = 6;
 /// Longest piece that is accepted. Version 0.1.2 sends such pieces for its longest messages.
-const PIECE_LEN: usize = MAX_SENT_DATAGRAM_LEN - SEALED_OVERHEAD - HEAD_LEN;
-const SHORT_PIECE_LEN: usize = UNFRAGMENTED_LEN - SEALED_OVERHEAD - HEAD_LEN;
-const MAX_PIECES: usize = (MAX_MESSAGE_LEN + 1).div_ceil(SHORT_PIECE_LEN);
-const _: () = assert!(MAX_PIECES <= u8::MAX as usize);
+const ACCEPTED_FRAGMENT_LEN_MAX: usize = MAX_SENT_DATAGRAM_LEN - SEALED_OVERHEAD - FRAGMENT_HEADER_LEN;
+const SENT_FRAGMENT_LEN_MAX: usize = UNFRAGMENTED_LEN - SEALED_OVERHEAD - FRAGMENT_HEADER_LEN;
+const FRAGMENTS_PER_MESSAGE_MAX: usize = (MAX_MESSAGE_LEN + 1).div_ceil(SENT_FRAGMENT_LEN_MAX);
+const _: () = assert!(FRAGMENTS_PER_MESSAGE_MAX <= u8::MAX as usize);
 
 /// Most incomplete messages that are kept. With the limits above they take at most 5 MiB. A new one replaces the
 /// oldest.
-const MAX_PARTIALS: usize = 64;
+const INCOMPLETE_MESSAGES_MAX: usize = 64;
 /// How long the remaining pieces of a message may take. They are sent together.
-const PATIENCE: Duration = Duration::from_secs(1);
+const REASSEMBLY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Shorter messages, such as probes, gain nothing from compression.
-const COMPRESSED_FROM: usize = 96;
+const COMPRESSION_THRESHOLD_BYTES: usize = 96;
 
-const RAW: u8 = 0;
-const ZSTD: u8 = 1;
+const ENCODING_UNCOMPRESSED: u8 = 0;
+const ENCODING_ZSTD: u8 = 1;
 
 /// Splits messages into pieces.
 pub(super) struct Fragmenter {
@@ -72,9 +72,9 @@ impl Fragmenter {
         self.pack(message);
         let id = self.next_id;
         self.next_id = id.wrapping_add(1);
-        let pieces = self.packed.chunks(SHORT_PIECE_LEN);
+        let pieces = self.packed.chunks(SENT_FRAGMENT_LEN_MAX);
         let count = pieces.len() as u8;
-        let mut piece = Vec::with_capacity(HEAD_LEN + SHORT_PIECE_LEN);
+        let mut piece = Vec::with_capacity(FRAGMENT_HEADER_LEN + SENT_FRAGMENT_LEN_MAX);
         for (index, bytes) in pieces.enumerate() {
             piece.clear();
             piece.extend_from_slice(&id.to_le_bytes());
@@ -88,13 +88,13 @@ impl Fragmenter {
     /// Returns a message in one piece, without a head.
     pub(super) fn pack(&mut self, message: &[u8]) -> &[u8] {
         self.packed.clear();
-        match (message.len() >= COMPRESSED_FROM).then(|| self.compressor.compress(message)) {
+        match (message.len() >= COMPRESSION_THRESHOLD_BYTES).then(|| self.compressor.compress(message)) {
             Some(Ok(compressed)) if compressed.len() < message.len() => {
-                self.packed.push(ZSTD);
+                self.packed.push(ENCODING_ZSTD);
                 self.packed.extend_from_slice(&compressed);
             }
             _ => {
-                self.packed.push(RAW);
+                self.packed.push(ENCODING_UNCOMPRESSED);
                 self.packed.extend_from_slice(message);
             }
         }
@@ -117,16 +117,16 @@ impl Reassembly {
         now: Instant,
     ) -> Result<Option<Vec<u8>>, Rejection> {
         let ([i0, i1, i2, i3, index, count], bytes) =
-            piece.split_first_chunk::<HEAD_LEN>().ok_or(Rejection::Malformed)?;
+            piece.split_first_chunk::<FRAGMENT_HEADER_LEN>().ok_or(Rejection::Malformed)?;
         let (id, index, count) =
             (u32::from_le_bytes([*i0, *i1, *i2, *i3]), usize::from(*index), usize::from(*count));
-        if index >= count || count > MAX_PIECES || bytes.len() > PIECE_LEN {
+        if index >= count || count > FRAGMENTS_PER_MESSAGE_MAX || bytes.len() > ACCEPTED_FRAGMENT_LEN_MAX {
             return Err(Rejection::Malformed);
         }
         if count == 1 {
             return self.unpack(bytes).map(Some);
         }
-        self.partials.retain(|_, partial| now.duration_since(partial.since) < PATIENCE);
+        self.partials.retain(|_, partial| now.duration_since(partial.since) < REASSEMBLY_TIMEOUT);
         let key = (from, id);
         if !self.partials.contains_key(&key) {
             self.make_room();
@@ -148,7 +148,7 @@ impl Reassembly {
     }
 
     fn make_room(&mut self) {
-        if self.partials.len() >= MAX_PARTIALS {
+        if self.partials.len() >= INCOMPLETE_MESSAGES_MAX {
             let oldest = self.partials.iter().min_by_key(|(_, partial)| partial.since).map(|(key, _)| *key);
             oldest.and_then(|key| self.partials.remove(&key));
         }
@@ -157,8 +157,10 @@ impl Reassembly {
     /// Reverses [`Fragmenter::pack`].
     pub(super) fn unpack(&mut self, packed: &[u8]) -> Result<Vec<u8>, Rejection> {
         match packed.split_first() {
-            Some((&RAW, message)) if message.len() <= MAX_MESSAGE_LEN => Ok(message.to_vec()),
-            Some((&ZSTD, compressed)) => {
+            Some((&ENCODING_UNCOMPRESSED, message)) if message.len() <= MAX_MESSAGE_LEN => {
+                Ok(message.to_vec())
+            }
+            Some((&ENCODING_ZSTD, compressed)) => {
                 self.decompressor.decompress(compressed, MAX_MESSAGE_LEN).map_err(|_| Rejection::Malformed)
             }
             _ => Err(Rejection::Malformed),
@@ -225,18 +227,18 @@ mod tests {
     fn partial_messages_are_bounded_in_number_and_time() {
         let (mut fragmenter, mut reassembly) = (Fragmenter::new(0), Reassembly::new());
         let now = Instant::now();
-        let message = noise(2 * PIECE_LEN);
+        let message = noise(2 * ACCEPTED_FRAGMENT_LEN_MAX);
         let mut first = None;
-        for age in 0..=MAX_PARTIALS {
+        for age in 0..=INCOMPLETE_MESSAGES_MAX {
             let pieces = pieces(&mut fragmenter, &message);
             let at = now + Duration::from_millis(age as u64);
             assert_eq!(reassembly.accept(address(1), &pieces[0], at), Ok(None));
             first.get_or_insert(pieces);
         }
-        assert_eq!(reassembly.partials.len(), MAX_PARTIALS);
+        assert_eq!(reassembly.partials.len(), INCOMPLETE_MESSAGES_MAX);
         let first = first.unwrap();
         assert_eq!(reassembly.accept(address(1), &first[1], now), Ok(None), "its beginning made room");
-        let later = now + Duration::from_millis(MAX_PARTIALS as u64) + PATIENCE;
+        let later = now + Duration::from_millis(INCOMPLETE_MESSAGES_MAX as u64) + REASSEMBLY_TIMEOUT;
         assert_eq!(reassembly.accept(address(1), &first[2], later), Ok(None));
         assert_eq!(reassembly.partials.len(), 1);
     }
@@ -244,7 +246,7 @@ mod tests {
     #[test]
     fn pieces_that_do_not_fit_are_refused() {
         let mut reassembly = Reassembly::new();
-        let pieces = pieces(&mut Fragmenter::new(0), &noise(2 * PIECE_LEN));
+        let pieces = pieces(&mut Fragmenter::new(0), &noise(2 * ACCEPTED_FRAGMENT_LEN_MAX));
         let now = Instant::now();
         reassembly.accept(address(1), &pieces[0], now).unwrap();
         assert_eq!(reassembly.accept(address(1), &pieces[0], now), Err(Rejection::Fragment), "twice");
@@ -258,7 +260,7 @@ mod tests {
     #[test]
     fn a_compressed_message_cannot_grow_beyond_the_limit() {
         let bomb = zstd::bulk::compress(&vec![0; 10 * MAX_MESSAGE_LEN], 1).unwrap();
-        let piece = [&[0, 0, 0, 0, 0, 1, ZSTD], &bomb[..]].concat();
+        let piece = [&[0, 0, 0, 0, 0, 1, ENCODING_ZSTD], &bomb[..]].concat();
         assert_eq!(Reassembly::new().accept(address(1), &piece, Instant::now()), Err(Rejection::Malformed));
     }
 }

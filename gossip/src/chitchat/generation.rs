@@ -8,29 +8,29 @@ use ::chitchat::ChitchatId;
 
 use crate::{Incarnation, IncarnationId, NodeName};
 
-const RESTART_BITS: u32 = 20;
+const GENERATION_RESTART_BITS: u32 = 20;
 /// Marks a node that answers probes. One of release 0.1.2 does not.
-const PROBES: u32 = 1 << (RESTART_BITS - 1);
+const ANSWERS_PROBES_FLAG: u32 = 1 << (GENERATION_RESTART_BITS - 1);
 
 /// The highest incarnation that fits into a generation.
 pub(super) const MAX_INCARNATION: u64 = Incarnation::MAX.0;
-const _: () = assert!(MAX_INCARNATION == u64::MAX >> RESTART_BITS);
+const _: () = assert!(MAX_INCARNATION == u64::MAX >> GENERATION_RESTART_BITS);
 
 /// Returns the generation of a restart. All restarts beyond half a million share one generation.
 pub(super) fn generation(incarnation: Incarnation, restart: u32) -> u64 {
-    let restart = restart.min(PROBES - 1) | PROBES;
-    incarnation.0.min(MAX_INCARNATION) << RESTART_BITS | u64::from(restart)
+    let restart = restart.min(ANSWERS_PROBES_FLAG - 1) | ANSWERS_PROBES_FLAG;
+    incarnation.0.min(MAX_INCARNATION) << GENERATION_RESTART_BITS | u64::from(restart)
 }
 
 /// Returns whether the member with this generation answers probes.
 pub(super) fn answers_probes(generation: u64) -> bool {
-    generation & u64::from(PROBES) != 0
+    generation & u64::from(ANSWERS_PROBES_FLAG) != 0
 }
 
 /// Returns the incarnation of an id, or `None` if its name is not a valid node name.
 pub(super) fn incarnation_id(id: &ChitchatId) -> Option<IncarnationId> {
     let name = NodeName::parse(&id.node_id).ok()?;
-    Some(IncarnationId { name, incarnation: Incarnation(id.generation_id >> RESTART_BITS) })
+    Some(IncarnationId { name, incarnation: Incarnation(id.generation_id >> GENERATION_RESTART_BITS) })
 }
 
 #[cfg(test)]

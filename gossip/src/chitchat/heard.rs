@@ -8,11 +8,11 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// Most addresses that are remembered. This is more than a cluster may have members.
-const MAX_ADDRESSES: usize = 1024;
+const HEARD_ADDRESSES_MAX: usize = 1024;
 /// If there is no room, addresses that were silent for this long are forgotten.
-const OLD: Duration = Duration::from_secs(10);
+const SILENT_ADDRESS_EVICT_AFTER: Duration = Duration::from_secs(10);
 /// A pause of this length ends a spell.
-const PAUSE: Duration = Duration::from_secs(1);
+const CONTINUOUS_CONTACT_GAP_MAX: Duration = Duration::from_secs(1);
 
 /// A period in which datagrams came from an address without a long pause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,14 +32,14 @@ pub(super) struct HeardAddresses {
 impl HeardAddresses {
     pub(super) fn note(&self, from: SocketAddr, now: Instant) {
         let mut by_address = self.lock();
-        if by_address.len() >= MAX_ADDRESSES && !by_address.contains_key(&from) {
-            by_address.retain(|_, (_, last)| now.duration_since(*last) < OLD);
-            if by_address.len() >= MAX_ADDRESSES {
+        if by_address.len() >= HEARD_ADDRESSES_MAX && !by_address.contains_key(&from) {
+            by_address.retain(|_, (_, last)| now.duration_since(*last) < SILENT_ADDRESS_EVICT_AFTER);
+            if by_address.len() >= HEARD_ADDRESSES_MAX {
                 return;
             }
         }
         let (since, last) = by_address.entry(from).or_insert((now, now));
-        if now.duration_since(*last) > PAUSE {
+        if now.duration_since(*last) > CONTINUOUS_CONTACT_GAP_MAX {
             *since = now;
         }
         *last = now;
@@ -83,13 +83,13 @@ mod tests {
     #[test]
     fn addresses_that_fall_silent_make_room() {
         let (heard, start) = (HeardAddresses::default(), Instant::now());
-        (0..=MAX_ADDRESSES).for_each(|number| heard.note(address(number), start));
+        (0..=HEARD_ADDRESSES_MAX).for_each(|number| heard.note(address(number), start));
         assert_eq!(spell(&heard, address(0), start), Some((0, 0)));
-        assert_eq!(spell(&heard, address(MAX_ADDRESSES), start), None, "there is no room");
-        let later = start + OLD;
+        assert_eq!(spell(&heard, address(HEARD_ADDRESSES_MAX), start), None, "there is no room");
+        let later = start + SILENT_ADDRESS_EVICT_AFTER;
         heard.note(address(0), later - Duration::from_secs(1));
-        heard.note(address(MAX_ADDRESSES), later);
-        assert_eq!(spell(&heard, address(MAX_ADDRESSES), start), Some((10_000, 10_000)));
+        heard.note(address(HEARD_ADDRESSES_MAX), later);
+        assert_eq!(spell(&heard, address(HEARD_ADDRESSES_MAX), start), Some((10_000, 10_000)));
         assert!(heard.spell(address(0)).is_some() && heard.spell(address(1)).is_none());
     }
 }

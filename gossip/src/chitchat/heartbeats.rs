@@ -11,9 +11,9 @@ use super::config::MembershipConfig;
 use crate::probe::{MemberId, MemberLiveness};
 
 /// The members, and the further neighbours, that get an exchange in each round.
-const PARTNERS: (usize, usize) = (3, 2);
+const HEARTBEAT_PARTNERS_PER_ROUND: (usize, usize) = (3, 2);
 /// If a round is this late, the process did not run.
-const PAUSE: Duration = Duration::from_millis(200);
+const HEARTBEAT_ROUND_STALL_AFTER: Duration = Duration::from_millis(200);
 
 pub(super) struct Heartbeats {
     interval: Duration,
@@ -82,7 +82,7 @@ impl Heartbeats {
         let late =
             now.saturating_duration_since(std::mem::replace(&mut self.next_round, now + self.interval));
         for pulse in self.members.values_mut() {
-            if late > PAUSE {
+            if late > HEARTBEAT_ROUND_STALL_AFTER {
                 pulse.last.1 = (pulse.last.1 + late).min(now);
             } else if now > pulse.last.1 + pulse.mean_interval.max(self.interval).mul_f64(self.phi) {
                 pulse.health = MemberLiveness::Dead;
@@ -93,6 +93,7 @@ impl Heartbeats {
             let first = (count * self.rounds).checked_rem(all.len()).unwrap_or(0);
             Vec::from_iter(all.iter().copied().cycle().skip(first).take(count.min(all.len())))
         };
-        [in_turn(live, PARTNERS.0), in_turn(neighbours, PARTNERS.1)].concat()
+        [in_turn(live, HEARTBEAT_PARTNERS_PER_ROUND.0), in_turn(neighbours, HEARTBEAT_PARTNERS_PER_ROUND.1)]
+            .concat()
     }
 }

@@ -24,13 +24,13 @@ use crate::seal::{ClusterKeys, Rejection};
 
 /// Most observations that wait for the application. Above it, changes stay in the observer and are merged with later
 /// ones.
-const OBSERVATIONS_WAITING: usize = 64;
+const QUEUED_OBSERVATIONS_MAX: usize = 64;
 /// Most keys that one node publishes.
-pub(super) const MAX_KEYS: usize = 64;
+pub(super) const PUBLISHED_MEMBER_KEYS_MAX: usize = 64;
 /// Longest key and value together, in bytes.
-pub(super) const MAX_ENTRY_LEN: usize = 1024;
+pub(super) const MEMBER_KEY_VALUE_LEN_MAX: usize = 1024;
 /// Most messages from links that wait for the driver. Further ones are lost, and the comparison of summaries makes up for them.
-const MESSAGES_WAITING: usize = 2048;
+const QUEUED_LINK_MESSAGES_MAX: usize = 2048;
 
 /// A node's part in the membership. It runs until [`Membership::stop`], or until all clones are dropped; then it ends
 /// like a crash. Cheap to clone.
@@ -61,10 +61,12 @@ pub enum StartError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PublishError {
     /// Key and value together exceed 1 KiB.
-    #[error("a key of the membership and its value have {0} bytes, at most {MAX_ENTRY_LEN} are carried")]
+    #[error(
+        "a key of the membership and its value have {0} bytes, at most {MEMBER_KEY_VALUE_LEN_MAX} are carried"
+    )]
     TooLong(usize),
     /// 64 other keys are published already.
-    #[error("more than {MAX_KEYS} keys of the membership")]
+    #[error("more than {PUBLISHED_MEMBER_KEYS_MAX} keys of the membership")]
     TooMany,
 }
 
@@ -135,10 +137,10 @@ impl Membership {
         let (voice, present_voice) = watch::channel(first);
         let (stop, stopping) = watch::channel(false);
         let (stopped_sender, stopped) = watch::channel(false);
-        let (observations, observed) = mpsc::channel(OBSERVATIONS_WAITING);
+        let (observations, observed) = mpsc::channel(QUEUED_OBSERVATIONS_MAX);
         let (resolved_sender, resolved) = watch::channel(Vec::new());
         tokio::spawn(seeds::resolve(given, resolved_sender));
-        let (messages, received) = mpsc::channel(MESSAGES_WAITING);
+        let (messages, received) = mpsc::channel(QUEUED_LINK_MESSAGES_MAX);
         let (socket, seeds) =
             (config.socket.clone(), Seeds::new(config.advertise, config.gossip_interval, resolved));
         let driver = MembershipDriver::new(config, shared.clone(), links, seeds, observations);
@@ -172,11 +174,11 @@ impl Membership {
     /// Publishes the value of a key at once. Of several values in quick succession, members may see only the last one.
     pub fn publish(&self, key: &str, value: String) -> Result<(), PublishError> {
         let len = key.len() + value.len();
-        if len > MAX_ENTRY_LEN {
+        if len > MEMBER_KEY_VALUE_LEN_MAX {
             return Err(PublishError::TooLong(len));
         }
         let mut keys = self.shared.keys();
-        if keys.len() >= MAX_KEYS && !keys.contains_key(key) {
+        if keys.len() >= PUBLISHED_MEMBER_KEYS_MAX && !keys.contains_key(key) {
             return Err(PublishError::TooMany);
         }
         if keys.get(key) != Some(&value) {

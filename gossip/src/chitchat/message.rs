@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::probe::{MemberId, ProbePacket};
 
 /// The first byte of each of chitchat's messages. That of a [`MembershipNotice`] is the number of its variant.
-pub(super) const EXCHANGE_MARK: u8 = 0x53;
+pub(super) const CHITCHAT_MESSAGE_FIRST_BYTE: u8 = 0x53;
 
 #[derive(Debug)]
 pub(super) enum MembershipMessage {

@@ -13,16 +13,16 @@ use crate::probe::MemberLiveness;
 use crate::{Incarnation, IncarnationId, NodeName};
 
 /// Most keys that are read from one member. Further ones are left out.
-const MAX_KEYS: usize = 64;
+const KEYS_READ_PER_MEMBER_MAX: usize = 64;
 /// Longest value of a key that is read, in bytes.
-const MAX_VALUE_LEN: usize = 1024;
+const MEMBER_VALUE_LEN_MAX: usize = 1024;
 /// A dead member that is heard of again stays in chitchat for at least this time, in which it can prove to be alive.
-const GRACE: Duration = Duration::from_secs(5);
+const REAPPEARED_MEMBER_GRACE: Duration = Duration::from_secs(5);
 /// How long a new member that is not known to be alive is not reported. A later start of its node is then known first.
-const NEWCOMER_DELAY: Duration = Duration::from_secs(3);
+const NEW_MEMBER_REPORT_DELAY: Duration = Duration::from_secs(3);
 /// If an incarnation still answers this long after a newer one appeared, it did not end: two nodes
 /// have the same name.
-const CONFLICT_AFTER: Duration = Duration::from_secs(10);
+const NODE_NAME_CONFLICT_AFTER: Duration = Duration::from_secs(10);
 
 /// The state of another member. It is reported whenever any part of it has changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -209,8 +209,8 @@ impl MembershipObserver {
             let superseded =
                 newest.get(&incarnation_id.name).is_some_and(|newest| *newest > incarnation_id.incarnation);
             let superseded_since = superseded.then(|| *member.superseded_since.get_or_insert(now));
-            let alive =
-                heard && superseded_since.is_none_or(|since| now.duration_since(since) >= CONFLICT_AFTER);
+            let alive = heard
+                && superseded_since.is_none_or(|since| now.duration_since(since) >= NODE_NAME_CONFLICT_AFTER);
             if alive {
                 *live.entry(incarnation_id.name.clone()).or_default() += 1;
             }
@@ -232,18 +232,22 @@ impl MembershipObserver {
 impl ObservedMember {
     fn may_be_reported(&self, now: Instant) -> bool {
         let is_judged = self.health != MemberLiveness::Unknown || self.stored_since.is_none();
-        self.emitted || self.dead_since.is_none() || is_judged && now >= self.first_seen + NEWCOMER_DELAY
+        self.emitted
+            || self.dead_since.is_none()
+            || is_judged && now >= self.first_seen + NEW_MEMBER_REPORT_DELAY
     }
 
     /// Returns when chitchat is to lose the member.
     fn removal(&self, forget_after: Duration) -> Option<Instant> {
-        Some(self.dead_since?.checked_add(forget_after / 2)?.max(self.stored_since? + GRACE))
+        Some(
+            self.dead_since?.checked_add(forget_after / 2)?.max(self.stored_since? + REAPPEARED_MEMBER_GRACE),
+        )
     }
 
     fn deadlines(&self, forget_after: Duration) -> [Option<Instant>; 4] {
         [
-            (!self.emitted).then(|| self.first_seen + NEWCOMER_DELAY),
-            self.superseded_since.map(|since| since + CONFLICT_AFTER),
+            (!self.emitted).then(|| self.first_seen + NEW_MEMBER_REPORT_DELAY),
+            self.superseded_since.map(|since| since + NODE_NAME_CONFLICT_AFTER),
             self.removal(forget_after),
             self.dead_since.and_then(|since| since.checked_add(forget_after)),
         ]
@@ -259,8 +263,8 @@ impl ObservedMember {
 impl MemberKeys for NodeState {
     fn collect(&self) -> BTreeMap<String, String> {
         self.key_values()
-            .filter(|(_, value)| value.len() <= MAX_VALUE_LEN)
-            .take(MAX_KEYS)
+            .filter(|(_, value)| value.len() <= MEMBER_VALUE_LEN_MAX)
+            .take(KEYS_READ_PER_MEMBER_MAX)
             .map(|(key, value)| (key.to_owned(), value.to_owned()))
             .collect()
     }

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use crate::probe::{MemberConnection, MemberConnectionKind, MemberId};
 
 /// The wait for the first receipt, besides the network's pause. It doubles with each repetition.
-const FIRST_WAIT: Duration = Duration::from_millis(100);
+const KEY_PUSH_INITIAL_TIMEOUT: Duration = Duration::from_millis(100);
 /// After this many pushes without a receipt, the comparison of summaries is left to carry the keys.
-const ATTEMPTS_MAX: u32 = 6;
+const KEY_PUSH_ATTEMPTS_MAX: u32 = 6;
 
 #[derive(Default)]
 pub(super) struct KeyPushes(BTreeMap<MemberId, KeyPushReceiver>);
@@ -41,11 +41,15 @@ impl KeyPushReceiver {
     fn due(&self, version: u64, pause: Duration, now: Instant) -> Option<Instant> {
         let wait = match self.sent < version {
             true => pause,
-            false if self.is_linked() || self.confirmed >= version || self.attempts >= ATTEMPTS_MAX => {
+            false
+                if self.is_linked()
+                    || self.confirmed >= version
+                    || self.attempts >= KEY_PUSH_ATTEMPTS_MAX =>
+            {
                 return None;
             }
             false => {
-                (FIRST_WAIT + pause + self.way.map_or(Duration::ZERO, |it| it.round_trip))
+                (KEY_PUSH_INITIAL_TIMEOUT + pause + self.way.map_or(Duration::ZERO, |it| it.round_trip))
                     * (1 << self.attempts)
             }
         };
@@ -125,7 +129,7 @@ mod tests {
         let (pushes, now) = (&mut KeyPushes::default(), Instant::now());
         pushes.handle_receivers([(MemberId::default(), None)].into());
         assert_eq!(
-            [0, 1, 2, 3].map(|at| after(pushes, 3, now + FIRST_WAIT * at)),
+            [0, 1, 2, 3].map(|at| after(pushes, 3, now + KEY_PUSH_INITIAL_TIMEOUT * at)),
             [Some(0), Some(0), None, Some(0)]
         );
         pushes.handle_receipt(MemberId::default(), 3);

@@ -10,16 +10,16 @@ use tokio::sync::watch;
 use super::heard::HeardAddresses;
 
 /// Most addresses that seeds may resolve to.
-const MAX_RESOLVED: usize = 1024;
+const RESOLVED_SEED_ADDRESSES_MAX: usize = 1024;
 /// Number of seeds that a node without live members contacts at once.
-const AT_ONCE_ALONE: usize = 3;
+const SEED_FAN_OUT_WHEN_ALONE: usize = 3;
 /// The gossip intervals between two contacts while there are live members. Each contact adds one, up to the second number. A node
 /// that is alone begins with one, and ends with the first number.
-const INTERVALS: (u32, u32) = (10, 64);
+const SEED_CONTACT_BACKOFF_ROUNDS: (u32, u32) = (10, 64);
 /// A seed that has answered is another address of a member, and is left alone for this time.
-const ANSWER_LASTS: Duration = Duration::from_secs(120);
-const RESOLVE_EVERY: Duration = Duration::from_secs(60);
-const RESOLVE_EVERY_WHILE_FAILING: Duration = Duration::from_secs(5);
+const ANSWERED_SEED_COOLDOWN: Duration = Duration::from_secs(120);
+const SEED_RESOLVE_EVERY: Duration = Duration::from_secs(60);
+const SEED_RESOLVE_RETRY_EVERY: Duration = Duration::from_secs(5);
 
 pub(super) struct Seeds {
     me: SocketAddr,
@@ -72,8 +72,8 @@ impl Seeds {
     /// Returns the time of the next contact. `pause` is that of the network.
     pub(super) fn poll_timeout(&self, pause: Duration, now: Instant) -> Option<Instant> {
         let intervals = match self.is_alone {
-            true => (1 + self.contacts).min(INTERVALS.0),
-            false => (INTERVALS.0 + self.contacts).min(INTERVALS.1),
+            true => (1 + self.contacts).min(SEED_CONTACT_BACKOFF_ROUNDS.0),
+            false => (SEED_CONTACT_BACKOFF_ROUNDS.0 + self.contacts).min(SEED_CONTACT_BACKOFF_ROUNDS.1),
         };
         let due = self.contacted.map_or(now, |at| at + (self.interval + pause / 2) * intervals);
         (!self.strangers.is_empty()).then_some(due)
@@ -89,11 +89,12 @@ impl Seeds {
         if self.poll_timeout(pause, now).is_none_or(|at| now < at) {
             return Vec::new();
         }
-        (self.contacts, self.contacted) = ((self.contacts + 1).min(INTERVALS.1), Some(now));
-        let is_silent = |seed: SocketAddr| heard.spell(seed).is_none_or(|it| now >= it.last + ANSWER_LASTS);
-        let is_urgent = self.is_alone || self.contacts <= INTERVALS.0;
+        (self.contacts, self.contacted) = ((self.contacts + 1).min(SEED_CONTACT_BACKOFF_ROUNDS.1), Some(now));
+        let is_silent =
+            |seed: SocketAddr| heard.spell(seed).is_none_or(|it| now >= it.last + ANSWERED_SEED_COOLDOWN);
+        let is_urgent = self.is_alone || self.contacts <= SEED_CONTACT_BACKOFF_ROUNDS.0;
         let due = Vec::from_iter(self.strangers.iter().copied().filter(|seed| is_urgent || is_silent(*seed)));
-        let at_once = if self.is_alone { AT_ONCE_ALONE } else { 1 }.min(due.len());
+        let at_once = if self.is_alone { SEED_FAN_OUT_WHEN_ALONE } else { 1 }.min(due.len());
         let first = self.next.checked_rem(due.len()).unwrap_or(0);
         self.next = first + at_once;
         due.into_iter().cycle().skip(first).take(at_once).collect()
@@ -117,7 +118,7 @@ pub(super) async fn resolve(
             }
         }
         let tell = |addresses: &BTreeSet<SocketAddr>| {
-            resolved.send_replace(addresses.iter().take(MAX_RESOLVED).copied().collect());
+            resolved.send_replace(addresses.iter().take(RESOLVED_SEED_ADDRESSES_MAX).copied().collect());
         };
         if !addresses.is_empty() {
             tell(&addresses);
@@ -136,7 +137,7 @@ pub(super) async fn resolve(
         if !(addresses.is_empty() && failed) {
             tell(&addresses);
         }
-        let pause = if failed { RESOLVE_EVERY_WHILE_FAILING } else { RESOLVE_EVERY };
+        let pause = if failed { SEED_RESOLVE_RETRY_EVERY } else { SEED_RESOLVE_EVERY };
         tokio::select! {
             () = tokio::time::sleep(pause), if !names.is_empty() => {}
             changed = seeds.changed() => if changed.is_err() { return },

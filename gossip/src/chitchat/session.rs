@@ -15,13 +15,13 @@ use ::chitchat::{
 use async_trait::async_trait;
 use tokio::sync::{mpsc, watch};
 
-use super::membership::{MAX_ENTRY_LEN, MAX_KEYS};
+use super::membership::{MEMBER_KEY_VALUE_LEN_MAX, PUBLISHED_MEMBER_KEYS_MAX};
 use super::message::MemberKeysPush;
 
 /// The interval of chitchat's own rounds, and the time for which its own detector keeps a member.
-const NEVER: Duration = Duration::from_secs(20 * 365 * 24 * 3600);
+const CHITCHAT_TIMER_DISABLED: Duration = Duration::from_secs(20 * 365 * 24 * 3600);
 /// The most messages that wait for chitchat. Further ones are lost, as on any network.
-const WAITING_MAX: usize = 256;
+const CHITCHAT_INBOX_MAX: usize = 256;
 
 type Addressed = (SocketAddr, ChitchatMessage);
 
@@ -41,7 +41,8 @@ impl ChitchatSession {
         cluster: &str,
         former: Option<ChitchatSession>,
     ) -> Result<ChitchatSession, ChitchatFailed> {
-        let ((input, received), (sent, output)) = (mpsc::channel(WAITING_MAX), mpsc::channel(WAITING_MAX));
+        let ((input, received), (sent, output)) =
+            (mpsc::channel(CHITCHAT_INBOX_MAX), mpsc::channel(CHITCHAT_INBOX_MAX));
         let transport = SingleSocketTransport(Mutex::new(Some(ChitchatChannelSocket {
             received,
             sent,
@@ -95,14 +96,14 @@ fn config(id: ChitchatId, cluster: &str) -> ChitchatConfig {
         listen_addr: id.gossip_advertise_addr,
         chitchat_id: id,
         cluster_id: cluster.to_owned(),
-        gossip_interval: NEVER,
+        gossip_interval: CHITCHAT_TIMER_DISABLED,
         seed_nodes: Vec::new(),
         failure_detector_config: FailureDetectorConfig {
             sampling_window_size: 1,
-            dead_node_grace_period: NEVER,
+            dead_node_grace_period: CHITCHAT_TIMER_DISABLED,
             ..FailureDetectorConfig::default()
         },
-        marked_for_deletion_grace_period: NEVER,
+        marked_for_deletion_grace_period: CHITCHAT_TIMER_DISABLED,
         catchup_callback: None,
         extra_liveness_predicate: None,
     }
@@ -132,7 +133,10 @@ pub(super) fn merge_keys(chitchat: &mut Chitchat, push: MemberKeysPush) -> u64 {
         return known;
     }
     let mut all: BTreeMap<_, _> = state.into_iter().flat_map(entries).collect();
-    let valid = push.entries.into_iter().filter(|(key, value, _)| key.len() + value.len() <= MAX_ENTRY_LEN);
+    let valid = push
+        .entries
+        .into_iter()
+        .filter(|(key, value, _)| key.len() + value.len() <= MEMBER_KEY_VALUE_LEN_MAX);
     // chitchat panics when it passes on two keys of one version.
     let new = valid.filter(|(.., version)| *version > known).map(|entry| (entry.2, entry));
     all.extend(
@@ -140,7 +144,12 @@ pub(super) fn merge_keys(chitchat: &mut Chitchat, push: MemberKeysPush) -> u64 {
             (key, VersionedValue { value, version, status: DeletionStatus::Set })
         }),
     );
-    chitchat.reset_node_state_if_update(&id, all.into_iter().take(MAX_KEYS), version, collected);
+    chitchat.reset_node_state_if_update(
+        &id,
+        all.into_iter().take(PUBLISHED_MEMBER_KEYS_MAX),
+        version,
+        collected,
+    );
     version
 }
 

@@ -1,12 +1,12 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Upper bounds of the size classes, in bytes. Gossip keeps below 1,400 to fit into one packet.
-const BOUNDS: [u64; 6] = [100, 200, 400, 800, 1400, 65536];
+const DATAGRAM_SIZE_BUCKET_BOUNDS: [u64; 6] = [100, 200, 400, 800, 1400, 65536];
 
 /// A histogram of datagram sizes. It uses relaxed atomics, for metrics only.
 #[derive(Debug, Default)]
 pub struct Sizes {
-    classes: [AtomicU64; BOUNDS.len()],
+    classes: [AtomicU64; DATAGRAM_SIZE_BUCKET_BOUNDS.len()],
     count: AtomicU64,
     sum: AtomicU64,
 }
@@ -15,7 +15,7 @@ impl Sizes {
     /// Counts a datagram of `len` bytes.
     pub(super) fn count_one(&self, len: usize) {
         let len = len as u64;
-        if let Some(class) = BOUNDS.iter().position(|&bound| len <= bound) {
+        if let Some(class) = DATAGRAM_SIZE_BUCKET_BOUNDS.iter().position(|&bound| len <= bound) {
             self.classes[class].fetch_add(1, Ordering::Relaxed);
         }
         self.count.fetch_add(1, Ordering::Relaxed);
@@ -39,6 +39,6 @@ impl Sizes {
             *total += count;
             Some(*total)
         });
-        BOUNDS.into_iter().zip(totals)
+        DATAGRAM_SIZE_BUCKET_BOUNDS.into_iter().zip(totals)
     }
 }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use crate::element::Element;
 
 /// Most elements of a run. Removing an element moves the rest of its run.
-const RUN: usize = 32;
+const DOT_MAP_CHUNK_LEN_MAX: usize = 32;
 
 /// A map from dots to elements.
 #[derive(Clone, Debug, Default)]
@@ -34,11 +34,13 @@ impl DotMap {
         if let Some(mut last) = self.runs.last_entry()
             && last.get().last().is_some_and(|(highest, _)| *highest < dot)
         {
-            if last.get().len() < RUN {
+            if last.get().len() < DOT_MAP_CHUNK_LEN_MAX {
                 Arc::make_mut(last.get_mut()).push((dot, element));
             } else {
-                Arc::make_mut(self.runs.entry(dot).or_insert(Vec::with_capacity(RUN).into()))
-                    .push((dot, element));
+                Arc::make_mut(
+                    self.runs.entry(dot).or_insert(Vec::with_capacity(DOT_MAP_CHUNK_LEN_MAX).into()),
+                )
+                .push((dot, element));
             }
         } else if let Some((_, run)) = self.runs.range_mut(..=dot).next_back() {
             let run = Arc::make_mut(run);
@@ -46,8 +48,8 @@ impl DotMap {
                 Ok(at) => return Some(std::mem::replace(&mut run[at].1, element)),
                 Err(at) => run.insert(at, (dot, element)),
             }
-            if run.len() > RUN {
-                let upper = run.split_off(RUN / 2);
+            if run.len() > DOT_MAP_CHUNK_LEN_MAX {
+                let upper = run.split_off(DOT_MAP_CHUNK_LEN_MAX / 2);
                 run.shrink_to_fit();
                 self.runs.insert(upper[0].0, upper.into());
             }
@@ -73,7 +75,9 @@ impl DotMap {
     pub fn share_runs(&mut self, other: &DotMap, after: u64, last: u64) {
         let first = self.runs.range(..=after).next_back().map_or(0, |(key, _)| *key);
         for (key, run) in self.runs.range_mut(first..).take_while(|(key, _)| **key <= last) {
-            if let Some(same) = other.runs.get(key).filter(|same| same.len() == RUN && *same == run) {
+            if let Some(same) =
+                other.runs.get(key).filter(|same| same.len() == DOT_MAP_CHUNK_LEN_MAX && *same == run)
+            {
                 *run = same.clone();
             }
         }
@@ -126,7 +130,7 @@ mod tests {
     #[test]
     fn ascending_dots_leave_no_room_unused() {
         let mut map = DotMap::default();
-        for dot in 1..=100 * RUN as u64 {
+        for dot in 1..=100 * DOT_MAP_CHUNK_LEN_MAX as u64 {
             map.insert(dot, Element::new(b"k", b""));
         }
         assert_eq!(map.runs.values().map(|run| run.capacity()).sum::<usize>(), map.len());

@@ -17,10 +17,10 @@ use crate::link_graph::report_hash;
 use crate::message::{Ask, Beat, Digest, Hello, LinkReport, Message, MessageError};
 
 /// A large cluster sends one full digest, to one peer, for this many rounds of full digests in a small cluster.
-const FULL_DIGESTS_SAVED: u64 = 4;
+const LARGE_CLUSTER_DIGEST_DIVISOR: u64 = 4;
 
 /// Rounds after which a peer that was asked for a full digest and has not sent it is asked again.
-const ASKED_AGAIN: u64 = 40;
+const FULL_DIGEST_RETRY_ROUNDS: u64 = 40;
 
 /// The links that peers were told of, and the order in which peers get digests.
 #[derive(Debug, Default)]
@@ -101,7 +101,7 @@ impl Node {
         let partner = self.next_peer(self.beat_state.partner.as_ref());
         self.beat_state.partner.clone_from(&partner);
         let mut full_partner = None;
-        if round.is_multiple_of(self.config.full_digest_every.max(1) * FULL_DIGESTS_SAVED) {
+        if round.is_multiple_of(self.config.full_digest_every.max(1) * LARGE_CLUSTER_DIGEST_DIVISOR) {
             full_partner = self.next_peer(self.beat_state.full_partner.as_ref());
             self.beat_state.full_partner.clone_from(&full_partner);
         }
@@ -163,7 +163,7 @@ impl Node {
         let may_be_asked = |peer: &&IncarnationId| {
             self.links.get(*peer).is_some_and(|link| {
                 (link.told.is_some() || !self.mesh.is_full())
-                    && link.exchange.asked_round.is_none_or(|asked| asked + ASKED_AGAIN <= round)
+                    && link.exchange.asked_round.is_none_or(|asked| asked + FULL_DIGEST_RETRY_ROUNDS <= round)
             })
         };
         if let Some(peer) = silent.into_iter().find(may_be_asked) {
@@ -363,7 +363,7 @@ mod tests {
     fn every_peer_gets_a_full_digest_in_turn() {
         let start = Instant::now();
         let mut node = node(4, start);
-        let rounds = node.config.full_digest_every * FULL_DIGESTS_SAVED * 4;
+        let rounds = node.config.full_digest_every * LARGE_CLUSTER_DIGEST_DIVISOR * 4;
         let mut told: BTreeSet<IncarnationId> = BTreeSet::new();
         sent(&mut node);
         // No lane changes, so after a few rounds only full digests name them.

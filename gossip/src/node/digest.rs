@@ -11,7 +11,7 @@ use crate::incarnation_id::IncarnationId;
 use crate::message::{Digest, Hello, LinkReport, Message, MessageError};
 
 /// Most departed incarnations in one digest. Repeating more of them in every round is not worth its cost.
-pub(super) const MAX_LEFT: usize = 256;
+pub(super) const DEPARTURES_PER_DIGEST_MAX: usize = 256;
 
 impl Node {
     /// Returns the greeting for a new link.
@@ -20,7 +20,7 @@ impl Node {
     /// many more peers to hear of them from, and asks one of them.
     pub fn hello(&self, now: Instant) -> Hello {
         let since = if self.mesh.is_full() { 0 } else { self.recent_round() };
-        let left = self.departed.left().take(MAX_LEFT).collect();
+        let left = self.departed.left().take(DEPARTURES_PER_DIGEST_MAX).collect();
         let mut hello = Digest { left, ..self.digest(since, self.graph.report(now)) };
         // Its own lanes come first. The peer must learn which of them are empty.
         hello.applied[0].1 = self.heads_of(&self.me, true);
@@ -46,7 +46,11 @@ impl Node {
                 .map(|incarnation_id| (incarnation_id.clone(), heads(incarnation_id)))
                 .collect(),
             links,
-            left: if since == 0 { self.departed.left().take(MAX_LEFT).collect() } else { Vec::new() },
+            left: if since == 0 {
+                self.departed.left().take(DEPARTURES_PER_DIGEST_MAX).collect()
+            } else {
+                Vec::new()
+            },
             forgotten: self.revoked.iter().cloned().collect(),
         }
     }
@@ -117,7 +121,7 @@ impl Node {
     pub(super) fn check_digest(&self, digest: &Digest) -> Result<(), MessageError> {
         let lists = [digest.applied.len(), digest.links.len(), digest.left.len(), digest.forgotten.len()];
         let entries = lists.iter().sum::<usize>();
-        if entries > 8 * self.config.max_members + MAX_LEFT {
+        if entries > 8 * self.config.max_members + DEPARTURES_PER_DIGEST_MAX {
             return Err(MessageError::OversizedDigest(entries));
         }
         Ok(())

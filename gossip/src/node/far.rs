@@ -14,7 +14,7 @@ use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::message::Ack;
 
 /// The time between two requests for acknowledgements that let tombstones go.
-const ASK_EVERY: Duration = Duration::from_secs(120);
+const TOMBSTONE_ACK_REQUEST_EVERY: Duration = Duration::from_secs(120);
 
 /// A message between two members without a link, such as those in different sites. The application carries it, and may lose it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -125,7 +125,7 @@ impl Node {
 
     /// Asks for the acknowledgements that tombstones wait for. Called periodically.
     pub(super) fn review_far(&mut self, now: Instant) {
-        if now < self.far_asked + ASK_EVERY {
+        if now < self.far_asked + TOMBSTONE_ACK_REQUEST_EVERY {
             return;
         }
         self.far_asked = now;

@@ -21,7 +21,7 @@ use crate::registers::StampedSetIndex;
 use crate::set::ReplicatedSet;
 
 /// The round trips within which the membership has judged a new member.
-const VERDICT_ROUND_TRIPS: u32 = 64;
+const NEW_MEMBER_VERDICT_ROUND_TRIPS: u32 = 64;
 
 /// This node's knowledge of another incarnation.
 #[derive(Debug)]
@@ -460,7 +460,7 @@ impl Node {
             .is_some_and(|at| now.saturating_duration_since(at) <= self.config.evidence_window);
         // On a slow network, the first verdict on a new member takes a while.
         let awaits_verdict =
-            member.is_live() && now < member.first_seen + VERDICT_ROUND_TRIPS * self.round_trip;
+            member.is_live() && now < member.first_seen + NEW_MEMBER_VERDICT_ROUND_TRIPS * self.round_trip;
         let state = member.state_now(vouched, just_unlinked || awaits_verdict);
         self.set_state(incarnation_id, state, now);
     }

@@ -15,7 +15,7 @@ use crate::message::{Hello, Message};
 
 /// A node with at most this many links passes on changes of an owner that it is not linked to, without knowing whether
 /// another node does.
-const FEW_LINKS: usize = 8;
+const ALWAYS_FORWARD_LINKS_MAX: usize = 8;
 
 /// An incarnation's lanes, as they are pushed to one peer.
 #[derive(Debug)]
@@ -152,7 +152,7 @@ impl Node {
         } else if self.links.contains_key(incarnation_id) {
             let change_relay = self.graph.change_relay(incarnation_id, now);
             others.filter(|peer| change_relay.passes_on_to(peer)).cloned().collect()
-        } else if self.links.len() <= FEW_LINKS {
+        } else if self.links.len() <= ALWAYS_FORWARD_LINKS_MAX {
             others.filter(|peer| !self.graph.is_reported(peer, incarnation_id, now)).cloned().collect()
         } else if self.mesh.is_full() {
             others.filter(is_beyond).cloned().collect()

@@ -21,11 +21,11 @@ use crate::incarnation_id::IncarnationId;
 use crate::message::{Ask, Beat, Digest, Hello, Message};
 
 /// After a change, reviews go on for so many evidence windows. By then a new incarnation counts as established.
-const WAKEFUL_WINDOWS: u32 = 7;
+const REVIEW_WINDOWS_AFTER_CHANGE: u32 = 7;
 /// After that, the time between two reviews while any member has no working link.
-const SLOW_REVIEW: Duration = Duration::from_secs(5);
+const UNLINKED_MEMBER_REVIEW_EVERY: Duration = Duration::from_secs(5);
 /// The rounds after which a peer that has not answered a request for its heads is asked for all of them.
-const ANSWER_ROUNDS: u64 = 6;
+const HEADS_REQUEST_TIMEOUT_ROUNDS: u64 = 6;
 
 /// The state that the peer of a quiet link has been told.
 pub(super) struct LastSentState {
@@ -111,7 +111,7 @@ impl Node {
     }
 
     fn is_wakeful(&self, at: Instant) -> bool {
-        at <= self.stirred + WAKEFUL_WINDOWS * self.config.evidence_window + 8 * self.pause
+        at <= self.stirred + REVIEW_WINDOWS_AFTER_CHANGE * self.config.evidence_window + 8 * self.pause
     }
 
     /// Like [`Node::poll_timeout`], without periodic work that would find nothing to do.
@@ -121,7 +121,8 @@ impl Node {
         }
         let is_settled =
             self.members.iter().all(|(it, member)| member.is_live() && self.graph.answers(it, self.stirred));
-        let review = (!is_settled || !self.mesh.is_full()).then(|| self.next_review + SLOW_REVIEW);
+        let review =
+            (!is_settled || !self.mesh.is_full()).then(|| self.next_review + UNLINKED_MEMBER_REVIEW_EVERY);
         self.next_deadline().into_iter().chain(review).min()
     }
 
@@ -261,7 +262,7 @@ impl Node {
             self.outbox
                 .push_back((peer.clone(), PendingMessage::Message(Message::Ask(Ask { everything: false }))));
         }
-        self.digest_round < *told.asked_round.get_or_insert(self.digest_round) + ANSWER_ROUNDS
+        self.digest_round < *told.asked_round.get_or_insert(self.digest_round) + HEADS_REQUEST_TIMEOUT_ROUNDS
     }
 
     pub(super) fn is_quiet(&self, peer: &IncarnationId) -> bool {

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use super::wan_links::PULL_TIMEOUT;
+use super::wan_links::WAN_LINK_PULL_TIMEOUT;
 use super::{Node, PendingMessage};
 use crate::delta::{Delta, Frontier, Interval, SetId};
 use crate::incarnation_id::IncarnationId;
@@ -191,7 +191,7 @@ impl Node {
     fn pull_timeout(&self, peer: &IncarnationId, attempts: usize) -> Duration {
         let doublings = if self.is_quiet(peer) { (attempts / 2).min(4) } else { 0 };
         if self.wan_links.contains_key(peer) {
-            PULL_TIMEOUT
+            WAN_LINK_PULL_TIMEOUT
         } else {
             self.config.pull_timeout * (1 << doublings) + 2 * self.pause
         }

@@ -12,9 +12,9 @@ use crate::incarnation_id::IncarnationId;
 
 /// A member that answers gets this many times the part of the round trip beyond that of a LAN in addition, up to a limit. On a slow
 /// network, TCP can take longer than the usual timeout to repeat one packet.
-const SLOW_FACTOR: u32 = 400;
+const ACK_EXTRA_TIMEOUT_RTT_FACTOR: u32 = 400;
 const LAN_ROUND_TRIP: Duration = Duration::from_millis(15);
-const SLOW_MAX: Duration = Duration::from_secs(10);
+const ACK_EXTRA_TIMEOUT_MAX: Duration = Duration::from_secs(10);
 
 /// Local changes of one set that are being followed.
 #[derive(Debug, Default)]
@@ -181,7 +181,8 @@ impl Node {
     fn has_missed(&self, incarnation_id: &IncarnationId, since: Instant, now: Instant) -> bool {
         let waited = now.saturating_duration_since(since + 2 * self.round_trip);
         let answers = self.vouches_for(incarnation_id, now) || self.is_far(incarnation_id);
-        let slack = (SLOW_FACTOR * self.round_trip.saturating_sub(LAN_ROUND_TRIP)).min(SLOW_MAX);
+        let slack = (ACK_EXTRA_TIMEOUT_RTT_FACTOR * self.round_trip.saturating_sub(LAN_ROUND_TRIP))
+            .min(ACK_EXTRA_TIMEOUT_MAX);
         waited >= self.config.settle_timeout + slack
             || (!answers && waited >= self.config.settle_timeout_silent)
     }

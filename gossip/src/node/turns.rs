@@ -9,10 +9,10 @@ use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::lane::Change;
 
 /// The time between two turns.
-const PAUSE: Duration = Duration::from_millis(10);
+const LANE_WITHDRAWAL_STEP_EVERY: Duration = Duration::from_millis(10);
 
 /// A turn withdraws one element of each lane for this many bytes of [`Config::max_delta_bytes`](crate::Config::max_delta_bytes).
-const ELEMENT_BYTES: usize = 256;
+const WITHDRAWAL_BYTES_PER_ELEMENT: usize = 256;
 
 /// The incarnations whose elements are being withdrawn, each with the time of its next turn.
 pub(super) type Withdrawals = BTreeMap<IncarnationId, (Instant, IncarnationDropReason)>;
@@ -85,7 +85,10 @@ impl Node {
             && (now < due || self.withdraw_some(incarnation_id, now));
         match self.withdrawals.as_mut().filter(|_| has_more) {
             Some(all) => {
-                _ = all.insert(incarnation_id.clone(), (if now < due { due } else { now + PAUSE }, ending))
+                _ = all.insert(
+                    incarnation_id.clone(),
+                    (if now < due { due } else { now + LANE_WITHDRAWAL_STEP_EVERY }, ending),
+                )
             }
             None => self.end_member(incarnation_id, ending, now),
         }
@@ -103,7 +106,7 @@ impl Node {
 
     /// Withdraws a turn's elements from each lane that has more. Returns whether there is such a lane.
     fn withdraw_some(&mut self, incarnation_id: &IncarnationId, now: Instant) -> bool {
-        let (max, mut has_more) = (self.config.max_delta_bytes.div_ceil(ELEMENT_BYTES), false);
+        let (max, mut has_more) = (self.config.max_delta_bytes.div_ceil(WITHDRAWAL_BYTES_PER_ELEMENT), false);
         for set in self.set_ids() {
             if self.has_turns(set)
                 && let Some(change) =

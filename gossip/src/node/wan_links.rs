@@ -16,13 +16,13 @@ use crate::incarnation_id::IncarnationId;
 use crate::message::{Digest, Message, MessageError};
 
 /// Size of one delta on a WAN link, in bytes.
-const DELTA_BYTES: usize = 64 << 10;
+const WAN_LINK_DELTA_BYTES: usize = 64 << 10;
 /// The time after a change at which a lane that is not pushed is announced.
-const ANNOUNCE_AFTER: Duration = Duration::from_secs(5);
+const WAN_LANE_ANNOUNCE_DELAY: Duration = Duration::from_secs(5);
 /// The time in which an announced change arrives on its usual way.
-const ARRIVES_WITHIN: Duration = Duration::from_secs(5);
+const ANNOUNCED_CHANGE_ARRIVAL_TIME: Duration = Duration::from_secs(5);
 /// How long a request on a WAN link may stay unanswered. A WAN link loses nothing, so it is only slow.
-pub(super) const PULL_TIMEOUT: Duration = Duration::from_secs(60);
+pub(super) const WAN_LINK_PULL_TIMEOUT: Duration = Duration::from_secs(60);
 
 type LaneId = (SetId, IncarnationId);
 
@@ -64,7 +64,7 @@ impl WanLinkSync {
     fn offer(&mut self, lane: LaneId, now: Instant) {
         if self.unpushed.contains(&lane.1) || self.suspended.contains(&lane) {
             self.unannounced.insert(lane);
-            self.announce_at.get_or_insert(now + ANNOUNCE_AFTER);
+            self.announce_at.get_or_insert(now + WAN_LANE_ANNOUNCE_DELAY);
         } else {
             self.due.insert(lane);
         }
@@ -227,7 +227,10 @@ impl Node {
     }
 
     pub(super) fn departures(&self) -> (Vec<IncarnationId>, Vec<IncarnationId>) {
-        (self.departed.left().take(super::digest::MAX_LEFT).collect(), self.revoked.iter().cloned().collect())
+        (
+            self.departed.left().take(super::digest::DEPARTURES_PER_DIGEST_MAX).collect(),
+            self.revoked.iter().cloned().collect(),
+        )
     }
 
     fn crossing_sets(&self) -> impl Iterator<Item = SetId> {
@@ -266,7 +269,7 @@ impl Node {
                 let applied = self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
                 if let Some(member) = self.members.get_mut(incarnation_id).filter(|_| seq > applied) {
                     member.heard(set, seq, applied, now);
-                    self.want(set, incarnation_id, now + ARRIVES_WITHIN);
+                    self.want(set, incarnation_id, now + ANNOUNCED_CHANGE_ARRIVAL_TIME);
                 }
             }
         }
@@ -293,7 +296,7 @@ impl Node {
             let has = wan_link.has.get(set, slot);
             let Some(copy) = copy.filter(|copy| asked.is_some() || copy.head().seq > has) else { continue };
             let (from, held) = asked.unwrap_or((Frontier::complete(has), has));
-            let Some(interval) = copy.interval(from, held, DELTA_BYTES) else { continue };
+            let Some(interval) = copy.interval(from, held, WAN_LINK_DELTA_BYTES) else { continue };
             if interval.to.is_complete() {
                 wan_link.has.raise(set, slot, interval.to.version);
                 wan_link.suspended.remove(&lane);

@@ -3,23 +3,23 @@
 use std::time::{Duration, Instant};
 
 use super::detector::{DetectorEvent, FailureDetector, ProbeFirstHop};
-use super::member::{MISSES_MAX, MemberConnectionKind, MemberLiveness, ProbedMember};
+use super::member::{MemberConnectionKind, MemberLiveness, ProbedMember, UNANSWERED_DATAGRAMS_MAX};
 use super::packet::{MemberId, ProbePacketBody};
 
 /// The probes within the patience. At 30 % loss, all of them fail once in ten million checks.
-const PROBES: u32 = 24;
+const PROBES_PER_LIVENESS_CHECK: u32 = 24;
 /// Above this loss, a verdict waits for all of them, also in a check that a rumour has shortened.
-const HEAVY_LOSS: f64 = 0.35;
+const HEAVY_PROBE_LOSS_RATIO: f64 = 0.35;
 /// The probes of a member that is dead already, unless another node says that it lives.
-const PROBES_OF_DEAD: u32 = 3;
+const PROBES_PER_DEAD_MEMBER_CHECK: u32 = 3;
 /// The probes that may be sent at once, however slow the network is.
-const BURST: u32 = 3;
+const PROBE_BURST_SIZE: u32 = 3;
 /// A member that does not answer datagrams gets one with every so many probes on its link.
-const DATAGRAM_EVERY: u32 = 8;
+const LINK_PROBES_PER_DATAGRAM: u32 = 8;
 /// A queue can fill faster than it is measured. The patience allows for one of so many shortest round trips, up to this time.
-const SUDDEN_QUEUE: (u32, Duration) = (150, Duration::from_secs(2));
+const QUEUE_DELAY_SPIKE_ALLOWANCE: (u32, Duration) = (150, Duration::from_secs(2));
 /// A network with round trips up to this is too fast to hold such a queue.
-const FAST: Duration = Duration::from_millis(10);
+const FAST_NETWORK_ROUND_TRIP_MAX: Duration = Duration::from_millis(10);
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LivenessCheck {
@@ -97,18 +97,20 @@ impl FailureDetector {
 
     /// Returns the time from the first unanswered probe to the verdict.
     pub(super) fn patience(&self, member: &ProbedMember) -> Duration {
-        let queue = (self.conditions().shortest().saturating_sub(FAST) * SUDDEN_QUEUE.0).min(SUDDEN_QUEUE.1);
+        let queue = (self.conditions().shortest().saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX)
+            * QUEUE_DELAY_SPIKE_ALLOWANCE.0)
+            .min(QUEUE_DELAY_SPIKE_ALLOWANCE.1);
         let is_unmeasured = self.meter.longest().is_none() && member.heard.is_none();
         self.horizon * 2 / 3 + if is_unmeasured { self.horizon } else { queue } + 4 * self.round_trip(member)
     }
 
     /// Returns when the next probe of a check is due, if the pace allows it.
     fn probe_due(&self, member: &ProbedMember, check: &LivenessCheck) -> Instant {
-        let (round_trip, even) = (self.round_trip(member), self.patience(member) / PROBES);
+        let (round_trip, even) = (self.round_trip(member), self.patience(member) / PROBES_PER_LIVENESS_CHECK);
         match check.probes {
             0 => check.probed,
             1 => check.probed + even.max(round_trip * 3 / 2),
-            2..PROBES => check.probed + even.max(round_trip),
+            2..PROBES_PER_LIVENESS_CHECK => check.probed + even.max(round_trip),
             _ => check.probed + (4 * even).max(round_trip),
         }
     }
@@ -120,8 +122,8 @@ impl FailureDetector {
     ) -> Option<(LivenessCheckStage, Instant)> {
         let (stage, twelfths, _) = check.stage.next().filter(|(.., probes)| check.probes >= *probes)?;
         if stage == LivenessCheckStage::Overdue
-            && check.probes < PROBES
-            && self.conditions().loss > HEAVY_LOSS
+            && check.probes < PROBES_PER_LIVENESS_CHECK
+            && self.conditions().loss > HEAVY_PROBE_LOSS_RATIO
         {
             return None;
         }
@@ -152,12 +154,13 @@ impl FailureDetector {
         };
         let mut due: Vec<_> = self.members.iter().filter_map(due).filter(|(at, _)| *at <= now).collect();
         due.sort_unstable();
-        let gap = self.conditions().delay.saturating_sub(FAST);
+        let gap = self.conditions().delay.saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX);
         for (_, id) in due {
             if self.paced_until > now {
                 break;
             }
-            self.paced_until = self.paced_until.max(now.checked_sub(gap * BURST).unwrap_or(now)) + gap;
+            self.paced_until =
+                self.paced_until.max(now.checked_sub(gap * PROBE_BURST_SIZE).unwrap_or(now)) + gap;
             self.probe(id, now);
         }
     }
@@ -239,17 +242,20 @@ impl FailureDetector {
         let way = member.way.filter(|way| {
             let is_due = check.probed_way != Some(way.id)
                 || way.kind != MemberConnectionKind::Link && check.probes % 4 == 0;
-            is_due && (member.misses >= MISSES_MAX || !member.health.is_live())
+            is_due && (member.misses >= UNANSWERED_DATAGRAMS_MAX || !member.health.is_live())
         });
         check.probed_way = way.map(|way| way.id).or(check.probed_way);
-        let is_spared =
-            way.is_some() && member.misses >= PROBES / 2 && member.spared_datagrams < DATAGRAM_EVERY;
+        let is_spared = way.is_some()
+            && member.misses >= PROBES_PER_LIVENESS_CHECK / 2
+            && member.spared_datagrams < LINK_PROBES_PER_DATAGRAM;
         member.spared_datagrams = if is_spared { member.spared_datagrams + 1 } else { 0 };
-        let is_last =
-            is_dead && check.witness.is_none() && member.way.is_none() && check.probes >= PROBES_OF_DEAD;
+        let is_last = is_dead
+            && check.witness.is_none()
+            && member.way.is_none()
+            && check.probes >= PROBES_PER_DEAD_MEMBER_CHECK;
         member.check = (!is_last).then_some(check);
         // Once the suspicion has spread, the other nodes try by themselves.
-        let asks_others = check.probes > MISSES_MAX
+        let asks_others = check.probes > UNANSWERED_DATAGRAMS_MAX
             && (check.stage == LivenessCheckStage::Probing || check.probes % 4 == 0);
         if way.is_some() {
             self.send(ProbeFirstHop::Way(id), id, None, body.clone(), now);
@@ -270,7 +276,7 @@ impl FailureDetector {
     pub(super) fn probe_directly(&mut self, id: MemberId, body: ProbePacketBody, now: Instant) {
         let stamp = self.stamp(now);
         let Some(member) = self.members.get_mut(&id) else { return };
-        if member.misses == MISSES_MAX {
+        if member.misses == UNANSWERED_DATAGRAMS_MAX {
             member.answers_since = None;
             self.events.push_back(DetectorEvent::Doubt(id));
         }

@@ -7,21 +7,22 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 /// A delay counts once this many answers in a row have had it. A single one may come from a busy processor.
-const STANDING: usize = 3;
+const SUSTAINED_DELAY_SAMPLES: usize = 3;
 /// The shortest round trip is that of the last one or two periods of this many answers.
-const ANSWERS_A_PERIOD: u32 = 1024;
+const MIN_RTT_WINDOW_SAMPLES: u32 = 1024;
 /// So many round trips in a row within a tenth of each other are those of a longer way. A queue is never that steady.
-const STEADY: u32 = 24;
+const STEADY_RTT_SAMPLES: u32 = 24;
 /// The number of probes that the estimate of the loss rests on.
-const PROBES: f64 = 32.0;
+const LOSS_ESTIMATE_WINDOW_PROBES: f64 = 32.0;
 /// The network is strained if its queue is longer than half of its shortest round trip and this time.
-const QUEUE_MAX: Duration = Duration::from_millis(100);
+const CONGESTION_QUEUE_DELAY: Duration = Duration::from_millis(100);
 /// With a shortest round trip below the first time, a delay below the second is that of busy processors, and is left out.
-const LAN: (Duration, Duration) = (Duration::from_millis(10), Duration::from_millis(400));
+const LAN_RTT_AND_IGNORED_DELAY: (Duration, Duration) =
+    (Duration::from_millis(10), Duration::from_millis(400));
 /// The time for which a network counts as thin after its last queue. Except on a LAN, it is four times as long for each
 /// time that the network has become thin, up to about an hour.
-const THIN_FOR: Duration = Duration::from_secs(15);
-const RELAPSES_MAX: u32 = 4;
+const LOW_BANDWIDTH_HOLD_TIME: Duration = Duration::from_secs(15);
+const LOW_BANDWIDTH_BACKOFF_STEPS_MAX: u32 = 4;
 /// The longest round trip that is taken into account.
 pub(super) const ROUND_TRIP_MAX: Duration = Duration::from_secs(4);
 
@@ -48,7 +49,7 @@ impl NetworkConditions {
 
     /// Returns whether the network is full, so that all traffic which can wait should.
     pub fn is_strained(&self) -> bool {
-        self.queueing > self.shortest() / 2 + QUEUE_MAX
+        self.queueing > self.shortest() / 2 + CONGESTION_QUEUE_DELAY
     }
 
     /// Returns the least time between two pieces of background work of one kind. All nodes see the queue of a shared channel,
@@ -76,7 +77,7 @@ impl ProbeRoundTrips {
     pub fn handle_answer(&mut self, took: Duration) {
         self.answers = self.answers.wrapping_add(1);
         let [present, former] = self.shortest;
-        self.shortest = match self.answers.is_multiple_of(ANSWERS_A_PERIOD) {
+        self.shortest = match self.answers.is_multiple_of(MIN_RTT_WINDOW_SAMPLES) {
             true => [Some(took), present],
             false => [Some(present.map_or(took, |present| present.min(took))), former],
         };
@@ -85,7 +86,7 @@ impl ProbeRoundTrips {
         } else {
             (took, 1)
         };
-        if self.steady.1 == STEADY {
+        if self.steady.1 == STEADY_RTT_SAMPLES {
             self.is_known = true;
             self.shortest = [Some(took.min(self.steady.0)), None];
         }
@@ -125,20 +126,26 @@ impl NetworkConditionsMeter {
     /// Handles a round trip. `shortest` is the shortest one to the same member.
     pub fn handle_answer(&mut self, took: Duration, shortest: Option<Duration>, now: Instant) {
         self.all.handle_answer(took);
-        self.recent.truncate(STANDING - 1);
+        self.recent.truncate(SUSTAINED_DELAY_SAMPLES - 1);
         self.recent.push_front((took, took.saturating_sub(shortest.or(self.all.least()).unwrap_or(took))));
         (self.conditions.delay, self.conditions.queueing) =
             self.recent.iter().copied().min().unwrap_or_default();
         self.conditions.measured = self.conditions.delay;
-        if self.conditions.shortest() < LAN.0 && self.conditions.queueing < LAN.1 {
+        if self.conditions.shortest() < LAN_RTT_AND_IGNORED_DELAY.0
+            && self.conditions.queueing < LAN_RTT_AND_IGNORED_DELAY.1
+        {
             (self.conditions.delay, self.conditions.queueing) = (self.conditions.shortest(), Duration::ZERO);
         }
         self.measured = Some(now);
         let has_queue = self.conditions.is_strained()
-            || self.conditions.is_thin && self.conditions.queueing > QUEUE_MAX / 4;
-        self.relapses = (self.relapses + u32::from(has_queue && !self.conditions.is_thin)).min(RELAPSES_MAX);
-        let thin_for =
-            if self.conditions.shortest() < LAN.0 { THIN_FOR } else { THIN_FOR * 4_u32.pow(self.relapses) };
+            || self.conditions.is_thin && self.conditions.queueing > CONGESTION_QUEUE_DELAY / 4;
+        self.relapses = (self.relapses + u32::from(has_queue && !self.conditions.is_thin))
+            .min(LOW_BANDWIDTH_BACKOFF_STEPS_MAX);
+        let thin_for = if self.conditions.shortest() < LAN_RTT_AND_IGNORED_DELAY.0 {
+            LOW_BANDWIDTH_HOLD_TIME
+        } else {
+            LOW_BANDWIDTH_HOLD_TIME * 4_u32.pow(self.relapses)
+        };
         self.strained = has_queue.then_some(now).or(self.strained.filter(|at| now < *at + thin_for));
         self.conditions.is_thin = self.strained.is_some();
     }
@@ -146,11 +153,11 @@ impl NetworkConditionsMeter {
     /// Handles an answer that has come after this many lost probes.
     pub fn handle_losses(&mut self, lost: u32) {
         self.clean = if lost == 0 { self.clean + 1.0 } else { 0.0 };
-        if self.clean >= PROBES {
+        if self.clean >= LOSS_ESTIMATE_WINDOW_PROBES {
             self.unanswered = 0.0;
         }
         for value in (0..lost).map(|_| 1.0).chain([0.0]) {
-            self.unanswered += (value - self.unanswered) / PROBES;
+            self.unanswered += (value - self.unanswered) / LOSS_ESTIMATE_WINDOW_PROBES;
         }
         self.conditions.loss = 1.0 - (1.0 - self.unanswered).sqrt();
     }

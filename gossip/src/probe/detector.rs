@@ -10,18 +10,18 @@ use super::member::{MemberConnection, MemberConnectionKind, MemberLiveness, Prob
 use super::packet::{LivenessRumour, MemberId, ProbePacket, ProbePacketBody, StateHashes};
 
 /// The most relays that are probed regularly, besides the successor.
-const RELAYS_MAX: usize = 3;
+const PROBED_RELAYS_MAX: usize = 3;
 /// If a timeout is handled this much too late, the process did not run. That time does not count against any member.
-const PAUSE: Duration = Duration::from_millis(100);
+const DETECTOR_STALL_THRESHOLD: Duration = Duration::from_millis(100);
 /// Members that are out of reach get one probe in each round, in turn. This long after the last change, they get one in so many.
-const SCOUTING: (Duration, u64) = (Duration::from_secs(60), 3);
+const UNREACHABLE_PROBE_SLOWDOWN: (Duration, u64) = (Duration::from_secs(60), 3);
 /// A member without a way is out of direct reach after this many unanswered datagrams. Its own neighbours watch it then, and this
 /// node checks it only after this time without a sign of life.
-const OUT_OF_REACH: (u32, Duration) = (24, Duration::from_secs(60));
+const OUT_OF_DIRECT_REACH_THRESHOLDS: (u32, Duration) = (24, Duration::from_secs(60));
 /// On a fast network, the first rounds follow each other quickly. The first answers come from nodes that are busy with their start.
-const EARLY_ROUNDS: u64 = 8;
+const FAST_STARTUP_PROBE_ROUNDS: u64 = 8;
 /// More lost probes in a row are an outage, and say nothing about the loss.
-const LOSSES_MAX: u32 = 8;
+const LOST_PROBES_BEFORE_OUTAGE: u32 = 8;
 
 /// Decides which members are alive.
 ///
@@ -279,7 +279,7 @@ impl FailureDetector {
             }
         } else if is_timed
             && is_datagram.is_some()
-            && member.misses > LOSSES_MAX
+            && member.misses > LOST_PROBES_BEFORE_OUTAGE
             && member.has_way(MemberConnectionKind::Link)
         {
             member.round_trips.handle_answer(took);
@@ -287,7 +287,7 @@ impl FailureDetector {
         (echo >= member.died).then_some(())?;
         if is_datagram == Some(true) {
             let lost = std::mem::take(&mut member.misses).saturating_sub(1);
-            if echo == member.last_datagram && lost <= LOSSES_MAX && member.health.is_live() {
+            if echo == member.last_datagram && lost <= LOST_PROBES_BEFORE_OUTAGE && member.health.is_live() {
                 self.meter.handle_losses(lost);
             }
             if member.answers_since.is_none() {
@@ -329,13 +329,16 @@ impl FailureDetector {
     }
 
     fn begin_round(&mut self, now: Instant) {
-        let early = (self.rounds < EARLY_ROUNDS).then(|| self.horizon / 24 + 4 * self.conditions().delay);
+        let early = (self.rounds < FAST_STARTUP_PROBE_ROUNDS)
+            .then(|| self.horizon / 24 + 4 * self.conditions().delay);
         (self.rounds, self.next_round) =
             (self.rounds + 1, now + early.into_iter().fold(self.period(), Ord::min));
         for id in self.watched() {
             self.members.entry(id).and_modify(|member| member.begin_check(now).is_regular = true);
         }
-        if now < self.changed + SCOUTING.0 || self.rounds.is_multiple_of(SCOUTING.1) {
+        if now < self.changed + UNREACHABLE_PROBE_SLOWDOWN.0
+            || self.rounds.is_multiple_of(UNREACHABLE_PROBE_SLOWDOWN.1)
+        {
             self.scout(now);
         }
     }
@@ -349,7 +352,10 @@ impl FailureDetector {
         };
         let Some((&id, member)) = self.ring_after(self.scouted).find(|(_, it)| is_wanted(it)) else { return };
         let is_dead = member.health == MemberLiveness::Dead;
-        if !is_dead && member.way.is_none() && member.heard.is_some_and(|at| now >= at + OUT_OF_REACH.1) {
+        if !is_dead
+            && member.way.is_none()
+            && member.heard.is_some_and(|at| now >= at + OUT_OF_DIRECT_REACH_THRESHOLDS.1)
+        {
             return self.handle_doubt(id, now);
         }
         let body = ProbePacketBody::Probe { next_within: 0, suspected: is_dead.then_some(member.epoch) };
@@ -363,7 +369,7 @@ impl FailureDetector {
     fn note_time(&mut self, now: Instant) {
         let ran = std::mem::replace(&mut self.ran, now);
         let late = self.due.map_or(Duration::ZERO, |due| now.saturating_duration_since(due.max(ran)));
-        if late > PAUSE {
+        if late > DETECTOR_STALL_THRESHOLD {
             self.resumed = now;
             let checks = self.members.values_mut().filter_map(|member| member.check.as_mut());
             checks.for_each(|check| check.since = (check.since + late).min(now));
@@ -426,9 +432,11 @@ impl FailureDetector {
     pub(super) fn watched(&self) -> Vec<MemberId> {
         let live = || self.ring_after(self.me).filter(|(_, member)| member.health.is_live());
         let successor = live().find(|(_, member)| member.is_neighbour()).or_else(|| live().next());
-        let relays = live().filter(|(_, member)| member.way.is_some_and(|way| way.is_relay)).take(RELAYS_MAX);
+        let relays =
+            live().filter(|(_, member)| member.way.is_some_and(|way| way.is_relay)).take(PROBED_RELAYS_MAX);
         // After a few lost datagrams the next member is no neighbour, but it may have no other watcher.
-        let next = live().next().filter(|(_, it)| it.way.is_none() && it.misses < OUT_OF_REACH.0);
+        let next =
+            live().next().filter(|(_, it)| it.way.is_none() && it.misses < OUT_OF_DIRECT_REACH_THRESHOLDS.0);
         successor.into_iter().chain(next).chain(relays).map(|(id, _)| *id).collect()
     }
 

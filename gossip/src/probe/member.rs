@@ -6,7 +6,7 @@ use super::check::LivenessCheck;
 use super::conditions::ProbeRoundTrips;
 
 /// After this many unanswered datagrams in a row, a member does not count as reached by datagrams.
-pub(super) const MISSES_MAX: u32 = 3;
+pub(super) const UNANSWERED_DATAGRAMS_MAX: u32 = 3;
 
 /// The verdict on a member.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

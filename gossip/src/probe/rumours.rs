@@ -9,9 +9,9 @@ use super::member::{MemberConnectionKind, MemberLiveness, ProbedMember};
 use super::packet::{LivenessRumour, MemberId, ProbePacketBody};
 
 /// The neighbours that get a rumour, besides the watched ones: where all nodes reach each other, and elsewhere.
-const FAN_OUT: (usize, usize) = (3, 8);
+const RUMOUR_FAN_OUT: (usize, usize) = (3, 8);
 /// The most rumours in one packet, which then fits into one datagram.
-const RUMOURS_MAX: usize = 64;
+const RUMOURS_PER_PACKET_MAX: usize = 64;
 
 impl FailureDetector {
     /// Spreads the suspicion that a member is dead.
@@ -34,7 +34,8 @@ impl FailureDetector {
     /// Handles the rumours of a neighbour. It is told of refutations that it has missed.
     pub(super) fn handle_rumours(&mut self, from: MemberId, rumours: &[LivenessRumour], now: Instant) {
         let mut missed = Vec::new();
-        for LivenessRumour { about, epoch, is_alive } in rumours.iter().copied().take(RUMOURS_MAX) {
+        for LivenessRumour { about, epoch, is_alive } in rumours.iter().copied().take(RUMOURS_PER_PACKET_MAX)
+        {
             let known = match is_alive {
                 true => self.handle_refutation(about, epoch, now).and(None),
                 false if about == self.me => {
@@ -106,7 +107,8 @@ impl FailureDetector {
         let rumours = Vec::from_iter(std::mem::take(&mut self.rumours).into_values());
         let is_sparse =
             self.members.values().any(|it| it.has_way(MemberConnectionKind::Path) && !it.is_neighbour());
-        let some = self.some_neighbours(if is_sparse { FAN_OUT.1 } else { FAN_OUT.0 }, self.me, now);
+        let some =
+            self.some_neighbours(if is_sparse { RUMOUR_FAN_OUT.1 } else { RUMOUR_FAN_OUT.0 }, self.me, now);
         for id in BTreeSet::from_iter(some.into_iter().chain(self.watched())) {
             let Some(member) = self.members.get(&id) else { continue };
             // In a sparse network no other node may make up for a lost datagram.
@@ -115,7 +117,7 @@ impl FailureDetector {
             } else {
                 self.hop_to(id)
             };
-            for rumours in rumours.chunks(RUMOURS_MAX) {
+            for rumours in rumours.chunks(RUMOURS_PER_PACKET_MAX) {
                 self.send(hop, id, None, ProbePacketBody::Rumours(rumours.to_vec()), now);
             }
         }

@@ -6,7 +6,7 @@
 use std::time::{Duration, Instant};
 
 /// The longest time between two repairs while the hashes differ.
-const REST_MAX: Duration = Duration::from_secs(120);
+const HASH_REPAIR_BACKOFF_MAX: Duration = Duration::from_secs(120);
 
 /// The comparison of one hash with one member.
 #[derive(Debug, Default)]
@@ -37,7 +37,8 @@ impl HashMismatchRepairTimer {
             mismatch.present = (difference, now);
         }
         let is_new = difference != mismatch.repaired.0 && now >= mismatch.present.1 + grace;
-        let is_due = is_new || now >= mismatch.repaired.1 + (grace * (4 << mismatch.repairs)).min(REST_MAX);
+        let is_due = is_new
+            || now >= mismatch.repaired.1 + (grace * (4 << mismatch.repairs)).min(HASH_REPAIR_BACKOFF_MAX);
         if is_due {
             mismatch.repaired = (difference, now);
             mismatch.repairs = if is_new { 0 } else { (mismatch.repairs + 1).min(16) };

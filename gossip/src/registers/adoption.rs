@@ -9,7 +9,10 @@ use std::time::{Duration, Instant};
 
 use siphasher::sip::SipHasher13;
 
-use super::{EntryLocation, MAX_AT_ONCE, ORPHAN, Orphans, PAUSE, RankedEntry, StampedSetIndex};
+use super::{
+    EntryLocation, MAINTENANCE_BATCH_ENTRIES_MAX, MAINTENANCE_BATCH_PAUSE, ORPHAN_ENTRIES_SLOT, Orphans,
+    RankedEntry, StampedSetIndex,
+};
 use crate::element::Element;
 use crate::entry::Entry;
 use crate::incarnation_id::{IncarnationId, NodeName};
@@ -29,7 +32,7 @@ impl StampedSetIndex {
     pub(super) fn orphan(&mut self, hash: u32, orphan: OrphanedEntry) {
         self.next_adoption.get_or_insert(orphan.since);
         self.orphans.insert(self.next_orphan, orphan);
-        self.put(EntryLocation { hash, slot: ORPHAN, dot: self.next_orphan });
+        self.put(EntryLocation { hash, slot: ORPHAN_ENTRIES_SLOT, dot: self.next_orphan });
         self.next_orphan += 1;
     }
 
@@ -88,7 +91,7 @@ impl StampedSetIndex {
         let some: Vec<(u64, bool)> = self
             .orphans
             .range(self.adoption_cursor..)
-            .take(MAX_AT_ONCE)
+            .take(MAINTENANCE_BATCH_ENTRIES_MAX)
             .map(|(number, orphan)| (*number, falls_to_us(orphan)))
             .collect();
         self.adoption_cursor = some.last().map_or(0, |(last, _)| last + 1);
@@ -100,7 +103,7 @@ impl StampedSetIndex {
                 self.tombstones.cleared(seq, now + tombstone_ttl);
             }
         }
-        self.next_adoption = (!self.orphans.is_empty()).then_some(now + PAUSE);
+        self.next_adoption = (!self.orphans.is_empty()).then_some(now + MAINTENANCE_BATCH_PAUSE);
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use super::{MAX_AT_ONCE, PAUSE, StampedSetIndex, WinnerCallback};
+use super::{MAINTENANCE_BATCH_ENTRIES_MAX, MAINTENANCE_BATCH_PAUSE, StampedSetIndex, WinnerCallback};
 use crate::set::ReplicatedSet;
 
 /// The tombstones of the own lane, and when to remove them. Some of the dots may have been removed meanwhile.
@@ -59,7 +59,9 @@ impl Tombstones {
 
     /// Drops dots that are no longer live. A key that is written and cleared again and again leaves many of them.
     fn compact(&mut self, set: &ReplicatedSet) {
-        if self.cleared.len() + self.retired.len() + self.known.len() > 2 * self.live + MAX_AT_ONCE {
+        if self.cleared.len() + self.retired.len() + self.known.len()
+            > 2 * self.live + MAINTENANCE_BATCH_ENTRIES_MAX
+        {
             let is_live = |dot: u64| set.own().element(dot).is_some();
             self.cleared.retain(|(_, dot)| is_live(*dot));
             self.known.retain(|(_, dot)| is_live(*dot));
@@ -91,7 +93,7 @@ impl StampedSetIndex {
     /// Schedules the removal of a new tombstone once every incarnation has acknowledged it, and at the latest at
     /// `at_most`.
     pub fn retired(&mut self, set: &ReplicatedSet, dot: u64, at_most: Instant, now: Instant) {
-        let due = (now + 10 * PAUSE).min(at_most);
+        let due = (now + 10 * MAINTENANCE_BATCH_PAUSE).min(at_most);
         self.tombstones.retired.push_back(RetiredTombstone { due, dot, at_most });
         self.tombstones.compact(set);
     }
@@ -106,7 +108,7 @@ impl StampedSetIndex {
         sink: WinnerCallback<'_>,
     ) -> u64 {
         let mut early = 0;
-        for _ in 0..MAX_AT_ONCE {
+        for _ in 0..MAINTENANCE_BATCH_ENTRIES_MAX {
             let too_many = self.tombstones.live > expiry.max;
             let Some((due, dot)) = self.tombstones.known.front().copied() else { break };
             if due > now && !too_many {
@@ -115,7 +117,7 @@ impl StampedSetIndex {
             self.tombstones.known.pop_front();
             self.erase(set, dot, sink);
         }
-        for _ in 0..MAX_AT_ONCE {
+        for _ in 0..MAINTENANCE_BATCH_ENTRIES_MAX {
             let too_many = self.tombstones.live > expiry.max;
             let Some((due, dot)) = self.tombstones.cleared.front().copied() else { break };
             if due > now && !too_many {
@@ -123,12 +125,12 @@ impl StampedSetIndex {
             }
             self.tombstones.cleared.pop_front();
             if !too_many && (expiry.is_held || !self.is_alone(set, dot)) {
-                self.tombstones.cleared.push_front((now + 10 * PAUSE, dot));
+                self.tombstones.cleared.push_front((now + 10 * MAINTENANCE_BATCH_PAUSE, dot));
                 break;
             }
             early += u64::from(self.erase(set, dot, sink) && due > now);
         }
-        for _ in 0..MAX_AT_ONCE {
+        for _ in 0..MAINTENANCE_BATCH_ENTRIES_MAX {
             let too_many = self.tombstones.live > expiry.max;
             let Some(first) = self.tombstones.retired.front().copied() else { break };
             if first.due > now && !too_many {
@@ -140,7 +142,7 @@ impl StampedSetIndex {
             } else if first.dot <= expiry.acknowledged && self.is_alone(set, first.dot) {
                 self.tombstones.known.push_back((now + expiry.retired_ttl, first.dot));
             } else {
-                let next = now + 10 * PAUSE;
+                let next = now + 10 * MAINTENANCE_BATCH_PAUSE;
                 let due = if first.at_most > now { next.min(first.at_most) } else { next };
                 self.tombstones.retired.push_front(RetiredTombstone { due, ..first });
                 break;

@@ -18,14 +18,14 @@ use super::replay::{Boot, ReplayGuard};
 pub const MAX_DATAGRAM_LEN: usize = 65_507;
 
 /// Number of bytes that sealing adds.
-pub const SEALED_OVERHEAD: usize = HEAD_LEN + NONCE_LEN + AUTHENTICATOR_LEN;
+pub const SEALED_OVERHEAD: usize = DATAGRAM_HEADER_LEN + NONCE_LEN + AUTHENTICATOR_LEN;
 
-const MAGIC: [u8; 3] = *b"RMQ";
-const PLAIN: u8 = 1;
-const SEALED: u8 = 2;
-const HEAD_LEN: usize = MAGIC.len() + 1 + ClusterTag::LEN;
-const BOOT_LEN: usize = 16;
-const NONCE_LEN: usize = BOOT_LEN + 8;
+const DATAGRAM_MAGIC: [u8; 3] = *b"RMQ";
+const DATAGRAM_KIND_PLAIN: u8 = 1;
+const DATAGRAM_KIND_SEALED: u8 = 2;
+const DATAGRAM_HEADER_LEN: usize = DATAGRAM_MAGIC.len() + 1 + ClusterTag::LEN;
+const BOOT_ID_LEN: usize = 16;
+const NONCE_LEN: usize = BOOT_ID_LEN + 8;
 const AUTHENTICATOR_LEN: usize = 16;
 
 /// Turns bytes into datagrams of this cluster.
@@ -59,8 +59,8 @@ impl Sealer {
     /// Replaces the content of `out` with the datagram that carries `plain`.
     pub fn seal(&mut self, plain: &[u8], out: &mut Vec<u8>) {
         out.clear();
-        out.extend_from_slice(&MAGIC);
-        out.push(if self.cipher.is_some() { SEALED } else { PLAIN });
+        out.extend_from_slice(&DATAGRAM_MAGIC);
+        out.push(if self.cipher.is_some() { DATAGRAM_KIND_SEALED } else { DATAGRAM_KIND_PLAIN });
         out.extend_from_slice(&self.tag.0);
         let Some(cipher) = &self.cipher else {
             out.extend_from_slice(plain);
@@ -71,7 +71,7 @@ impl Sealer {
         // At a million datagrams a second the counter lasts for half a million years.
         self.counter += 1;
         out.extend_from_slice(plain);
-        let (head, rest) = out.split_at_mut(HEAD_LEN);
+        let (head, rest) = out.split_at_mut(DATAGRAM_HEADER_LEN);
         let (nonce, body) = rest.split_at_mut(NONCE_LEN);
         let authenticator = cipher
             .encrypt_inout_detached(&nonce_of(nonce), head, body.into())
@@ -98,15 +98,17 @@ impl Opener {
         if datagram.len() > MAX_DATAGRAM_LEN {
             return Err(Rejection::TooLarge);
         }
-        let (head, body) = datagram.split_at_checked(HEAD_LEN).ok_or(Rejection::Malformed)?;
-        let mode = match head.strip_prefix(&MAGIC) {
-            Some([mode @ (PLAIN | SEALED), tag @ ..]) if tag == self.tag.0 => *mode,
-            Some([PLAIN | SEALED, ..]) => return Err(Rejection::OtherCluster),
+        let (head, body) = datagram.split_at_checked(DATAGRAM_HEADER_LEN).ok_or(Rejection::Malformed)?;
+        let mode = match head.strip_prefix(&DATAGRAM_MAGIC) {
+            Some([mode @ (DATAGRAM_KIND_PLAIN | DATAGRAM_KIND_SEALED), tag @ ..]) if tag == self.tag.0 => {
+                *mode
+            }
+            Some([DATAGRAM_KIND_PLAIN | DATAGRAM_KIND_SEALED, ..]) => return Err(Rejection::OtherCluster),
             _ => return Err(Rejection::Malformed),
         };
         match (mode, self.ciphers.is_empty()) {
-            (PLAIN, true) => Ok(body.to_vec()),
-            (PLAIN, false) => Err(Rejection::Unsealed),
+            (DATAGRAM_KIND_PLAIN, true) => Ok(body.to_vec()),
+            (DATAGRAM_KIND_PLAIN, false) => Err(Rejection::Unsealed),
             (_, true) => Err(Rejection::WrongKey),
             (_, false) => self.open_sealed(head, body),
         }
@@ -116,7 +118,7 @@ impl Opener {
         let (nonce, sealed) = body.split_at_checked(NONCE_LEN).ok_or(Rejection::Malformed)?;
         let (sealed, authenticator) =
             sealed.split_last_chunk::<AUTHENTICATOR_LEN>().ok_or(Rejection::Malformed)?;
-        let (boot, counter) = nonce.split_first_chunk::<BOOT_LEN>().ok_or(Rejection::Malformed)?;
+        let (boot, counter) = nonce.split_first_chunk::<BOOT_ID_LEN>().ok_or(Rejection::Malformed)?;
         let counter = u64::from_le_bytes(counter.try_into().map_err(|_| Rejection::Malformed)?);
         // This check comes first because it costs less than opening the datagram.
         if !self.replays.is_fresh(boot, counter) {

@@ -4,9 +4,9 @@
 use std::collections::HashMap;
 
 /// Size of the window. Counters that are further behind the highest one seen count as replays.
-pub(super) const WINDOW: u64 = 1024;
+pub(super) const REPLAY_WINDOW_SIZE: u64 = 1024;
 /// Most senders that are remembered. A full cluster has 500 members; the rest is room for restarts.
-pub(super) const MAX_SENDERS: usize = 1024;
+pub(super) const REPLAY_GUARD_SENDERS_MAX: usize = 1024;
 
 /// The random bytes that a sender draws at each start.
 pub(super) type Boot = [u8; 16];
@@ -41,7 +41,7 @@ impl ReplayGuard {
             sender.last_heard = clock;
             return;
         }
-        if self.senders.len() >= MAX_SENDERS {
+        if self.senders.len() >= REPLAY_GUARD_SENDERS_MAX {
             let idle = self.senders.iter().min_by_key(|(_, sender)| sender.last_heard).map(|(boot, _)| *boot);
             idle.and_then(|boot| self.senders.remove(&boot));
         }
@@ -57,27 +57,27 @@ impl ReplayGuard {
     }
 }
 
-/// Bit `c % WINDOW` says whether counter `c` was seen, for `highest - WINDOW < c <= highest`.
+/// Bit `c % REPLAY_WINDOW_SIZE` says whether counter `c` was seen, for `highest - REPLAY_WINDOW_SIZE < c <= highest`.
 struct ReplayWindow {
     highest: u64,
-    seen: [u64; (WINDOW / 64) as usize],
+    seen: [u64; (REPLAY_WINDOW_SIZE / 64) as usize],
 }
 
 impl ReplayWindow {
     fn starting_at(counter: u64) -> ReplayWindow {
-        let mut window = ReplayWindow { highest: counter, seen: [0; (WINDOW / 64) as usize] };
+        let mut window = ReplayWindow { highest: counter, seen: [0; (REPLAY_WINDOW_SIZE / 64) as usize] };
         window.set(counter, true);
         window
     }
 
     fn is_fresh(&self, counter: u64) -> bool {
-        counter > self.highest || (self.highest - counter < WINDOW && !self.is_set(counter))
+        counter > self.highest || (self.highest - counter < REPLAY_WINDOW_SIZE && !self.is_set(counter))
     }
 
     fn mark(&mut self, counter: u64) {
         if counter > self.highest {
-            if counter - self.highest >= WINDOW {
-                self.seen = [0; (WINDOW / 64) as usize];
+            if counter - self.highest >= REPLAY_WINDOW_SIZE {
+                self.seen = [0; (REPLAY_WINDOW_SIZE / 64) as usize];
             } else {
                 (self.highest + 1..counter).for_each(|skipped| self.set(skipped, false));
             }
@@ -101,7 +101,7 @@ impl ReplayWindow {
     }
 
     fn position(counter: u64) -> (usize, u64) {
-        let index = counter % WINDOW;
+        let index = counter % REPLAY_WINDOW_SIZE;
         ((index / 64) as usize, 1 << (index % 64))
     }
 }

@@ -1,7 +1,7 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 
-use super::replay::{MAX_SENDERS, WINDOW};
+use super::replay::{REPLAY_GUARD_SENDERS_MAX, REPLAY_WINDOW_SIZE};
 use super::*;
 
 fn cookie(text: &str) -> Cookie {
@@ -87,10 +87,11 @@ fn the_cluster_name_is_in_the_keys_and_purposes_have_keys_of_their_own() {
 fn a_datagram_opens_once_and_older_ones_only_within_the_window() {
     let keys = keys("c", &["a"]);
     let (mut sealer, mut opener) = (sealer(&keys, 1), opener(&keys));
-    let datagrams: Vec<Vec<u8>> = (0..=WINDOW).map(|n| seal(&mut sealer, &n.to_le_bytes())).collect();
-    opener.open(&datagrams[WINDOW as usize]).unwrap();
+    let datagrams: Vec<Vec<u8>> =
+        (0..=REPLAY_WINDOW_SIZE).map(|n| seal(&mut sealer, &n.to_le_bytes())).collect();
+    opener.open(&datagrams[REPLAY_WINDOW_SIZE as usize]).unwrap();
     assert_eq!(opener.open(&datagrams[0]), Err(Rejection::Replay), "just outside the window");
-    for datagram in datagrams[1..WINDOW as usize].iter().rev() {
+    for datagram in datagrams[1..REPLAY_WINDOW_SIZE as usize].iter().rev() {
         opener.open(datagram).unwrap();
         assert_eq!(opener.open(datagram), Err(Rejection::Replay));
     }
@@ -105,10 +106,10 @@ fn senders_are_bounded_and_the_longest_idle_one_is_forgotten() {
         boot[..4].copy_from_slice(&number.to_le_bytes());
         seal(&mut Sealer::new(keys.tag(), keys.datagram_keys().first(), boot), b"x")
     };
-    for number in 0..MAX_SENDERS as u32 + 1 {
+    for number in 0..REPLAY_GUARD_SENDERS_MAX as u32 + 1 {
         opener.open(&datagram(number)).unwrap();
     }
-    assert_eq!(opener.senders(), MAX_SENDERS);
+    assert_eq!(opener.senders(), REPLAY_GUARD_SENDERS_MAX);
     assert_eq!(opener.open(&datagram(1)), Err(Rejection::Replay));
     assert!(opener.open(&datagram(0)).is_ok(), "forgotten for the newest one");
 }

@@ -9,7 +9,7 @@ use crate::access::pattern::has_names;
 use crate::topic::{FilterError, TopicFilter};
 
 /// Greatest sum of the [sizes](AclRule::size) of all rules. Rules of this size are loaded with 2 GB of memory.
-const SIZE_MAX: usize = 10_000_000;
+const ACL_RULES_TOTAL_SIZE_MAX: usize = 10_000_000;
 
 /// An error in an ACL file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -79,7 +79,7 @@ pub enum AclLineError {
     Order,
     /// The rules up to this line would take too much memory.
     #[error(
-        "the rules have more than {SIZE_MAX} topic levels, the limit for an ACL file; a rule with conditions counts twice, \
+        "the rules have more than {ACL_RULES_TOTAL_SIZE_MAX} topic levels, the limit for an ACL file; a rule with conditions counts twice, \
          and 8 more"
     )]
     TooLarge,
@@ -251,7 +251,7 @@ pub(super) fn read<'a>(
         let is_pattern = matches!(about, RuleClients::All | RuleClients::Role(_));
         let rule = AclRule { line, about, connections, effect, actions, filter, is_pattern, is_exact };
         size += rule.size();
-        if size > SIZE_MAX {
+        if size > ACL_RULES_TOTAL_SIZE_MAX {
             return Err(fault(AclLineError::TooLarge));
         }
         add(rule);

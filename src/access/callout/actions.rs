@@ -14,7 +14,7 @@ use crate::http_client::ServiceEndpoint;
 use crate::machine::clock;
 
 /// How long an answer counts if the service does not say it.
-const AGE: Duration = Duration::from_secs(60);
+const AUTHZ_VERDICT_DEFAULT_TTL: Duration = Duration::from_secs(60);
 
 /// Asks the service. It can only forbid more than the rules do.
 pub struct AuthzCalloutService {
@@ -111,7 +111,8 @@ impl AuthzCalloutService {
             question["retain"] = retain.into();
         }
         let answer = self.service.ask(question.to_string().into_bytes()).await.ok()?;
-        let max_age = answer.as_ref().ok().and_then(|answer| answer.max_age).unwrap_or(AGE);
+        let max_age =
+            answer.as_ref().ok().and_then(|answer| answer.max_age).unwrap_or(AUTHZ_VERDICT_DEFAULT_TTL);
         match CalloutReply::parse(answer) {
             Ok(reply) => Some(AuthzVerdict { allows: self.allows(reply.outcome, *has_rules), max_age }),
             Err(error) => {

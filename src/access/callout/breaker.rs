@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 use crate::http_client::ServiceUrl;
 
 /// Number of failures in a row after which the service counts as away.
-const FAILURES_MAX: u32 = 5;
+const BREAKER_OPEN_AFTER_FAILURES: u32 = 5;
 
 /// How long no client asks a service that is away. After that, one client finds out whether it is back.
-const AWAY: Duration = Duration::from_secs(5);
+const BREAKER_OPEN_DURATION: Duration = Duration::from_secs(5);
 
 /// Notes whether the service answers.
 #[derive(Debug, Default)]
@@ -24,7 +24,7 @@ impl CalloutCircuitBreaker {
             None => true,
             Some(until) if now < until => false,
             Some(_) => {
-                self.unavailable_until = Some(now + AWAY);
+                self.unavailable_until = Some(now + BREAKER_OPEN_DURATION);
                 true
             }
         }
@@ -48,7 +48,7 @@ impl CalloutCircuitBreaker {
         if self.failures == 1 {
             tracing::warn!(%url, error, "the service at {setting} does not answer a question: check the service and {setting}");
         }
-        if self.failures >= FAILURES_MAX {
+        if self.failures >= BREAKER_OPEN_AFTER_FAILURES {
             if self.unavailable_until.is_none() {
                 tracing::warn!(
                     %url,
@@ -56,7 +56,7 @@ impl CalloutCircuitBreaker {
                     "the service at {setting} is unreachable, and clients that need it are refused: check the service and {setting}"
                 );
             }
-            self.unavailable_until = Some(now + AWAY);
+            self.unavailable_until = Some(now + BREAKER_OPEN_DURATION);
         }
     }
 }
@@ -69,17 +69,19 @@ mod tests {
     fn a_service_that_fails_is_left_alone_and_tried_by_one() {
         let (url, now) = ("http://127.0.0.1/".parse().expect("an address"), Instant::now());
         let mut breaker = CalloutCircuitBreaker::default();
-        for _ in 0..FAILURES_MAX {
+        for _ in 0..BREAKER_OPEN_AFTER_FAILURES {
             assert!(breaker.may_ask(now));
             breaker.handle_answer(Err("timeout"), &url, "auth_url", now);
         }
         assert!(!breaker.may_ask(now));
-        let later = now + AWAY;
+        let later = now + BREAKER_OPEN_DURATION;
         assert!(breaker.may_ask(later) && !breaker.may_ask(later), "one finds out");
         breaker.handle_answer(Err("timeout"), &url, "auth_url", later);
         assert!(!breaker.may_ask(later));
-        assert!(breaker.may_ask(later + AWAY));
-        breaker.handle_answer(Ok(()), &url, "auth_url", later + AWAY);
-        assert!(breaker.may_ask(later + AWAY) && breaker.may_ask(later + AWAY));
+        assert!(breaker.may_ask(later + BREAKER_OPEN_DURATION));
+        breaker.handle_answer(Ok(()), &url, "auth_url", later + BREAKER_OPEN_DURATION);
+        assert!(
+            breaker.may_ask(later + BREAKER_OPEN_DURATION) && breaker.may_ask(later + BREAKER_OPEN_DURATION)
+        );
     }
 }

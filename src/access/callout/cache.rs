@@ -8,17 +8,17 @@ use super::AuthnVerdict;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Most answers that are remembered.
-const ANSWERS_MAX: usize = 100_000;
+const CACHED_AUTHN_VERDICTS_MAX: usize = 100_000;
 
 /// Longest time for which an answer is remembered.
-const AGE_MAX: Duration = Duration::from_secs(3600);
+const CACHED_VERDICT_TTL_MAX: Duration = Duration::from_secs(3600);
 
 /// Answers by the hash of the question, which has a password.
 pub(super) struct AuthnVerdictCache(ExpiringMap<[u8; 32], AuthnVerdict>);
 
 impl Default for AuthnVerdictCache {
     fn default() -> AuthnVerdictCache {
-        AuthnVerdictCache(ExpiringMap::new(ANSWERS_MAX, WhenFull::ReplaceExpired))
+        AuthnVerdictCache(ExpiringMap::new(CACHED_AUTHN_VERDICTS_MAX, WhenFull::ReplaceExpired))
     }
 }
 
@@ -31,7 +31,7 @@ impl AuthnVerdictCache {
     /// Remembers an answer, unless there are too many.
     pub fn insert(&mut self, question: &[u8], verdict: AuthnVerdict, max_age: Duration, now: Instant) {
         if !max_age.is_zero() {
-            self.0.insert(hash(question), verdict, now + max_age.min(AGE_MAX), now);
+            self.0.insert(hash(question), verdict, now + max_age.min(CACHED_VERDICT_TTL_MAX), now);
         }
     }
 }
@@ -52,8 +52,8 @@ mod tests {
         let (mut cache, now) = (AuthnVerdictCache::default(), Instant::now());
         let second = Duration::from_secs(1);
         cache.insert(b"never", AuthnVerdict::Deny, Duration::ZERO, now);
-        cache.insert(b"long", AuthnVerdict::Deny, 100 * AGE_MAX, now);
-        for number in 1..ANSWERS_MAX {
+        cache.insert(b"long", AuthnVerdict::Deny, 100 * CACHED_VERDICT_TTL_MAX, now);
+        for number in 1..CACHED_AUTHN_VERDICTS_MAX {
             cache.insert(&number.to_le_bytes(), AuthnVerdict::Ignore, second, now);
         }
         cache.insert(b"one too many", AuthnVerdict::Ignore, second, now);
@@ -64,7 +64,7 @@ mod tests {
         cache.insert(b"later", AuthnVerdict::Ignore, second, later);
         assert_eq!(cache.find(b"later", later), Some(AuthnVerdict::Ignore));
         assert_eq!(
-            [later, now + AGE_MAX].map(|at| cache.find(b"long", at)),
+            [later, now + CACHED_VERDICT_TTL_MAX].map(|at| cache.find(b"long", at)),
             [Some(AuthnVerdict::Deny), None]
         );
     }

@@ -12,9 +12,9 @@ use crate::machine::clock;
 use crate::machine::spawn;
 
 /// With more verdicts than this, all are forgotten.
-const KNOWN_MAX: usize = 4096;
+const CACHED_READ_VERDICTS_MAX: usize = 4096;
 /// The least time before the same question is asked again.
-const ASK_AGAIN: Duration = Duration::from_secs(1);
+const READ_CALLOUT_RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// Asks one question at a time. A permission lasts as long as the connection, like that for a subscription.
 pub struct CalloutReadAuthorizer {
@@ -62,15 +62,15 @@ impl CalloutReadAuthorizer {
     async fn ask(self: Arc<Self>, filter: Box<str>) {
         let verdict = self.service.ask(&self.actor, CalloutAction::Subscribe, &filter).await;
         if verdict.is_none() {
-            tokio::time::sleep(ASK_AGAIN).await;
+            tokio::time::sleep(READ_CALLOUT_RETRY_AFTER).await;
         }
         let mut state = self.state.lock();
-        if state.known.len() >= KNOWN_MAX {
+        if state.known.len() >= CACHED_READ_VERDICTS_MAX {
             state.known.clear();
         }
-        state.known.extend(
-            verdict.map(|it| (filter, (!it.allows).then(|| clock::now() + it.max_age.max(ASK_AGAIN)))),
-        );
+        state.known.extend(verdict.map(|it| {
+            (filter, (!it.allows).then(|| clock::now() + it.max_age.max(READ_CALLOUT_RETRY_AFTER)))
+        }));
         (state.is_asking, state.has_failed) = (false, verdict.is_none());
         self.answered.notify_one();
     }

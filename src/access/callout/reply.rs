@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::http_client::{HttpError, HttpSuccessResponse};
 use crate::text_file::without_rust_type;
 
-const FORM: &str = "application/x-www-form-urlencoded";
+const FORM_CONTENT_TYPE: &str = "application/x-www-form-urlencoded";
 
 /// The answer of a service.
 pub(super) struct CalloutReply {
@@ -61,8 +61,10 @@ impl CalloutReply {
         let fields: CalloutReplyFields = match body {
             [] => Ok(CalloutReplyFields::default()),
             [b'{', ..] => serde_json::from_slice(body).map_err(without_rust_type),
-            _ if answer.media_type == FORM => serde_urlencoded::from_bytes(body).map_err(without_rust_type),
-            _ => Err(format!("it is neither a JSON object nor of the type {FORM}")),
+            _ if answer.media_type == FORM_CONTENT_TYPE => {
+                serde_urlencoded::from_bytes(body).map_err(without_rust_type)
+            }
+            _ => Err(format!("it is neither a JSON object nor of the type {FORM_CONTENT_TYPE}")),
         }
         .map_err(|error| format!("its answer is not valid: {error}"))?;
         // Such a field was meant to restrict the client.

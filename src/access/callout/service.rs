@@ -13,10 +13,10 @@ use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 
 /// Most requests at a time. More clients wait for their turn.
-const PARALLEL_MAX: usize = 64;
+const CONCURRENT_CALLOUTS_MAX: usize = 64;
 
 /// Longest answer in bytes.
-const LENGTH_MAX: usize = 64 << 10;
+const CALLOUT_REPLY_BYTES_MAX: usize = 64 << 10;
 
 /// The way to a service.
 pub(super) struct CalloutService {
@@ -48,7 +48,7 @@ impl CalloutService {
             setting,
             timeout,
             client: HttpClient::new(),
-            queue: FairQueue::new(PARALLEL_MAX),
+            queue: FairQueue::new(CONCURRENT_CALLOUTS_MAX),
             breaker: Mutex::default(),
             complaints: Mutex::default(),
             first_status: Once::new(),
@@ -75,7 +75,7 @@ impl CalloutService {
         &self,
         question: Vec<u8>,
     ) -> Result<Result<HttpSuccessResponse, HttpError>, ServiceUnavailable> {
-        let limits = HttpRequestLimits { time: self.timeout, length: LENGTH_MAX };
+        let limits = HttpRequestLimits { time: self.timeout, length: CALLOUT_REPLY_BYTES_MAX };
         let answer = self.client.post(&self.endpoint, question, limits).await;
         if let Err(HttpError::Status(status @ (400 | 404 | 405 | 415 | 422))) = &answer {
             let (url, setting) = (&self.endpoint.url, self.setting);

@@ -30,7 +30,8 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
 );
 
 /// The first bytes of gzip, zip, PDF and a Java key store.
-const MAGIC_NUMBERS: [&[u8]; 4] = [b"\x1F\x8B\x08", b"PK\x03\x04", b"%PDF-", b"\xFE\xED\xFE\xED"];
+const NON_KEY_FILE_MAGIC_NUMBERS: [&[u8]; 4] =
+    [b"\x1F\x8B\x08", b"PK\x03\x04", b"%PDF-", b"\xFE\xED\xFE\xED"];
 
 /// Text that is no secret, with its name. Each expression is too narrow for random text to match it.
 static OTHER_TEXTS: LazyLock<[(Regex, &str); 8]> = LazyLock::new(|| {
@@ -60,10 +61,10 @@ static OTHER_TEXTS: LazyLock<[(Regex, &str); 8]> = LazyLock::new(|| {
 });
 
 /// The exponent 65537 in DER, with which nearly every RSA public key ends.
-const RSA_END: &[u8] = b"\x02\x03\x01\x00\x01";
+const RSA_PUBLIC_KEY_DER_SUFFIX: &[u8] = b"\x02\x03\x01\x00\x01";
 
 /// Most bytes of a secret. Longer content is a document.
-const SECRET_MAX: usize = 16 << 10;
+const JWT_SECRET_BYTES_MAX: usize = 16 << 10;
 
 impl JwtKeyFileContent<'_> {
     /// Returns what the content is.
@@ -131,13 +132,13 @@ fn ssh_words(text: &str) -> Vec<String> {
 
 /// Returns the name of what the content looks like, unless that is a secret.
 fn resemblance(content: &[u8], text: &str) -> Option<&'static str> {
-    if MAGIC_NUMBERS.iter().any(|magic| content.starts_with(magic)) {
+    if NON_KEY_FILE_MAGIC_NUMBERS.iter().any(|magic| content.starts_with(magic)) {
         return Some("an archive or a document");
     }
     if content.iter().all(|byte| *byte == 0) {
         return Some("a file that was never written, with zero bytes only");
     }
-    if content.len() > SECRET_MAX {
+    if content.len() > JWT_SECRET_BYTES_MAX {
         return Some("a document of more than 16 KiB");
     }
     if let Some((_, name)) = OTHER_TEXTS.iter().find(|(expression, _)| expression.is_match(text)) {
@@ -147,7 +148,9 @@ fn resemblance(content: &[u8], text: &str) -> Option<&'static str> {
         return Some("a JWT, and not the key that it is signed with");
     }
     let is_key = |bytes: Vec<u8>| {
-        public_key::has_marks_of_key(&bytes) || bytes.starts_with(b"-----BEGIN ") || bytes.ends_with(RSA_END)
+        public_key::has_marks_of_key(&bytes)
+            || bytes.starts_with(b"-----BEGIN ")
+            || bytes.ends_with(RSA_PUBLIC_KEY_DER_SUFFIX)
     };
     // The beginning of a word may be missing, or belong to other text.
     let mut words = text.split(|character| !is_base64(character)).chain([text]);

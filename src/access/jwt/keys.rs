@@ -12,17 +12,17 @@ use super::{key_set, signature};
 use crate::pki::public_key::{PublicKey, PublicKeyError};
 
 /// Most keys of a file or an issuer.
-const KEYS_MAX: usize = 1000;
+const JWT_KEYS_PER_SOURCE_MAX: usize = 1000;
 
 /// Most keys of a file or an issuer that one token is checked with, because each check takes time. So this is also the
 /// most keys without a Key ID.
-pub(super) const TRIED_MAX: usize = 20;
+pub(super) const KEYS_TRIED_PER_JWT_MAX: usize = 20;
 
 /// Most skipped keys that get a warning of their own.
-const WARNINGS_MAX: usize = 5;
+const SKIPPED_KEY_WARNINGS_MAX: usize = 5;
 
 /// Shortest secret in bytes that RFC 7518 (3.2) allows for HS256.
-const SECRET_MIN: usize = 32;
+const JWT_SECRET_BYTES_MIN: usize = 32;
 
 /// Bytes of the modulus of an RSA key, for 2048 to 8192 bits.
 const MODULUS_LEN: RangeInclusive<usize> = 256..=1024;
@@ -107,7 +107,7 @@ pub enum JwtKeyError {
     #[error("its RSA key has fewer than 2048 bits: sign the JWTs with a longer one")]
     ShortModulus,
     /// There are too many keys before this one.
-    #[error("at most {KEYS_MAX} keys are used, and {TRIED_MAX} without a kid")]
+    #[error("at most {JWT_KEYS_PER_SOURCE_MAX} keys are used, and {KEYS_TRIED_PER_JWT_MAX} without a kid")]
     TooMany,
 }
 
@@ -146,7 +146,8 @@ impl JwtKeys {
         signature::install();
         let (mut keys, mut skipped, mut unnamed) = (Vec::new(), Vec::new(), 0);
         for JwtKeyListEntry { number, id, key } in listed {
-            let has_room = keys.len() < KEYS_MAX && (id.is_some() || unnamed < TRIED_MAX);
+            let has_room =
+                keys.len() < JWT_KEYS_PER_SOURCE_MAX && (id.is_some() || unnamed < KEYS_TRIED_PER_JWT_MAX);
             match key.and_then(|key| if has_room { Ok(key) } else { Err(JwtKeyError::TooMany) }) {
                 Ok(key) => {
                     unnamed += usize::from(id.is_none());
@@ -163,7 +164,7 @@ impl JwtKeys {
 
     /// Returns whether a secret is so short that it can be guessed from a token.
     pub fn has_short_secret(&self) -> bool {
-        self.secrets().any(|secret| secret.len() < SECRET_MIN)
+        self.secrets().any(|secret| secret.len() < JWT_SECRET_BYTES_MIN)
     }
 
     fn secrets(&self) -> impl Iterator<Item = &[u8]> {
@@ -173,14 +174,17 @@ impl JwtKeys {
 
     /// Returns a warning for each probable mistake. `setting` is the source of the keys.
     pub(crate) fn doubts(&self, setting: &str) -> Vec<String> {
-        let skipped = self.skipped.iter().take(WARNINGS_MAX);
+        let skipped = self.skipped.iter().take(SKIPPED_KEY_WARNINGS_MAX);
         let mut doubts: Vec<String> = skipped
             .map(|(key, reason)| {
                 format!("{key} of {setting} is skipped, and its JWTs are refused: {reason}; replace it if they are needed")
             })
             .collect();
-        if self.skipped.len() > WARNINGS_MAX {
-            doubts.push(format!("{} more keys of {setting} are skipped", self.skipped.len() - WARNINGS_MAX));
+        if self.skipped.len() > SKIPPED_KEY_WARNINGS_MAX {
+            doubts.push(format!(
+                "{} more keys of {setting} are skipped",
+                self.skipped.len() - SKIPPED_KEY_WARNINGS_MAX
+            ));
         }
         if self.has_short_secret() {
             doubts.push(format!(

@@ -10,7 +10,7 @@ use super::JwtKeys;
 
 /// Least time between two requests for keys that tokens name and the node does not have. Otherwise clients with made-up
 /// tokens could keep the issuer busy.
-const ASK_INTERVAL: Duration = Duration::from_secs(30);
+const JWKS_REFETCH_INTERVAL_MIN: Duration = Duration::from_secs(30);
 
 /// The keys as they were when they were last fetched.
 pub struct RemoteJwtKeys {
@@ -69,7 +69,7 @@ impl RemoteJwtKeys {
         let mut is_awaited = false;
         self.state.send_if_modified(|state| {
             let asks = state.fetch != JwksFetchState::Awaited
-                && state.asked.is_none_or(|asked| now >= asked + ASK_INTERVAL);
+                && state.asked.is_none_or(|asked| now >= asked + JWKS_REFETCH_INTERVAL_MIN);
             if asks {
                 (state.fetch, state.asked) = (JwksFetchState::Awaited, Some(now));
                 self.wanted.notify_one();

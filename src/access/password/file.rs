@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::PasswordVerifier;
 use super::hash::InvalidVerifier;
-use super::scram::{ITERATIONS, KEY_LEN, SALT_LEN, ScramVerifier, hash, sign};
+use super::scram::{NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN, SCRAM_KEY_LEN, ScramVerifier, hash, sign};
 
 /// The users that may connect. Each line is `NAME:VERIFIER`. The verifier is a hash (see
 /// [`password_hash`](super::hash)) or a SCRAM verifier (see [`ScramVerifier`]); a user may have one of each.
@@ -17,9 +17,9 @@ pub struct PasswordFile {
     /// The names of the users that have a password hash.
     with_password: Vec<Arc<str>>,
     /// The hash of the whole file. It is the same on all nodes that have the file, and unknown to others.
-    hash: [u8; KEY_LEN],
+    hash: [u8; SCRAM_KEY_LEN],
     /// The hash of the file and of the users that were added since.
-    fingerprint: [u8; KEY_LEN],
+    fingerprint: [u8; SCRAM_KEY_LEN],
     /// The first SCRAM verifier. Decoys look like it.
     model: Option<ScramVerifier>,
 }
@@ -130,7 +130,7 @@ impl PasswordFile {
     }
 
     /// Returns what distinguishes these users from former ones. It is unknown outside of the cluster.
-    pub fn fingerprint(&self) -> &[u8; KEY_LEN] {
+    pub fn fingerprint(&self) -> &[u8; SCRAM_KEY_LEN] {
         &self.fingerprint
     }
 
@@ -151,8 +151,10 @@ impl PasswordFile {
     /// Returns a SCRAM verifier that no password fits, for a user that does not exist. Each name always gets the same
     /// one, so that the verifier does not reveal which users exist.
     pub fn decoy(&self, name: &str) -> ScramVerifier {
-        let (iterations, salt_len) =
-            self.model.as_ref().map_or((ITERATIONS, SALT_LEN), |model| (model.iterations, model.salt.len()));
+        let (iterations, salt_len) = self
+            .model
+            .as_ref()
+            .map_or((NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN), |model| (model.iterations, model.salt.len()));
         let mut salt = sign(&self.hash, name.as_bytes()).to_vec();
         salt.resize(salt_len, 0);
         let key = sign(&self.hash, &salt);

@@ -84,7 +84,7 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
         .with_decode_padding_mode(DecodePaddingMode::Indifferent),
 );
 /// Least length of a hash, in bytes. Shorter ones are not safe.
-const HASH_MIN: usize = 10;
+const PASSWORD_HASH_BYTES_MIN: usize = 10;
 
 impl PasswordHash {
     /// Creates a hash of PBKDF2. Returns `None` if it is too short.
@@ -101,7 +101,7 @@ impl PasswordHash {
     fn of(function: HashFunction, salt: &[u8], hash: &[u8]) -> Option<PasswordHash> {
         let fits = match &function {
             HashFunction::Salted(sha) => hash.len() == sha.digest().output_len(),
-            _ => hash.len() >= HASH_MIN,
+            _ => hash.len() >= PASSWORD_HASH_BYTES_MIN,
         };
         fits.then(|| PasswordHash { function, salt: salt.into(), hash: hash.into() })
     }

@@ -10,7 +10,7 @@ use ring::{digest, hmac, pbkdf2};
 
 use super::hash::InvalidVerifier;
 
-/// A user's verifier. Its text form is `SCRAM-SHA-256$ITERATIONS:SALT$STORED_KEY:SERVER_KEY`, with salt and keys in
+/// A user's verifier. Its text form is `SCRAM-SHA-256$NEW_SCRAM_VERIFIER_ITERATIONS:SALT$STORED_KEY:SERVER_KEY`, with salt and keys in
 /// base64, as in PostgreSQL. An attacker who steals it can pretend to be the server and can guess passwords, but cannot
 /// log in with it.
 #[derive(Clone)]
@@ -20,25 +20,25 @@ pub struct ScramVerifier {
     /// The salt, which makes the verifiers of equal passwords differ.
     pub salt: Vec<u8>,
     /// The hash of the key that the client proves to have.
-    pub stored_key: [u8; KEY_LEN],
+    pub stored_key: [u8; SCRAM_KEY_LEN],
     /// The key with which the server proves that it knows the verifier.
-    pub server_key: [u8; KEY_LEN],
+    pub server_key: [u8; SCRAM_KEY_LEN],
 }
 
 /// Length of a key in bytes.
-pub const KEY_LEN: usize = digest::SHA256_OUTPUT_LEN;
+pub const SCRAM_KEY_LEN: usize = digest::SHA256_OUTPUT_LEN;
 /// Number of iterations of a new verifier.
-pub const ITERATIONS: NonZeroU32 = NonZeroU32::new(16_384).expect("not zero");
+pub const NEW_SCRAM_VERIFIER_ITERATIONS: NonZeroU32 = NonZeroU32::new(16_384).expect("not zero");
 /// Length of a new salt in bytes.
 pub const SALT_LEN: usize = 16;
-const PREFIX: &str = "SCRAM-SHA-256$";
+const SCRAM_VERIFIER_PREFIX: &str = "SCRAM-SHA-256$";
 
 impl ScramVerifier {
     /// Creates the verifier of a password. `salt` must be random. The password is normalised as clients do it.
     pub fn new(password: &str, salt: &[u8], iterations: NonZeroU32) -> ScramVerifier {
         // A password that cannot be normalised is used unchanged, as clients do.
         let password = stringprep::saslprep(password).unwrap_or(password.into());
-        let mut salted = [0; KEY_LEN];
+        let mut salted = [0; SCRAM_KEY_LEN];
         pbkdf2::derive(pbkdf2::PBKDF2_HMAC_SHA256, iterations, salt, password.as_bytes(), &mut salted);
         let client_key = sign(&salted, b"Client Key");
         ScramVerifier {
@@ -51,21 +51,21 @@ impl ScramVerifier {
 
     /// Returns whether a line of a password file is meant to be a verifier of this kind.
     pub fn is_meant(text: &str) -> bool {
-        text.starts_with(PREFIX)
+        text.starts_with(SCRAM_VERIFIER_PREFIX)
     }
 }
 
 /// Computes the HMAC with SHA-256.
-pub fn sign(key: &[u8], message: &[u8]) -> [u8; KEY_LEN] {
+pub fn sign(key: &[u8], message: &[u8]) -> [u8; SCRAM_KEY_LEN] {
     let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), message);
-    let mut bytes = [0; KEY_LEN];
+    let mut bytes = [0; SCRAM_KEY_LEN];
     bytes.copy_from_slice(tag.as_ref());
     bytes
 }
 
 /// Computes the SHA-256 hash.
-pub fn hash(message: &[u8]) -> [u8; KEY_LEN] {
-    let mut bytes = [0; KEY_LEN];
+pub fn hash(message: &[u8]) -> [u8; SCRAM_KEY_LEN] {
+    let mut bytes = [0; SCRAM_KEY_LEN];
     bytes.copy_from_slice(digest::digest(&digest::SHA256, message).as_ref());
     bytes
 }
@@ -79,7 +79,7 @@ impl FromStr for ScramVerifier {
 }
 
 fn parse(text: &str) -> Option<ScramVerifier> {
-    let (head, keys) = text.strip_prefix(PREFIX)?.split_once('$')?;
+    let (head, keys) = text.strip_prefix(SCRAM_VERIFIER_PREFIX)?.split_once('$')?;
     let (iterations, salt) = head.split_once(':')?;
     let (stored_key, server_key) = keys.split_once(':')?;
     let key = |text: &str| STANDARD.decode(text).ok()?.try_into().ok();
@@ -95,7 +95,7 @@ impl fmt::Display for ScramVerifier {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [salt, stored_key, server_key] =
             [&self.salt[..], &self.stored_key, &self.server_key].map(|bytes| STANDARD.encode(bytes));
-        write!(f, "{PREFIX}{}:{salt}${stored_key}:{server_key}", self.iterations)
+        write!(f, "{SCRAM_VERIFIER_PREFIX}{}:{salt}${stored_key}:{server_key}", self.iterations)
     }
 }
 

@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use subtle::ConstantTimeEq;
 
 use super::file::PasswordFile;
-use super::scram::{KEY_LEN, ScramVerifier, hash, sign};
+use super::scram::{SCRAM_KEY_LEN, ScramVerifier, hash, sign};
 use crate::access::method::{AuthExchange, AuthMethod, AuthStep};
 use crate::access::{ConnectDenial, Identity};
 
@@ -63,12 +63,12 @@ struct ScramChallenge {
 /// Number of random bytes in a nonce.
 const NONCE_LEN: usize = 18;
 /// Longest message of a client, in bytes. Names and nonces are short.
-const MAX_MESSAGE_LEN: usize = 4096;
+const SCRAM_MESSAGE_LEN_MAX: usize = 4096;
 
 impl AuthExchange for ScramExchange {
     fn step(&mut self, data: Option<&[u8]>) -> AuthStep {
         let Some(data) = data else { return AuthStep::Continue(Vec::new()) }; // The client sends the first message.
-        if data.len() > MAX_MESSAGE_LEN {
+        if data.len() > SCRAM_MESSAGE_LEN_MAX {
             return REFUSED;
         }
         let Ok(message) = std::str::from_utf8(data) else { return REFUSED };
@@ -129,8 +129,8 @@ impl ScramChallenge {
         }
         let said = format!("{},{},{without_proof}", self.client_first_bare, self.server_first);
         let signature = sign(&self.verifier.stored_key, said.as_bytes());
-        let proof: [u8; KEY_LEN] = STANDARD.decode(proof).ok()?.try_into().ok()?;
-        let client_key: [u8; KEY_LEN] = std::array::from_fn(|index| proof[index] ^ signature[index]);
+        let proof: [u8; SCRAM_KEY_LEN] = STANDARD.decode(proof).ok()?.try_into().ok()?;
+        let client_key: [u8; SCRAM_KEY_LEN] = std::array::from_fn(|index| proof[index] ^ signature[index]);
         if !bool::from(hash(&client_key).ct_eq(&self.verifier.stored_key)) {
             return None;
         }

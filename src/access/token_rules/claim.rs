@@ -13,10 +13,10 @@ use crate::thin::SmallCodeSort;
 use crate::topic::TopicFilter;
 
 /// Most rules in a token. They are checked one after the other.
-const RULES_MAX: usize = 256;
+const ACL_CLAIM_RULES_MAX: usize = 256;
 
 /// The fields of a rule of EMQX. Another field may be a condition, which must not be ignored.
-const FIELDS: [&str; 6] = ["permission", "action", "topic", "topics", "qos", "retain"];
+const EMQX_ACL_RULE_FIELDS: [&str; 6] = ["permission", "action", "topic", "topics", "qos", "retain"];
 
 /// Reads the claim for this client.
 pub(super) fn read(claim: Value, subject: AclSubject<'_>) -> Option<AclClaimRules> {
@@ -75,7 +75,7 @@ impl AclClaimReader<'_> {
 
     /// Reads a rule of EMQX.
     fn read_rule(&mut self, rule: &Map<String, Value>) -> Option<()> {
-        if !rule.keys().all(|name| FIELDS.contains(&name.as_str())) {
+        if !rule.keys().all(|name| EMQX_ACL_RULE_FIELDS.contains(&name.as_str())) {
             return None;
         }
         let field = |name: &str| rule.get(name).filter(|value| !value.is_null());
@@ -145,7 +145,7 @@ impl AclClaimReader<'_> {
             rule.actions = denials.fold(rule.actions, |actions, denial| actions.without(denial.actions));
         }
         self.rules.push(rule);
-        (self.rules.len() <= RULES_MAX).then_some(())
+        (self.rules.len() <= ACL_CLAIM_RULES_MAX).then_some(())
     }
 
     /// Fills in `%c` and `%u`. A name has to be a text within one level, and must not lead to topics that wildcards do

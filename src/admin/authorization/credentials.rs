@@ -14,7 +14,7 @@ use crate::team::{Operator, OperatorLogin, OperatorRights, Operators, SingleSign
 
 /// The beginning of the name of a login's cookie. The operator's identifier follows, because a browser sends the cookies
 /// of all clusters on one host to each of them.
-pub(in crate::admin) const LOGIN_COOKIE: &str = "rumormq-login-";
+pub(in crate::admin) const LOGIN_COOKIE_NAME_PREFIX: &str = "rumormq-login-";
 
 /// The parts of a request by which it is judged.
 #[derive(Clone, Debug)]
@@ -144,8 +144,8 @@ impl RequestHead {
     /// Returns the first valid login in the cookies. The others have ended, or are those of other clusters.
     fn login(&self, operators: &Operators) -> Option<Claimant> {
         let cookies = self.values(header::COOKIE.as_str()).flat_map(|all| all.split(';'));
-        let mut logins =
-            cookies.filter_map(|cookie| cookie.trim().strip_prefix(LOGIN_COOKIE)?.split_once('='));
+        let mut logins = cookies
+            .filter_map(|cookie| cookie.trim().strip_prefix(LOGIN_COOKIE_NAME_PREFIX)?.split_once('='));
         let (operator, login) =
             logins.find_map(|(_, text)| operators.with_login(text, clock::cluster_ms()))?;
         Some((Some(operator.name.clone()), CredentialCheckResult::Login(operator, login), None))

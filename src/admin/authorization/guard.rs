@@ -30,7 +30,7 @@ use crate::config::AdminToken;
 use crate::team::{GuestAccess, Right, SingleSignOnConfig};
 
 /// The name of a caller without any credential in the audit log.
-pub(super) const GUEST: &str = "(guest)";
+pub(super) const GUEST_AUDIT_NAME: &str = "(guest)";
 
 /// The source of a request. The server adds it to each request.
 #[derive(Clone, Copy, Debug)]
@@ -137,7 +137,7 @@ impl Guard {
             (of_token.or(place).map(str::to_owned), CredentialCheckResult::Unnamed, None)
         });
         let (name, is_current) = (
-            name.filter(|it| !self.is_token(it)).unwrap_or_else(|| GUEST.to_owned()),
+            name.filter(|it| !self.is_token(it)).unwrap_or_else(|| GUEST_AUDIT_NAME.to_owned()),
             node.is_some_and(Inspection::has_joined),
         );
         Principal { name, address: head.address(&sign_on), proof, groups, is_current }
@@ -202,7 +202,7 @@ impl Guard {
             }
         }
         if right <= Right::Read {
-            let is_allowed = principal.name != GUEST || self.team.read().0.includes(right);
+            let is_allowed = principal.name != GUEST_AUDIT_NAME || self.team.read().0.includes(right);
             return if is_allowed { Ok(()) } else { Err(AdminRefusal::NoGuests) };
         }
         let checked = match head.path.reveal().ends_with("/trace") {

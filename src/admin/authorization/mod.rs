@@ -16,7 +16,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use futures_util::StreamExt;
 
-pub(super) use credentials::{CredentialCheckResult, LOGIN_COOKIE};
+pub(super) use credentials::{CredentialCheckResult, LOGIN_COOKIE_NAME_PREFIX};
 pub use guard::Guard;
 pub(super) use guard::{ApiCallerConnection, bearer};
 pub(super) use requester::Requester;

@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 
 use super::EndpointPolicy;
 use super::credentials::{CredentialCheckResult, Principal, RequestHead};
-use super::guard::GUEST;
+use super::guard::GUEST_AUDIT_NAME;
 use super::refused::AdminRefusal;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::HandlerState;
@@ -21,11 +21,12 @@ use crate::sensitive::{RedactionAudience, Sensitive};
 use crate::team::{AuditEntry, AuditKind, AuditResult, Right};
 
 /// The longest subject of an entry, and of that of a change, in bytes.
-const SUBJECT_MAX: (usize, usize) = (500, 4000);
+const AUDIT_SUBJECT_BYTES_MAX: (usize, usize) = (500, 4000);
 /// The paths at which people confuse a credential with its name, as in `rumormq operators remove TOKEN`.
-const OF_CREDENTIALS: [&str; 4] = ["/operators/{id}", "/users/{id}", "/edges/{id}", "/invitations/{id}"];
+const PATHS_NAMING_CREDENTIALS: [&str; 4] =
+    ["/operators/{id}", "/users/{id}", "/edges/{id}", "/invitations/{id}"];
 /// The longest wait until the entry of a change is on the disk and on the other nodes.
-const SAFE_WITHIN: Duration = Duration::from_secs(1);
+const AUDIT_ENTRY_DURABLE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The sender of a request. A handler gets it as an argument, and says what the request is about.
 #[derive(Clone)]
@@ -66,7 +67,8 @@ impl Requester {
         in_path: Sensitive,
     ) -> Requester {
         let is_known = || shared.view.inspection().is_some_and(|it| it.is_known_name(in_path.reveal()));
-        let hides_subject = OF_CREDENTIALS.iter().any(|end| rule.path.ends_with(end)) && !is_known();
+        let hides_subject =
+            PATHS_NAMING_CREDENTIALS.iter().any(|end| rule.path.ends_with(end)) && !is_known();
         let at_ms = clock::cluster_ms();
         let entry = AuditEntry {
             id: AuditEntry::id_at(at_ms, shared.requests.fetch_add(1, Ordering::Relaxed)),
@@ -76,7 +78,7 @@ impl Requester {
             address: principal.address.map(|address| address.to_string()).unwrap_or_default(),
             node: shared.view.name(),
             action: rule.action.to_owned(),
-            subject: cut(shown(shared, &in_path, hides_subject), SUBJECT_MAX.0),
+            subject: cut(shown(shared, &in_path, hides_subject), AUDIT_SUBJECT_BYTES_MAX.0),
             result: AuditResult::Unknown,
             status: None,
             count: 1,
@@ -132,7 +134,7 @@ impl Requester {
         let (subject, mut draft) =
             (shown(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject), self.0.draft.lock());
         let is_change = draft.entry.kind == AuditKind::Change;
-        let max = if is_change { SUBJECT_MAX.1 } else { SUBJECT_MAX.0 };
+        let max = if is_change { AUDIT_SUBJECT_BYTES_MAX.1 } else { AUDIT_SUBJECT_BYTES_MAX.0 };
         if is_change && subject.len() > max {
             tracing::info!(target: "rumormq::audit", id = draft.entry.id, subject, "the whole subject of an entry");
         }
@@ -144,8 +146,10 @@ impl Requester {
 
     /// Replaces the subject of the entry.
     pub fn is_about(&self, subject: impl Display) {
-        self.0.draft.lock().entry.subject =
-            cut(shown(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject), SUBJECT_MAX.0);
+        self.0.draft.lock().entry.subject = cut(
+            shown(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject),
+            AUDIT_SUBJECT_BYTES_MAX.0,
+        );
     }
 
     /// Notes that the request only reads, and needs no entry.
@@ -177,8 +181,8 @@ impl Requester {
             "HTTP request refused: {error}"
         );
         shared.guard.count_refusal();
-        let is_known =
-            principal.name != GUEST && !matches!(principal.proof, CredentialCheckResult::Invalid(_));
+        let is_known = principal.name != GUEST_AUDIT_NAME
+            && !matches!(principal.proof, CredentialCheckResult::Invalid(_));
         self.mark_refused(if is_known { AuditKind::Refusal } else { AuditKind::Unauthenticated });
         ApiError(status, error)
     }
@@ -197,7 +201,8 @@ impl Requester {
         node.audit(entry);
         if is_change {
             // The entry spreads in any case.
-            let _ = tokio::time::timeout(SAFE_WITHIN, self.0.shared.view.spread_access()).await;
+            let _ =
+                tokio::time::timeout(AUDIT_ENTRY_DURABLE_TIMEOUT, self.0.shared.view.spread_access()).await;
         }
     }
 

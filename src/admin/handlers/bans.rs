@@ -16,9 +16,9 @@ use crate::admin::view::{BanRequest, BanView, BansPage, Confirmed, UnbannedView}
 use crate::machine::clock;
 
 /// Longest reason, in bytes.
-const REASON_MAX: usize = 256;
+const BAN_REASON_BYTES_MAX: usize = 256;
 /// Longest client identifier or user name, in bytes: the longest text of MQTT.
-const NAME_MAX: usize = 65_535;
+const BANNED_NAME_BYTES_MAX: usize = 65_535;
 
 pub(in crate::admin) async fn list(
     State(shared): ApiView,
@@ -33,8 +33,8 @@ pub(in crate::admin) async fn ban(
     body: Body,
 ) -> Result<Json<Confirmed<BanView>>, ApiError> {
     let request: BanRequest = json(&whole(body).await?)?;
-    if request.reason.as_ref().is_some_and(|reason| reason.len() > REASON_MAX) {
-        return Err(ApiError::bad_request(format!("reason has at most {REASON_MAX} bytes")));
+    if request.reason.as_ref().is_some_and(|reason| reason.len() > BAN_REASON_BYTES_MAX) {
+        return Err(ApiError::bad_request(format!("reason has at most {BAN_REASON_BYTES_MAX} bytes")));
     }
     let target = target(request.client, request.user, request.address)?;
     let since_ms = clock::cluster_ms();
@@ -78,8 +78,12 @@ fn target(
         _ => return Err(ApiError::bad_request("give one of client, user and address")),
     };
     match &target {
-        BanTarget::Client(name) | BanTarget::User(name) if !(1..=NAME_MAX).contains(&name.len()) => {
-            Err(ApiError::bad_request(format!("a client identifier or user name has 1 to {NAME_MAX} bytes")))
+        BanTarget::Client(name) | BanTarget::User(name)
+            if !(1..=BANNED_NAME_BYTES_MAX).contains(&name.len()) =>
+        {
+            Err(ApiError::bad_request(format!(
+                "a client identifier or user name has 1 to {BANNED_NAME_BYTES_MAX} bytes"
+            )))
         }
         _ => Ok(target),
     }

@@ -23,7 +23,7 @@ use crate::broker::Kick;
 use crate::machine::clock;
 
 /// The time in which a session that has left one node is on the next.
-const MOVED_WITHIN: Duration = Duration::from_secs(2);
+const MOVING_SESSION_LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(in crate::admin) async fn stats(view: &Arc<dyn NodeView>, scope: Scope) -> StatsView {
     ask(view, GetStats {}, scope).await.into_stats()
@@ -104,7 +104,7 @@ async fn ask_owner<Q: NodeViewQuestion + Clone>(
     scope: Scope,
     is_found: fn(&Q::Response) -> bool,
 ) -> NodeReplies<Q::Response> {
-    let deadline = clock::now() + MOVED_WITHIN;
+    let deadline = clock::now() + MOVING_SESSION_LOOKUP_TIMEOUT;
     loop {
         let answers = ask(view, question.clone(), scope).await;
         if answers.replies.iter().any(|(_, reply)| is_found(reply))
@@ -114,7 +114,7 @@ async fn ask_owner<Q: NodeViewQuestion + Clone>(
         {
             return answers;
         }
-        tokio::time::sleep(MOVED_WITHIN / 40).await;
+        tokio::time::sleep(MOVING_SESSION_LOOKUP_TIMEOUT / 40).await;
     }
 }
 

@@ -23,7 +23,7 @@ use crate::broker::ClusterConfigRevision;
 use crate::config::{COMMON_TEXT_MAX, TextChanges, merged, without_secrets};
 
 /// The longest name of an author, in characters.
-const AUTHOR_MAX: usize = 100;
+const CONFIG_AUTHOR_CHARS_MAX: usize = 100;
 
 pub(in crate::admin) async fn get(
     State(shared): ApiView,
@@ -118,7 +118,7 @@ fn author(requester: &Requester, stated: Option<String>) -> String {
     let principal = requester.principal();
     let name =
         if principal.rights().is_some() { &principal.name } else { stated.as_deref().unwrap_or("a request") };
-    let name: String = name.chars().filter(|it| !it.is_control()).take(AUTHOR_MAX).collect();
+    let name: String = name.chars().filter(|it| !it.is_control()).take(CONFIG_AUTHOR_CHARS_MAX).collect();
     principal.address.map(|address| format!("{name} from {address}")).unwrap_or(name)
 }
 

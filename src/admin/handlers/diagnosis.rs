@@ -32,7 +32,7 @@ use crate::thin::SmallCodeSort;
 use crate::topic::TopicFilter;
 
 /// The most messages for trying a statement, and the most rows that are shown of each.
-const TEST_MAX: (usize, usize) = (50, 20);
+const SQL_TEST_MESSAGES_AND_ROWS_MAX: (usize, usize) = (50, 20);
 
 type JsonResult<T> = Result<Json<T>, ApiError>;
 
@@ -159,8 +159,11 @@ pub(in crate::admin) async fn rights(requester: Requester) -> Json<RightsView> {
 
 pub(in crate::admin) async fn test_rule(body: Body) -> JsonResult<RuleTestView> {
     let RuleTestRequest { sql, messages } = json(&whole(body).await?)?;
-    if messages.len() > TEST_MAX.0 {
-        return Err(ApiError::bad_request(format!("messages has at most {} entries", TEST_MAX.0)));
+    if messages.len() > SQL_TEST_MESSAGES_AND_ROWS_MAX.0 {
+        return Err(ApiError::bad_request(format!(
+            "messages has at most {} entries",
+            SQL_TEST_MESSAGES_AND_ROWS_MAX.0
+        )));
     }
     blocking(move || {
         let filters = match Statement::parse_new(&sql) {
@@ -180,7 +183,10 @@ pub(in crate::admin) async fn test_rule(body: Body) -> JsonResult<RuleTestView> 
             Ok(rows) => {
                 let row_count = rows.as_ref().map_or(0, Vec::len);
                 let rows = rows.map(|rows| {
-                    rows.into_iter().take(TEST_MAX.1).map(|row| Value::from(row).to_shown()).collect()
+                    rows.into_iter()
+                        .take(SQL_TEST_MESSAGES_AND_ROWS_MAX.1)
+                        .map(|row| Value::from(row).to_shown())
+                        .collect()
                 });
                 TestResult { rows, row_count, failure: None }
             }

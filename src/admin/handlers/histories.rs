@@ -15,7 +15,7 @@ use crate::admin::view::{HistoriesView, RecordsPage};
 use crate::topic::TopicFilter;
 
 /// The most records that `last` may ask for.
-const LAST_MAX: usize = 10_000;
+const HISTORY_LAST_RECORDS_MAX: usize = 10_000;
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<HistoriesView>, ApiError> {
     Ok(Json(inspection::of(&shared.view)?.histories().await))
@@ -58,10 +58,13 @@ pub(in crate::admin) async fn messages(
     let filter = TopicFilter::parse(topic.as_deref().unwrap_or("#"));
     let filter = filter.map_err(|error| ApiError::bad_request(format!("topic: {error}")))?;
     if last.is_some_and(|last| {
-        !(1..=LAST_MAX).contains(&last) || limit.is_some() || cursor.is_some() || each_topic.is_some()
+        !(1..=HISTORY_LAST_RECORDS_MAX).contains(&last)
+            || limit.is_some()
+            || cursor.is_some()
+            || each_topic.is_some()
     }) {
         return Err(ApiError::bad_request(format!(
-            "last is from 1 to {LAST_MAX}, and has no limit, cursor or each_topic"
+            "last is from 1 to {HISTORY_LAST_RECORDS_MAX}, and has no limit, cursor or each_topic"
         )));
     }
     if since_ms.zip(until_ms).is_some_and(|(since, until)| since > until) {

@@ -17,8 +17,8 @@ use crate::admin::view::{
     RotateCookieRequest, RotatedCookieView,
 };
 
-const DAYS_MAX: u64 = 365;
-const NODES_MAX: usize = 1000;
+const INVITATION_VALID_DAYS_MAX: u64 = 365;
+const NODES_PER_INVITATION_MAX: usize = 1000;
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<InvitationsView>, ApiError> {
     Ok(Json(InvitationsView { invitations: inspection::of(&shared.view)?.invitations() }))
@@ -30,8 +30,12 @@ pub(in crate::admin) async fn invite(
     body: Body,
 ) -> Result<Json<Confirmed<NewInvitationView>>, ApiError> {
     let request: InvitationRequest = json(&whole(body).await?)?;
-    if !(1..=DAYS_MAX * 24 * 3600).contains(&request.seconds) || !(1..=NODES_MAX).contains(&request.nodes) {
-        let why = format!("an invitation lasts from a second to {DAYS_MAX} days, for 1 to {NODES_MAX} nodes");
+    if !(1..=INVITATION_VALID_DAYS_MAX * 24 * 3600).contains(&request.seconds)
+        || !(1..=NODES_PER_INVITATION_MAX).contains(&request.nodes)
+    {
+        let why = format!(
+            "an invitation lasts from a second to {INVITATION_VALID_DAYS_MAX} days, for 1 to {NODES_PER_INVITATION_MAX} nodes"
+        );
         return Err(ApiError::bad_request(why));
     }
     let terms = format!("for {} nodes and {} s", request.nodes, request.seconds);

@@ -15,9 +15,9 @@ use crate::admin::view::{ForgetRefused, ForgetRequest, ForgottenView, LeaveReque
 use crate::text_file::without_rust_type;
 
 /// Longest time of grace, in seconds.
-const GRACE_MAX: f64 = 3600.0;
+const LEAVE_GRACE_SECS_MAX: f64 = 3600.0;
 /// Longest time for which a request waits until a member is forgotten.
-const FORGET_MAX: Duration = Duration::from_secs(4);
+const FORGET_MEMBER_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Reads the request from the body of `POST /api/v1/leave`.
 fn read(body: &[u8]) -> Result<LeaveRequest, String> {
@@ -26,8 +26,8 @@ fn read(body: &[u8]) -> Result<LeaveRequest, String> {
     }
     let request: LeaveRequest = serde_json::from_slice(body).map_err(without_rust_type)?;
     match request.grace_seconds {
-        Some(seconds) if !(0.0..=GRACE_MAX).contains(&seconds) => {
-            Err(format!("grace_seconds is from 0 to {GRACE_MAX}"))
+        Some(seconds) if !(0.0..=LEAVE_GRACE_SECS_MAX).contains(&seconds) => {
+            Err(format!("grace_seconds is from 0 to {LEAVE_GRACE_SECS_MAX}"))
         }
         _ if !request.drain && request != LeaveRequest::default() => {
             Err("rate and grace_seconds are for a drain".to_owned())
@@ -67,7 +67,7 @@ pub(in crate::admin) async fn forget(
         ForgetRefused::Unknown => ApiError(StatusCode::NOT_FOUND, refused.to_string()),
         ForgetRefused::Answers => ApiError(StatusCode::CONFLICT, refused.to_string()),
     })?;
-    let done = tokio::time::timeout(FORGET_MAX, forgotten).await.is_ok();
+    let done = tokio::time::timeout(FORGET_MEMBER_TIMEOUT, forgotten).await.is_ok();
     Ok(Json(ForgottenView { node, done }))
 }
 

@@ -1,7 +1,7 @@
 //! Streams events to watchers as server-sent events (HTML Living Standard, 9.2).
 //!
 //! A watcher gets a message only when it has taken the previous one. So a slow reader gets the newest state later, and
-//! no queue grows. There are at most [`MAX_WATCHERS`].
+//! no queue grows. There are at most [`EVENT_WATCHERS_MAX`].
 
 use std::convert::Infallible;
 use std::fmt::Write;
@@ -21,20 +21,20 @@ use tokio::time::{Instant, sleep_until};
 use crate::admin::NodeView;
 use crate::admin::parameters::EventsParameters;
 use crate::admin::refusal::ApiError;
-use crate::admin::shared::{ApiView, MAX_WATCHERS};
+use crate::admin::shared::{ApiView, EVENT_WATCHERS_MAX};
 use crate::admin::view::EventsView;
 use crate::cluster::observe::Newest;
 
 /// How long a watcher is served before it must reconnect. This is less than the limit of a connection.
-pub(in crate::admin) const WATCH_MAX: Duration = Duration::from_secs(240);
+pub(in crate::admin) const EVENT_STREAM_DURATION_MAX: Duration = Duration::from_secs(240);
 /// Time between two messages if nothing has happened. They also show that the node is still there.
-const BEAT: Duration = Duration::from_secs(1);
+const EVENT_STREAM_HEARTBEAT_EVERY: Duration = Duration::from_secs(1);
 /// Additional time for each member, because large answers are sent less often.
-const BEAT_PER_MEMBER: Duration = Duration::from_millis(10);
+const SSE_HEARTBEAT_DELAY_PER_MEMBER: Duration = Duration::from_millis(10);
 /// Least time between two messages.
-const PAUSE: Duration = Duration::from_millis(100);
+const EVENT_STREAM_MESSAGE_GAP_MIN: Duration = Duration::from_millis(100);
 /// Time after which a watcher reconnects when its connection has ended.
-const RETRY_MS: u64 = 2000;
+const EVENT_STREAM_RECONNECT_MS: u64 = 2000;
 
 pub(in crate::admin) async fn events(
     State(shared): ApiView,
@@ -50,7 +50,7 @@ pub(in crate::admin) async fn watch(
     given: EventsParameters,
 ) -> Result<Response, ApiError> {
     let full = |_| {
-        let why = format!("there are {MAX_WATCHERS} watchers already");
+        let why = format!("there are {EVENT_WATCHERS_MAX} watchers already");
         ApiError(StatusCode::SERVICE_UNAVAILABLE, why)
     };
     let permit = shared.watchers.enter().map_err(full)?;
@@ -64,7 +64,7 @@ pub(in crate::admin) async fn watch(
         next: NextStreamItem::Greeting,
         not_before: now,
         beat: now,
-        ends: now + WATCH_MAX,
+        ends: now + EVENT_STREAM_DURATION_MAX,
         _permit: permit,
     };
     let body = Body::from_stream(stream::unfold(watcher, EventWatcher::tell));
@@ -108,7 +108,7 @@ impl EventWatcher {
         }
         let mut text = String::new();
         if self.next == NextStreamItem::Greeting {
-            append(&mut text, format_args!("retry: {RETRY_MS}\n"));
+            append(&mut text, format_args!("retry: {EVENT_STREAM_RECONNECT_MS}\n"));
             self.next = NextStreamItem::News;
         } else {
             sleep_until(self.not_before).await;
@@ -131,8 +131,9 @@ impl EventWatcher {
         }
         let members = u32::try_from(cluster.members.len()).unwrap_or(u32::MAX);
         let now = Instant::now();
-        self.not_before = now + PAUSE;
-        self.beat = now + BEAT + BEAT_PER_MEMBER.saturating_mul(members);
+        self.not_before = now + EVENT_STREAM_MESSAGE_GAP_MIN;
+        self.beat =
+            now + EVENT_STREAM_HEARTBEAT_EVERY + SSE_HEARTBEAT_DELAY_PER_MEMBER.saturating_mul(members);
         Some((Ok(text), self))
     }
 }

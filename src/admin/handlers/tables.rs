@@ -21,9 +21,9 @@ use crate::config::TableEditError;
 use crate::machine::spawn_blocking;
 
 /// The most edits of a request. The text is parsed for each.
-const EDITS_MAX: usize = 16;
+const CONFIG_EDITS_PER_REQUEST_MAX: usize = 16;
 /// The longest time for the test of a sink.
-const TEST_MAX: Duration = Duration::from_secs(15);
+const SINK_TEST_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub(in crate::admin) async fn list(
     State(shared): ApiView,
@@ -44,8 +44,10 @@ pub(in crate::admin) async fn edit(
     body: Body,
 ) -> Result<Json<AppliedView>, ApiError> {
     let EditRequest { edits, by, dry_run } = json(&whole(body).await?)?;
-    if edits.len() > EDITS_MAX {
-        return Err(ApiError::bad_request(format!("edits has at most {EDITS_MAX} entries")));
+    if edits.len() > CONFIG_EDITS_PER_REQUEST_MAX {
+        return Err(ApiError::bad_request(format!(
+            "edits has at most {CONFIG_EDITS_PER_REQUEST_MAX} entries"
+        )));
     }
     let (text, base) = edited(&*inspection::of(&shared.view)?, edits).await?;
     replace(&shared, &requester, ApplyRequest { text, by, dry_run, base: Some(base), merge: false }, None)
@@ -65,8 +67,9 @@ pub(in crate::admin) async fn test_sink(
     // A sink that could not be applied must not send its secrets anywhere.
     check(&shared, &text).await?;
     requester.begins(&name);
-    let late = |_| Err(format!("sink {name}: no answer within {} s", TEST_MAX.as_secs()));
-    let failure = timeout(TEST_MAX, node.try_sink(text, name.clone())).await.unwrap_or_else(late).err();
+    let late = |_| Err(format!("sink {name}: no answer within {} s", SINK_TEST_TIMEOUT.as_secs()));
+    let failure =
+        timeout(SINK_TEST_TIMEOUT, node.try_sink(text, name.clone())).await.unwrap_or_else(late).err();
     Ok(Json(SinkTestView { node: shared.view.name(), failure }))
 }
 

@@ -18,10 +18,10 @@ use crate::admin::view::{Missing, RankingView, TopTopicView, TopTopicsView};
 use crate::thin::SmallCodeSort;
 
 /// Default and longest duration of a count, in seconds.
-const SECONDS: u64 = 5;
-const SECONDS_MAX: u64 = 60;
+const TOP_TOPICS_DEFAULT_SECS: u64 = 5;
+const TOP_TOPICS_SECS_MAX: u64 = 60;
 /// Number of topics if the request does not say.
-const TOPICS: usize = 20;
+const TOP_TOPICS_DEFAULT_LIMIT: usize = 20;
 
 /// Joins the rankings of several nodes. A node may have as much of a topic that it does not list as it says. So, as on
 /// each node, no count is too low, and each says by how much it may be too high.
@@ -89,11 +89,11 @@ pub(in crate::admin) async fn top_topics(
     State(shared): ApiView,
     given: TopTopicsParameters,
 ) -> Result<Json<TopTopicsView>, ApiError> {
-    let seconds = given.seconds.unwrap_or(SECONDS);
-    if !(1..=SECONDS_MAX).contains(&seconds) {
-        return Err(ApiError::bad_request(format!("seconds is from 1 to {SECONDS_MAX}")));
+    let seconds = given.seconds.unwrap_or(TOP_TOPICS_DEFAULT_SECS);
+    if !(1..=TOP_TOPICS_SECS_MAX).contains(&seconds) {
+        return Err(ApiError::bad_request(format!("seconds is from 1 to {TOP_TOPICS_SECS_MAX}")));
     }
-    let limit = given.limit.unwrap_or(TOPICS);
+    let limit = given.limit.unwrap_or(TOP_TOPICS_DEFAULT_LIMIT);
     if !(1..=MAX_LIMIT).contains(&limit) {
         return Err(ApiError::bad_request(format!("limit is from 1 to {MAX_LIMIT}")));
     }

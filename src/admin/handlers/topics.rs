@@ -9,19 +9,24 @@ use crate::admin::parameters::{RetainedMessagesParameters, RetainedTopicsParamet
 use crate::admin::question::{GetSystemTopics, NodeReplies, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
-use crate::admin::trace_question::PAYLOAD_MAX;
+use crate::admin::trace_question::TRACE_PAYLOAD_BYTES_MAX;
 use crate::admin::view::{RetainedMessagesView, RetainedTopicsView, SystemTopicsView};
 
 /// The bytes of each payload if the request does not say.
-const PAYLOAD: usize = 2048;
+const SHOWN_PAYLOAD_DEFAULT_BYTES: usize = 2048;
 /// The most bytes of all payloads of an answer.
-const PAYLOADS_MAX: usize = 4 << 20;
+const RESPONSE_PAYLOAD_BYTES_MAX: usize = 4 << 20;
 
 pub(in crate::admin) async fn retained_messages(
     State(shared): ApiView,
     given: RetainedMessagesParameters,
 ) -> Result<Json<RetainedMessagesView>, ApiError> {
-    let search = search_of(&given.filter, given.text, given.limit, given.payload.unwrap_or(PAYLOAD))?;
+    let search = search_of(
+        &given.filter,
+        given.text,
+        given.limit,
+        given.payload.unwrap_or(SHOWN_PAYLOAD_DEFAULT_BYTES),
+    )?;
     let node = inspection::of(&shared.view)?;
     blocking(move || Json(node.retained_messages(&search))).await
 }
@@ -57,7 +62,7 @@ fn search_of(
     payload_max: usize,
 ) -> Result<RetainedTextSearch, ApiError> {
     let (filter, limit) = (filter_of("filter", filter)?, part(limit, None)?.limit);
-    let most = PAYLOAD_MAX.min(PAYLOADS_MAX / limit);
+    let most = TRACE_PAYLOAD_BYTES_MAX.min(RESPONSE_PAYLOAD_BYTES_MAX / limit);
     if payload_max > most {
         return Err(ApiError::bad_request(format!(
             "with a limit of {limit}, payload is from 0 to {most} bytes"

@@ -17,14 +17,16 @@ use axum::response::Response;
 use futures_util::stream;
 use tokio::time::{Instant, sleep_until, timeout};
 
-use super::stream::{WATCH_MAX, append, event_stream, message};
+use super::stream::{EVENT_STREAM_DURATION_MAX, append, event_stream, message};
 use crate::admin::authorization::Requester;
 use crate::admin::body::whole;
 use crate::admin::parameters::{Scope, ScopeParameter};
 use crate::admin::question::{NodeReplies, ask, read_answers};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
-use crate::admin::trace_question::{PAYLOAD_MAX, SECONDS_MAX, TraceQuestion, TraceReply};
+use crate::admin::trace_question::{
+    TRACE_DURATION_SECS_MAX, TRACE_PAYLOAD_BYTES_MAX, TraceQuestion, TraceReply,
+};
 use crate::admin::view::{Missing, MissingView, TraceEvent, TraceRequest, TraceView, TracedView};
 use crate::admin::{Answers, Later, NodeView};
 use crate::cluster::requests::encode_request;
@@ -33,31 +35,33 @@ use crate::text_file::without_rust_type;
 use crate::thin::SmallCodeSort;
 
 /// Default duration of a trace, in seconds.
-const SECONDS: u64 = 600;
+const TRACE_DEFAULT_SECS: u64 = 600;
 /// Time between two reads of the node's own queue.
-const PAUSE: Duration = Duration::from_millis(100);
+const LOCAL_TRACE_POLL_EVERY: Duration = Duration::from_millis(100);
 /// Time between two requests to the other nodes.
-const PAUSE_OTHERS: Duration = Duration::from_millis(300);
+const REMOTE_TRACE_POLL_EVERY: Duration = Duration::from_millis(300);
 /// Time for other nodes to begin the trace before its reader is answered.
-const FIRST: Duration = Duration::from_secs(1);
+const REMOTE_TRACE_START_TIMEOUT: Duration = Duration::from_secs(1);
 /// Time for other nodes to answer with the last events. They get it twice.
-const LAST: Duration = Duration::from_secs(2);
+const REMOTE_TRACE_FINISH_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time between two messages if nothing happens. They show whether the reader is still there.
-const BEAT: Duration = Duration::from_secs(5);
+const TRACE_HEARTBEAT_EVERY: Duration = Duration::from_secs(5);
 /// Most bytes of events that are read from a queue at once. As JSON they are several times longer.
-const BYTES_MAX: usize = 128 << 10;
+const TRACE_BATCH_BYTES_MAX: usize = 128 << 10;
 
 impl TraceRequest {
     fn question(self) -> Result<TraceQuestion, ApiError> {
         let TraceRequest { client, topic, payload, seconds, trace } = self;
         TraceSelector::new(client.as_deref(), topic.as_deref())
             .map_err(|error| ApiError::bad_request(error.to_string()))?;
-        if payload > PAYLOAD_MAX {
-            return Err(ApiError::bad_request(format!("payload is from 0 to {PAYLOAD_MAX} bytes")));
+        if payload > TRACE_PAYLOAD_BYTES_MAX {
+            return Err(ApiError::bad_request(format!(
+                "payload is from 0 to {TRACE_PAYLOAD_BYTES_MAX} bytes"
+            )));
         }
-        let seconds = seconds.unwrap_or(SECONDS);
-        if !(1..=SECONDS_MAX).contains(&seconds) {
-            return Err(ApiError::bad_request(format!("seconds is from 1 to {SECONDS_MAX}")));
+        let seconds = seconds.unwrap_or(TRACE_DEFAULT_SECS);
+        if !(1..=TRACE_DURATION_SECS_MAX).contains(&seconds) {
+            return Err(ApiError::bad_request(format!("seconds is from 1 to {TRACE_DURATION_SECS_MAX}")));
         }
         let is_name = |trace: &String| (1..=64).contains(&trace.len());
         if trace.as_ref().is_some_and(|trace| !is_name(trace)) {
@@ -68,7 +72,7 @@ impl TraceRequest {
             format!("{:016x}{:016x}", half(), half())
         };
         let (trace, after) = (trace.unwrap_or_else(random), BTreeMap::new());
-        Ok(TraceQuestion { trace, client, topic, payload, seconds, after, bytes: BYTES_MAX })
+        Ok(TraceQuestion { trace, client, topic, payload, seconds, after, bytes: TRACE_BATCH_BYTES_MAX })
     }
 }
 
@@ -102,12 +106,12 @@ pub(in crate::admin) async fn trace(
         view: shared.view,
         others: matches!(given.scope, Scope::Cluster),
         ends: now + Duration::from_secs(question.seconds),
-        leaves: now + WATCH_MAX,
+        leaves: now + EVENT_STREAM_DURATION_MAX,
         question,
         node,
         look: now,
         ask: now,
-        beat: now + BEAT,
+        beat: now + TRACE_HEARTBEAT_EVERY,
         asking: None,
         missing: Vec::new(),
         over: false,
@@ -121,7 +125,7 @@ pub(in crate::admin) async fn trace(
 
 /// Returns whether there are probably more events than these.
 fn is_full(events: &[TraceEvent]) -> bool {
-    events.iter().map(TraceEvent::size).sum::<usize>() > BYTES_MAX / 2
+    events.iter().map(TraceEvent::size).sum::<usize>() > TRACE_BATCH_BYTES_MAX / 2
 }
 
 /// A client that reads a trace.
@@ -166,7 +170,7 @@ impl TraceWatcher {
                 self.wait().await;
             }
         }
-        self.beat = Instant::now() + BEAT;
+        self.beat = Instant::now() + TRACE_HEARTBEAT_EVERY;
         let text = std::mem::take(&mut self.text);
         (!text.is_empty()).then_some((Ok(text), self))
     }
@@ -187,7 +191,7 @@ impl TraceWatcher {
             return;
         }
         let mut asking = self.ask_others(Instant::now());
-        match timeout(FIRST, &mut asking).await {
+        match timeout(REMOTE_TRACE_START_TIMEOUT, &mut asking).await {
             Ok(answers) => self.handle_answers(answers),
             Err(_) => self.asking = Some(asking),
         }
@@ -199,7 +203,7 @@ impl TraceWatcher {
         let last = |watcher: &TraceWatcher| watcher.ask_others(Instant::now());
         for asking in [begun, None] {
             let asking = asking.unwrap_or_else(|| last(self));
-            if let Ok(answers) = timeout(LAST, asking).await {
+            if let Ok(answers) = timeout(REMOTE_TRACE_FINISH_TIMEOUT, asking).await {
                 self.handle_answers(answers);
             }
         }
@@ -225,7 +229,7 @@ impl TraceWatcher {
     /// Reads the node's own queue. This is short, because the trace has begun.
     fn look(&mut self) {
         let reply = self.question.events(&*self.view);
-        let pause = if is_full(&reply.events) { Duration::ZERO } else { PAUSE };
+        let pause = if is_full(&reply.events) { Duration::ZERO } else { LOCAL_TRACE_POLL_EVERY };
         self.tell_events(None, reply.events);
         self.look = Instant::now() + pause;
     }
@@ -241,7 +245,7 @@ impl TraceWatcher {
                 Some(reason) => missing.push(Missing { node, reason }),
             }
         }
-        self.ask = Instant::now() + if more { Duration::ZERO } else { PAUSE_OTHERS };
+        self.ask = Instant::now() + if more { Duration::ZERO } else { REMOTE_TRACE_POLL_EVERY };
         missing.thin_sort();
         if missing != self.missing {
             message(&mut self.text, "missing", &MissingView { missing: missing.clone() });

@@ -27,7 +27,7 @@ use crate::broker::{UserEdit, UserEditError, UserRefused};
 use crate::machine::spawn_blocking;
 
 /// The most users of one request, the most of them with a password that the node has to hash, and the most bytes.
-const CHANGES_MAX: (usize, usize, usize) = (10_000, 100, 16 << 20);
+const USER_CHANGE_REQUEST_LIMITS: (usize, usize, usize) = (10_000, 100, 16 << 20);
 
 pub(in crate::admin) async fn list(
     State(shared): ApiView,
@@ -72,10 +72,10 @@ pub(in crate::admin) async fn change(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<ChangedUsersView>>, ApiError> {
-    let UserChanges { users } = json(&whole_of(body, CHANGES_MAX.2).await?)?;
+    let UserChanges { users } = json(&whole_of(body, USER_CHANGE_REQUEST_LIMITS.2).await?)?;
     let (count, passwords) = (users.len(), users.iter().filter(|user| user.password.is_some()).count());
-    if !(1..=CHANGES_MAX.0).contains(&count) || passwords > CHANGES_MAX.1 {
-        let (most, with_password, _) = CHANGES_MAX;
+    if !(1..=USER_CHANGE_REQUEST_LIMITS.0).contains(&count) || passwords > USER_CHANGE_REQUEST_LIMITS.1 {
+        let (most, with_password, _) = USER_CHANGE_REQUEST_LIMITS;
         return Err(ApiError::bad_request(format!(
             "users has 1 to {most} entries, and at most {with_password} with a password: give verifiers for more"
         )));

@@ -82,7 +82,7 @@ fn a_message_is_renamed_and_keeps_its_identifier() {
     let mut relay = relay(V500, None);
     let message = publish(QoS::ExactlyOnce, "t/1", &[("k", "v")]);
     relay.local(&bytes(&Packet::Publish(message.clone()), V500), Instant::now()).unwrap();
-    let renamed = publish(QoS::ExactlyOnce, "r/t/1", &[("k", "v"), (BRIDGE_MARK, "here")]);
+    let renamed = publish(QoS::ExactlyOnce, "r/t/1", &[("k", "v"), (BRIDGE_CLUSTER_PROPERTY, "here")]);
     assert_eq!(relay.to_remote, bytes(&Packet::Publish(renamed), V500));
     relay.remote(&bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500), Instant::now()).unwrap();
     assert_eq!(relay.to_local, bytes(&Packet::PubRec(ack(ReasonCode::Success)), V500));
@@ -93,7 +93,7 @@ fn a_message_from_the_other_broker_is_renamed_too() {
     let mut relay = relay(V311, None);
     let message = publish(QoS::AtLeastOnce, "r/t/1", &[]);
     relay.remote(&bytes(&Packet::Publish(message), V311), Instant::now()).unwrap();
-    let marked = publish(QoS::AtLeastOnce, "t/1", &[(BRIDGE_MARK, ">here")]);
+    let marked = publish(QoS::AtLeastOnce, "t/1", &[(BRIDGE_CLUSTER_PROPERTY, ">here")]);
     assert_eq!(relay.to_local, bytes(&Packet::Publish(marked), V500));
     relay
         .local(&bytes(&Packet::PubAck(ack(ReasonCode::NoMatchingSubscribers)), V500), Instant::now())
@@ -112,7 +112,7 @@ fn a_message_does_not_return_to_a_cluster() {
     ];
     for (from, topic, marks) in cases {
         let mut relay = relay(V500, Some("there"));
-        let users: Vec<_> = marks.iter().map(|mark| (BRIDGE_MARK, *mark)).collect();
+        let users: Vec<_> = marks.iter().map(|mark| (BRIDGE_CLUSTER_PROPERTY, *mark)).collect();
         let frame = bytes(&Packet::Publish(publish(QoS::AtLeastOnce, topic, &users)), V500);
         relay.handle(from, &decode(from, &frame, V500).unwrap(), Instant::now()).unwrap();
         assert_eq!(relay.counts, BridgeMessageCounts { loops: 1, ..BridgeMessageCounts::default() });
@@ -131,7 +131,7 @@ fn a_message_does_not_return_to_a_cluster() {
 
 #[test]
 fn a_message_is_marked_with_the_clusters_it_has_passed() {
-    let mark = |cluster| (BRIDGE_MARK, cluster);
+    let mark = |cluster| (BRIDGE_CLUSTER_PROPERTY, cluster);
     let mut into = relay(V500, Some("there"));
     let message = publish(QoS::AtMostOnce, "r/t", &[mark("x")]);
     into.remote(&bytes(&Packet::Publish(message), V500), Instant::now()).unwrap();
@@ -204,7 +204,8 @@ fn a_message_is_only_retained_if_the_broker_supports_it() {
     let mut relay = relay_to(LocalLimits { retain: false, ..HERE }, V311, None);
     let message = publish(QoS::AtMostOnce, "r/t/1", &[]);
     relay.remote(&bytes(&Packet::Publish(message), V311), Instant::now()).unwrap();
-    let here = Publish { retain: false, ..publish(QoS::AtMostOnce, "t/1", &[(BRIDGE_MARK, ">here")]) };
+    let here =
+        Publish { retain: false, ..publish(QoS::AtMostOnce, "t/1", &[(BRIDGE_CLUSTER_PROPERTY, ">here")]) };
     assert_eq!(relay.to_local, bytes(&Packet::Publish(here), V500));
 }
 
@@ -258,7 +259,7 @@ fn a_message_above_the_highest_qos_is_lowered() {
         relay.local(&message, Instant::now()).unwrap();
         assert_eq!(
             relay.to_remote,
-            bytes(&Packet::Publish(publish(qos, "r/t/1", &[(BRIDGE_MARK, "here")])), V500)
+            bytes(&Packet::Publish(publish(qos, "r/t/1", &[(BRIDGE_CLUSTER_PROPERTY, "here")])), V500)
         );
         if qos == QoS::AtLeastOnce {
             assert!(relay.to_local.is_empty());

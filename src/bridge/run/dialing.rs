@@ -6,17 +6,17 @@ use std::time::Duration;
 use super::{BridgeConnectionError, BridgeConnectionPair};
 use crate::bridge::greeting::{ConnAckLimits, goodbye, mark};
 use crate::bridge::state_topic;
-use crate::broker::{BRIDGE_MARK, KEEP_ORDER};
+use crate::broker::{BRIDGE_CLUSTER_PROPERTY, BRIDGE_KEEP_ORDER_PROPERTY};
 use crate::codec::packet::{Connect, Packet, PropertySet, ProtocolVersion, QoS, ReasonCode};
 use crate::codec::{self, encoded};
 use crate::net::packet_stream::PacketStream;
 
 /// Longest time for the other broker to accept the connection and to answer CONNECT.
-const CONNECT_MAX: Duration = Duration::from_secs(10);
+const BRIDGE_CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Longest time for the other broker to answer whether it is a RumorMQ.
-const QUESTION_MAX: Duration = Duration::from_secs(3);
+const RUMORMQ_DETECTION_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long the other broker keeps the session of the bridge, in seconds.
-const SESSION_SECS: u32 = 7 * 24 * 3600;
+const REMOTE_SESSION_EXPIRY_SECS: u32 = 7 * 24 * 3600;
 
 impl BridgeConnectionPair {
     /// Opens the connection to the other broker, up to CONNACK. The bit in a 3.1.1 CONNECT that identifies a bridge is
@@ -54,7 +54,7 @@ impl BridgeConnectionPair {
     }
 
     async fn attempt(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
-        tokio::time::timeout(CONNECT_MAX, self.open(wants_bit))
+        tokio::time::timeout(BRIDGE_CONNECT_TIMEOUT, self.open(wants_bit))
             .await
             .unwrap_or(Err(BridgeConnectionError::Silent))
     }
@@ -84,10 +84,14 @@ impl BridgeConnectionPair {
             username: self.config.username.as_deref(),
             password: self.remote.password.as_deref(),
             properties: PropertySet {
-                session_expiry_interval_secs: (!self.options.clean_session).then_some(SESSION_SECS),
+                session_expiry_interval_secs: (!self.options.clean_session)
+                    .then_some(REMOTE_SESSION_EXPIRY_SECS),
                 receive_maximum: Some(limits.session.receive_maximum),
                 // No Maximum Packet Size: the other broker would drop larger messages without a word [MQTT-3.1.2-25].
-                user_properties: vec![(BRIDGE_MARK, &self.node.cluster), KEEP_ORDER],
+                user_properties: vec![
+                    (BRIDGE_CLUSTER_PROPERTY, &self.node.cluster),
+                    BRIDGE_KEEP_ORDER_PROPERTY,
+                ],
                 ..PropertySet::EMPTY
             }
             .into(),
@@ -144,14 +148,15 @@ impl BridgeConnectionPair {
             // A broker without 5.0 may close the connection.
             io::Result::Ok(self.is_rumormq(remote).await.unwrap_or(false))
         };
-        let is_rumormq = tokio::time::timeout(QUESTION_MAX, question).await.unwrap_or(Ok(false))?;
+        let is_rumormq =
+            tokio::time::timeout(RUMORMQ_DETECTION_TIMEOUT, question).await.unwrap_or(Ok(false))?;
         Ok(if is_rumormq { ProtocolVersion::V500 } else { self.config.version })
     }
 
     /// Asks the other broker whether it is a RumorMQ. This uses 5.0 on a separate connection without a session.
     async fn is_rumormq(&self, mut remote: PacketStream) -> io::Result<bool> {
         let version = ProtocolVersion::V500;
-        let users = vec![(BRIDGE_MARK, self.node.cluster.as_str())];
+        let users = vec![(BRIDGE_CLUSTER_PROPERTY, self.node.cluster.as_str())];
         let connect = Connect {
             version,
             clean_start: true,
@@ -164,7 +169,7 @@ impl BridgeConnectionPair {
         };
         let answer = remote.ask(&encoded(&Packet::Connect(Box::new(connect)), version)).await?;
         remote.output.extend_from_slice(&goodbye(version));
-        // A broker without 5.0 may answer anything. Only a CONNACK with the `BRIDGE_MARK` property shows a RumorMQ.
+        // A broker without 5.0 may answer anything. Only a CONNACK with the `BRIDGE_CLUSTER_PROPERTY` property shows a RumorMQ.
         let says_so =
             |packet: Packet<'_>| matches!(packet, Packet::ConnAck(connack) if mark(&connack).is_some());
         let is_rumormq = codec::decode(&answer, version).is_ok_and(says_so);
@@ -177,5 +182,5 @@ impl BridgeConnectionPair {
 async fn say_goodbye((mut remote, accepted): (PacketStream, ConnAckLimits)) {
     remote.output.extend_from_slice(&goodbye(accepted.peer.version));
     // A lost DISCONNECT is harmless: the will only says that the bridge is disconnected, which is true.
-    let _ = tokio::time::timeout(QUESTION_MAX, remote.progress(false)).await;
+    let _ = tokio::time::timeout(RUMORMQ_DETECTION_TIMEOUT, remote.progress(false)).await;
 }

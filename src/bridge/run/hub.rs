@@ -14,47 +14,47 @@ use crate::bridge::gate::BridgeOutboundGate;
 use crate::bridge::greeting::ConnAckLimits;
 use crate::bridge::retained::LocalRetained;
 use crate::bridge::topics::TopicMapping;
-use crate::broker::{EDGE_CERTIFICATES, EDGE_CONTROL, EDGE_URGENT};
+use crate::broker::{EDGE_CONTROL_TOPIC, EDGE_SPARKPLUG_BIRTHS_PROPERTY, EDGE_URGENT_SESSION_PROPERTY};
 use crate::codec;
 use crate::codec::packet::{Packet, ProtocolVersion, QoS, ReasonCode};
-use crate::edge::{KEEP_ALIVE, Uplink};
+use crate::edge::{UPLINK_KEEP_ALIVE, Uplink};
 use crate::machine::clock;
 use crate::net::packet_stream::PacketStream;
-use crate::sparkplug::CERTIFICATES;
+use crate::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
 use crate::topic::TopicFilter;
 
 /// The name of the bridge to the hub. No configured bridge can have a `$` in its name.
-const NAME: &str = "$edge";
+const HUB_BRIDGE_NAME: &str = "$edge";
 /// The timeout for connecting to the hub. That takes several round trips on a poor WAN link, and all edge nodes may
 /// reconnect at once.
-const CONNECT_MAX: Duration = Duration::from_secs(30);
+const HUB_CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 /// The most bytes that are given to the connection at a time.
-const UNSENT_MAX: usize = 16 << 10;
+const HUB_WRITE_BYTES_MAX: usize = 16 << 10;
 /// The most bytes that wait to be written to the hub before the bridge stops reading from this node. The limit is high
 /// because this node's acknowledgements are read behind its messages.
-pub(super) const WAITING_MAX: usize = 1 << 20;
-/// The interval between small writes after a burst of `WRITES_AT_ONCE`. Their packet headers cost more than their
+pub(super) const HUB_QUEUED_BYTES_MAX: usize = 1 << 20;
+/// The interval between small writes after a burst of `HUB_WRITE_BURST_MAX`. Their packet headers cost more than their
 /// messages.
-const WRITE_EVERY: Duration = Duration::from_millis(100);
-const WRITES_AT_ONCE: u32 = 4;
+const HUB_SMALL_WRITE_EVERY: Duration = Duration::from_millis(100);
+const HUB_WRITE_BURST_MAX: u32 = 4;
 
 /// Gathers the output of one connection into few writes.
 pub(super) struct WriteBatcher {
-    /// When the writes so far would have ended if they were spaced `WRITE_EVERY` apart.
+    /// When the writes so far would have ended if they were spaced `HUB_SMALL_WRITE_EVERY` apart.
     even_at: Instant,
 }
 
 /// Returns the configuration of the bridge, without its topics.
 pub(super) fn config(uplink: &Uplink) -> BridgeConfig {
     BridgeConfig {
-        name: NAME.to_owned(),
+        name: HUB_BRIDGE_NAME.to_owned(),
         address: uplink.address(),
         version: ProtocolVersion::V500,
         client_id: None,
         username: None,
         password_file: None,
         tls: None,
-        keep_alive: KEEP_ALIVE,
+        keep_alive: UPLINK_KEEP_ALIVE,
         topics: Vec::new(),
     }
 }
@@ -73,12 +73,14 @@ pub(super) fn plan(granted: &EdgeTopics) -> BridgeTopicPlan {
     // Sparkplug births have QoS 0 and are not queued. So their certificates are bridged with QoS 1, in the same session
     // (urgent or ordinary) as the birth's topic.
     let certificates = granted.upward().map(|it| BridgeTopic {
-        local_prefix: CERTIFICATES.to_owned(),
-        remote_prefix: format!("{CERTIFICATES}{}", granted.prefix),
+        local_prefix: SPARKPLUG_CERTIFICATE_PREFIX.to_owned(),
+        remote_prefix: format!("{SPARKPLUG_CERTIFICATE_PREFIX}{}", granted.prefix),
         ..bridged(it, true, false)
     });
-    let urgent =
-        granted.urgent.iter().filter_map(|it| TopicFilter::parse(&format!("{CERTIFICATES}{it}")).ok());
+    let urgent = granted
+        .urgent
+        .iter()
+        .filter_map(|it| TopicFilter::parse(&format!("{SPARKPLUG_CERTIFICATE_PREFIX}{it}")).ok());
     let mut plan = BridgeTopicPlan::new(
         up.chain(certificates).map(|it| (&it).into()).collect(),
         urgent.chain(granted.urgent.clone()).collect(),
@@ -86,7 +88,7 @@ pub(super) fn plan(granted: &EdgeTopics) -> BridgeTopicPlan {
     plan.topics.extend(granted.downward().map(|it| TopicMapping::from(&bridged(it, false, true))));
     plan.urgent.inward = granted.urgent_downward().into_iter().map(|it| (it, QoS::AtLeastOnce)).collect();
     // Control messages between edge and hub are queued directly, so they need a mapping but no subscription.
-    let control = TopicFilter::parse(EDGE_CONTROL).expect("it is a filter");
+    let control = TopicFilter::parse(EDGE_CONTROL_TOPIC).expect("it is a filter");
     plan.topics.push(TopicMapping::from(&bridged(("", &control), true, true)));
     plan
 }
@@ -103,7 +105,11 @@ impl BridgeConnectionPair {
         // A reconnect to the same address gets a shorter timeout: the hub's node there may hang, and the speed of the
         // WAN link is known.
         let is_repeated = std::mem::take(&mut self.was_connected) && uplink.repeats_address();
-        let limit = if is_repeated { self.watchdog.patience(0).min(CONNECT_MAX) } else { CONNECT_MAX };
+        let limit = if is_repeated {
+            self.watchdog.patience(0).min(HUB_CONNECT_TIMEOUT)
+        } else {
+            HUB_CONNECT_TIMEOUT
+        };
         let began = clock::now();
         let opened = tokio::time::timeout(limit, uplink.connect(lane, diverts, &limits)).await;
         self.config.address = uplink.address();
@@ -122,7 +128,11 @@ impl BridgeConnectionPair {
         if uplink.adopt(&connack).await.map_err(BridgeConnectionError::Unreachable)? {
             return Err(BridgeConnectionError::OtherGrant);
         }
-        let mut urgent = connack.properties.user_properties.iter().filter(|(name, _)| *name == EDGE_URGENT);
+        let mut urgent = connack
+            .properties
+            .user_properties
+            .iter()
+            .filter(|(name, _)| *name == EDGE_URGENT_SESSION_PROPERTY);
         let known = &mut self.bridge_state.subscriptions.known;
         known.clear();
         match lane {
@@ -146,11 +156,18 @@ impl BridgeConnectionPair {
             }
             EdgePriorityLane::Ordinary => {}
         }
-        let mut accepted =
-            ConnAckLimits::of(&connack, ProtocolVersion::V500, KEEP_ALIVE, limits.session.max_inflight);
+        let mut accepted = ConnAckLimits::of(
+            &connack,
+            ProtocolVersion::V500,
+            UPLINK_KEEP_ALIVE,
+            limits.session.max_inflight,
+        );
         (accepted.peer.is_hub, accepted.peer.is_rumormq) = (true, true);
-        accepted.peer.refuses_certificates =
-            connack.properties.user_properties.iter().all(|(name, _)| *name != EDGE_CERTIFICATES);
+        accepted.peer.refuses_certificates = connack
+            .properties
+            .user_properties
+            .iter()
+            .all(|(name, _)| *name != EDGE_SPARKPLUG_BIRTHS_PROPERTY);
         Ok((remote, accepted))
     }
 }
@@ -162,17 +179,20 @@ impl WriteBatcher {
 
     /// Returns how many more bytes may be given to a connection that has `unsent` bytes still to write.
     pub fn room(unsent: usize) -> usize {
-        UNSENT_MAX.saturating_sub(unsent)
+        HUB_WRITE_BYTES_MAX.saturating_sub(unsent)
     }
 
     /// Returns until when to delay a small write of `gate.to_remote`. After `None`, the caller must write it now.
     pub fn hold(&mut self, gate: &BridgeOutboundGate, now: Instant) -> Option<Instant> {
-        if gate.to_remote.is_empty() || gate.to_remote.len() + gate.waiting_bytes() >= UNSENT_MAX {
+        if gate.to_remote.is_empty() || gate.to_remote.len() + gate.waiting_bytes() >= HUB_WRITE_BYTES_MAX {
             return None;
         }
-        let early = self.even_at.saturating_duration_since(now).saturating_sub(WRITE_EVERY * WRITES_AT_ONCE);
+        let early = self
+            .even_at
+            .saturating_duration_since(now)
+            .saturating_sub(HUB_SMALL_WRITE_EVERY * HUB_WRITE_BURST_MAX);
         if early.is_zero() {
-            self.even_at = self.even_at.max(now) + WRITE_EVERY;
+            self.even_at = self.even_at.max(now) + HUB_SMALL_WRITE_EVERY;
         }
         (!early.is_zero()).then_some(now + early)
     }

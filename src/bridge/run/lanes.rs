@@ -29,9 +29,9 @@ use crate::thin::SmallCodeSort;
 use crate::topic::TopicFilter;
 
 /// The pauses between attempts to connect.
-const RETRY: Backoff = Backoff::from_millis(250, 30_000);
+const BRIDGE_RECONNECT_BACKOFF: Backoff = Backoff::from_millis(250, 30_000);
 /// The interval between attempts to move topics between a bridge's urgent and ordinary sessions on this node.
-const DIVIDE_EVERY: Duration = Duration::from_millis(100);
+const URGENT_TOPIC_MOVE_RETRY_EVERY: Duration = Duration::from_millis(100);
 
 /// A bridge of this node.
 pub struct BridgeTask {
@@ -147,7 +147,7 @@ impl BridgeTask {
         if !ordinary.divide_with(urgent.as_ref()) {
             spawn_in(&mut self.dividing, async move {
                 while !ordinary.divide_with(urgent.as_ref()) {
-                    tokio::time::sleep(DIVIDE_EVERY).await;
+                    tokio::time::sleep(URGENT_TOPIC_MOVE_RETRY_EVERY).await;
                 }
             });
         }
@@ -172,7 +172,7 @@ impl BridgeTask {
                 }
                 _ => matches!(error, BridgeConnectionError::OtherGrant),
             };
-            let mut is_soon = is_planned || clock::since(began) > RETRY.longest;
+            let mut is_soon = is_planned || clock::since(began) > BRIDGE_RECONNECT_BACKOFF.longest;
             for lane in self.lanes() {
                 is_soon |= std::mem::take(&mut lane.retries_soon);
                 lane.flush().await;
@@ -181,7 +181,7 @@ impl BridgeTask {
                 pauses = 0;
             }
             pauses = pauses.saturating_add(1);
-            let pause = RETRY.jittered(pauses, random());
+            let pause = BRIDGE_RECONNECT_BACKOFF.jittered(pauses, random());
             if is_planned {
                 self.prepare(None).await;
                 tracing::info!("{error}");

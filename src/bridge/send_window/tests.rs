@@ -71,7 +71,7 @@ fn refused_messages_go_again_one_at_a_time_until_the_target_is_calm() {
     assert_eq!(world.sent(), [(1, true)]);
     assert_eq!(world.answer(1, Success), AckVerdict::Accepted);
     assert_eq!(world.sent(), [(2, true)]);
-    world.now += CALM;
+    world.now += THROTTLE_AFTER_OVERLOAD_FOR;
     assert_eq!(world.sent(), [(3, true), (4, true)]);
     (2..=4).for_each(|id| assert_eq!(world.answer(id, Success), AckVerdict::Accepted));
     assert_eq!(world.window.bytes(), 0);
@@ -102,7 +102,7 @@ fn messages_that_all_fail_without_a_cause_wait() {
 #[test]
 fn a_message_that_fails_without_a_cause_does_not_block_a_small_window() {
     let mut world = World::with(1, QoS::AtLeastOnce, 1);
-    for _ in 0..REFUSALS_MAX {
+    for _ in 0..MESSAGE_REFUSALS_MAX {
         assert!(KEPT(&world.answer(1, UnspecifiedError)));
         assert_eq!(world.sent(), [(1, true)]);
     }

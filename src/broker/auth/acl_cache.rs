@@ -17,7 +17,7 @@ use crate::topic::{Topic, TopicFilter};
 
 /// Most rules that are checked to see whether a client may read everything that a subscription matches. If there are
 /// more, each message of the subscription is checked instead.
-const RULE_CHECKS_MAX: usize = 1000;
+const SUBSCRIPTION_ACL_CHECKS_MAX: usize = 1000;
 
 /// The access rules for one connection's publishes, with cached results for its recent topics. A repeated topic costs
 /// one string comparison. The cache is replaced when the rules change.
@@ -137,8 +137,11 @@ impl ClientAccessControl {
             AclOperation::Publish(topic, publish) => rules.check_publish(id, topic, publish),
             AclOperation::Subscribe(filter, qos) => {
                 // Check all rules if an inconclusive result would refuse the subscription.
-                let looks_max =
-                    if access.refuses_wide_subscriptions() { usize::MAX } else { RULE_CHECKS_MAX };
+                let looks_max = if access.refuses_wide_subscriptions() {
+                    usize::MAX
+                } else {
+                    SUBSCRIPTION_ACL_CHECKS_MAX
+                };
                 rules.check_subscribe(id, filter, qos as u8, looks_max)
             }
             AclOperation::Receive(topic, record) if rules.depend_on_subscription() => {

@@ -17,7 +17,7 @@ use crate::observation::trace::cut;
 use crate::topic::Topic;
 
 /// The most pairs of a topic and a client whose denied publishes are remembered, and the time for which they are.
-const DENIED_KEPT: (usize, Duration) = (1000, Duration::from_secs(600));
+const DENIED_PUBLISH_LOG_LIMITS: (usize, Duration) = (1000, Duration::from_secs(600));
 
 /// A record of the operations that access rules have denied.
 pub(super) struct AclDenialLog {
@@ -30,7 +30,7 @@ pub(super) struct AclDenialLog {
 impl Default for AclDenialLog {
     fn default() -> AclDenialLog {
         AclDenialLog {
-            publishes: Mutex::new(ExpiringMap::new(DENIED_KEPT.0, WhenFull::ReplaceEarliest)),
+            publishes: Mutex::new(ExpiringMap::new(DENIED_PUBLISH_LOG_LIMITS.0, WhenFull::ReplaceEarliest)),
             others: AtomicU64::new(0),
         }
     }
@@ -60,7 +60,7 @@ impl ClientAccessControl {
             self.denied.publishes.lock().insert(
                 key,
                 (clock::cluster_ms(), refusal),
-                now + DENIED_KEPT.1,
+                now + DENIED_PUBLISH_LOG_LIMITS.1,
                 now,
             );
         }

@@ -26,7 +26,7 @@ use crate::codec::packet::{Connect, ReasonCode};
 use crate::machine::clock;
 
 /// A cache with verdicts for more topics and filters than this is cleared before the next request to the service.
-const KNOWN_MAX: usize = 256;
+const CACHED_AUTHZ_VERDICTS_MAX: usize = 256;
 
 /// One connection's cached verdicts of the authorization service, and its pending requests.
 pub(super) struct AuthzCallout {
@@ -117,7 +117,7 @@ impl AuthzCallout {
         if actions.clone().all(|(action, topic)| self.decide(action, topic) != AuthzDecision::Wait) {
             return false;
         }
-        if self.known.len() > KNOWN_MAX {
+        if self.known.len() > CACHED_AUTHZ_VERDICTS_MAX {
             self.known.clear();
         }
         let unknown = actions.filter(|(action, topic)| self.decide(*action, topic) == AuthzDecision::Wait);

@@ -10,7 +10,7 @@ use crate::access::{ConnectDenial, network_of};
 use crate::machine::clock;
 
 /// The time in which failures or connects are counted together.
-const WINDOW: Duration = Duration::from_secs(60);
+const AUTO_BAN_COUNT_WINDOW: Duration = Duration::from_secs(60);
 
 /// Recent failures and connects of clients, which may lead to a ban.
 #[derive(Debug)]
@@ -23,7 +23,10 @@ pub(crate) struct AutoBan {
 
 impl Default for AutoBan {
     fn default() -> AutoBan {
-        AutoBan { failures: WindowedEventCounts::new(WINDOW), connects: WindowedEventCounts::new(WINDOW) }
+        AutoBan {
+            failures: WindowedEventCounts::new(AUTO_BAN_COUNT_WINDOW),
+            connects: WindowedEventCounts::new(AUTO_BAN_COUNT_WINDOW),
+        }
     }
 }
 

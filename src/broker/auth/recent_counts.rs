@@ -15,11 +15,14 @@ pub(crate) struct WindowedEventCounts {
 }
 
 /// Most names that are remembered. Others are not counted meanwhile, so that a flood of names resets no count.
-const MAX: usize = 1000;
+const COUNTED_NAMES_MAX: usize = 1000;
 
 impl WindowedEventCounts {
     pub fn new(window: Duration) -> WindowedEventCounts {
-        WindowedEventCounts { window, counts: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceExpired)) }
+        WindowedEventCounts {
+            window,
+            counts: Mutex::new(ExpiringMap::new(COUNTED_NAMES_MAX, WhenFull::ReplaceExpired)),
+        }
     }
 
     /// Counts an event. Returns the number of events in the window, or 0 if this name is not counted.
@@ -56,12 +59,12 @@ mod tests {
     #[test]
     fn memory_is_bounded() {
         let (counts, begin) = (WindowedEventCounts::new(WINDOW), Instant::now());
-        for number in 0..2 * MAX {
-            assert_eq!(counts.note(&number.to_string(), begin), u32::from(number < MAX));
+        for number in 0..2 * COUNTED_NAMES_MAX {
+            assert_eq!(counts.note(&number.to_string(), begin), u32::from(number < COUNTED_NAMES_MAX));
         }
         assert_eq!(counts.note("0", begin), 2);
-        assert_eq!(counts.counts.lock().count(), MAX);
+        assert_eq!(counts.counts.lock().count(), COUNTED_NAMES_MAX);
         assert_eq!(counts.note("later", begin + WINDOW), 1);
-        assert_eq!(counts.counts.lock().count(), MAX);
+        assert_eq!(counts.counts.lock().count(), COUNTED_NAMES_MAX);
     }
 }

@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 
 use super::BacklogBudgetEnforcer;
 use crate::backlog::BacklogReceiver;
-use crate::cluster::wire::{EMPTY, INVENTORY};
+use crate::cluster::wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
 use crate::thin::SmallCodeSort;
 
 /// The time between two counts of the backlogs. 100 network round trips are added to it.
-const COUNT_EVERY: Duration = Duration::from_secs(5);
+const BACKLOG_COUNT_EVERY: Duration = Duration::from_secs(5);
 /// The most backlogs whose sizes other nodes are told, and the most bytes of each name.
-const NAMED_MAX: (usize, usize) = (4, 100);
+const REPORTED_BACKLOG_NAMES_MAX: (usize, usize) = (4, 100);
 
 /// The names and message counts of the largest backlogs: as last counted, and as last told to the other nodes.
 #[derive(Debug, Default)]
@@ -29,7 +29,7 @@ impl BacklogBudgetEnforcer {
         let Some(cluster) = self.context.cluster().filter(|_| last.due.is_none_or(|due| due <= now)) else {
             return;
         };
-        last.due = Some(now + COUNT_EVERY + 100 * cluster.context.round_trip());
+        last.due = Some(now + BACKLOG_COUNT_EVERY + 100 * cluster.context.round_trip());
         let mut all: Vec<_> = self
             .context
             .with_groups(|it| it.backlogs().map(|(key, it)| (key.to_string(), it.len() as u64)).collect());
@@ -40,8 +40,9 @@ impl BacklogBudgetEnforcer {
                 .map(|(name, records)| (BacklogReceiver::History(&name).to_string(), records)),
         );
         all.thin_sort_by_key(|(_, count)| Reverse(*count));
-        all.truncate(NAMED_MAX.0);
-        all.iter_mut().for_each(|(name, _)| name.truncate(name.floor_char_boundary(NAMED_MAX.1)));
+        all.truncate(REPORTED_BACKLOG_NAMES_MAX.0);
+        all.iter_mut()
+            .for_each(|(name, _)| name.truncate(name.floor_char_boundary(REPORTED_BACKLOG_NAMES_MAX.1)));
         all.thin_sort_by_key(|(name, _)| name.clone());
         let is_near = |other: &[(String, u64)]| {
             all.len() == other.len()
@@ -51,7 +52,7 @@ impl BacklogBudgetEnforcer {
                     .all(|(one, other)| one.0 == other.0 && one.1.abs_diff(other.1) <= one.1 / 4)
         };
         if is_near(&std::mem::replace(&mut last.counted, all.clone())) && !is_near(&last.announced) {
-            cluster.transport.announce_within_site(INVENTORY, serde_json::json!(all).to_string());
+            cluster.transport.announce_within_site(LARGEST_BACKLOGS_KEY, serde_json::json!(all).to_string());
             last.announced = all;
         }
     }
@@ -68,7 +69,7 @@ impl BacklogBudgetEnforcer {
             && cluster.context.peers().iter().all(|peer| cluster.streams.backlog(peer, now).messages == 0)
             && self.sessions.clients().all(|client| client.queued_bytes().0 == 0)
         {
-            cluster.transport.announce(EMPTY, "1".to_owned());
+            cluster.transport.announce(STOPS_WITHOUT_BACKLOG_KEY, "1".to_owned());
         }
     }
 }

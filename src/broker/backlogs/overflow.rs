@@ -18,17 +18,17 @@ use crate::message::QueuedMessage;
 use crate::topic::SubscriptionFilter;
 
 /// The usage of a backlog budget, in percent, at which the log warns.
-const WARN_AT: usize = 80;
+const WARN_AT_BUDGET_PERCENT: usize = 80;
 /// The usage of a backlog budget, in percent, below which it counts as having room again.
-const ROOM_BELOW: usize = 70;
+const RECOVER_BELOW_BUDGET_PERCENT: usize = 70;
 /// The time until dropped messages free their storage, which happens when the next save has removed them.
-const RELEASED_WITHIN: Duration = Duration::from_millis(700);
+const DROPPED_STORAGE_FREED_WITHIN: Duration = Duration::from_millis(700);
 /// The time between two searches for messages that have expired, or whose blocks are lost.
-const PURGE_EVERY: Duration = Duration::from_secs(30);
+const BACKLOG_PURGE_EVERY: Duration = Duration::from_secs(30);
 /// The shortest time between two reports of losses.
-const ANNOUNCE_EVERY: Duration = Duration::from_secs(5);
+const LOSS_REPORT_EVERY: Duration = Duration::from_secs(5);
 /// The most ranges of publishes that one report of a loss lists.
-const RANGES_MAX: usize = 20;
+const LOSS_REPORT_RANGES_MAX: usize = 20;
 
 #[derive(Debug, Default)]
 pub(super) struct BacklogMaintenanceSchedule {
@@ -59,7 +59,8 @@ impl BacklogBudgetEnforcer {
         let (blocks, mut due) = (&self.context.blocks, self.due.lock());
         let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
         let sleepers = &self.storage.sleepers;
-        let is_short = || budget.excess(BacklogUsage { disk: 0, ..blocks.usage() }, ROOM_BELOW) > 0;
+        let is_short =
+            || budget.excess(BacklogUsage { disk: 0, ..blocks.usage() }, RECOVER_BELOW_BUDGET_PERCENT) > 0;
         // Move more queues into blocks only when the previous ones are saved, or memory is short. Otherwise each save
         // would take longer than the one before, and publishers wait for saves.
         let may_seal = self.storage.gate.safe() >= due.sleepers || is_short();
@@ -70,26 +71,26 @@ impl BacklogBudgetEnforcer {
         if has_too_many() && is_due(due.sealing) {
             self.seal_short_queues();
             // Pause, so that scanning the queues takes at most a tenth of the time, and less if it frees too little.
-            let pause = if has_too_many() { RELEASED_WITHIN } else { Duration::ZERO };
+            let pause = if has_too_many() { DROPPED_STORAGE_FREED_WITHIN } else { Duration::ZERO };
             due.sealing = Some(now + pause + 10 * clock::since(now));
         }
         if is_due(due.purge) && (blocks.has_any() || blocks.loose_bytes() > 0) {
             self.purge_backlogs();
-            due.purge = Some(now + PURGE_EVERY + 100 * clock::since(now));
+            due.purge = Some(now + BACKLOG_PURGE_EVERY + 100 * clock::since(now));
         }
         if is_due(due.records)
             && let Some(freed) = self.histories.make_room(now)
         {
-            (due.records, due.freed) = (Some(now + RELEASED_WITHIN), freed);
+            (due.records, due.freed) = (Some(now + DROPPED_STORAGE_FREED_WITHIN), freed);
         }
-        if budget.excess(blocks.usage(), WARN_AT) > 0 {
+        if budget.excess(blocks.usage(), WARN_AT_BUDGET_PERCENT) > 0 {
             blocks.unused();
         }
         let usage = blocks.usage();
         self.histories.watch_flood(usage);
         // Leave histories out of the usage: dropped records will be freed soon, and the rest can be dropped at any
         // time.
-        let usage = match budget.excess(usage, WARN_AT) {
+        let usage = match budget.excess(usage, WARN_AT_BUDGET_PERCENT) {
             0 => usage,
             _ => {
                 let freed = if is_due(due.records) { 0 } else { due.freed };
@@ -99,7 +100,10 @@ impl BacklogBudgetEnforcer {
                 )
             }
         };
-        let is_high = budget.excess(usage, if due.has_warned { ROOM_BELOW } else { WARN_AT }) > 0;
+        let is_high = budget.excess(
+            usage,
+            if due.has_warned { RECOVER_BELOW_BUDGET_PERCENT } else { WARN_AT_BUDGET_PERCENT },
+        ) > 0;
         if is_high && !due.has_warned {
             let advice =
                 "backlogs take more than 80 % of backlog_memory or backlog_disk: look at `rumormq backlogs`";
@@ -113,11 +117,13 @@ impl BacklogBudgetEnforcer {
         if excess > 0 && is_due(due.relief) {
             self.relieve(excess, usage);
             self.context.activity.note();
-            due.relief = Some(clock::now() + RELEASED_WITHIN);
+            due.relief = Some(clock::now() + DROPPED_STORAGE_FREED_WITHIN);
         }
         let (limit, used) = budget.of_blocks(blocks.usage());
         self.storage.accept_blocks(
-            (limit / 100 * ROOM_BELOW).min(self.histories.room_for_blocks()).saturating_sub(used),
+            (limit / 100 * RECOVER_BELOW_BUDGET_PERCENT)
+                .min(self.histories.room_for_blocks())
+                .saturating_sub(used),
         );
         self.take_inventory(&mut due.inventory, now);
         if self.context.phase() >= crate::custody::NodePhase::Serving
@@ -128,7 +134,7 @@ impl BacklogBudgetEnforcer {
         }
         if is_due(due.announcement) && self.report_new_losses() {
             self.context.activity.note();
-            due.announcement = Some(now + ANNOUNCE_EVERY);
+            due.announcement = Some(now + LOSS_REPORT_EVERY);
         }
     }
 
@@ -326,7 +332,7 @@ impl BacklogBudgetEnforcer {
         let losses = self.context.blocks.losses.take_new();
         let doubt = |is_certain| if is_certain { "" } else { "it is possible that " };
         for ReceiverLoss { reason, is_certain, receiver, publishes } in &losses {
-            let (messages, publishes) = (publishes.count(), format!("{publishes:.RANGES_MAX$}"));
+            let (messages, publishes) = (publishes.count(), format!("{publishes:.LOSS_REPORT_RANGES_MAX$}"));
             self.context.metrics.messages_lost.with_label_values(&[reason.label()]).inc_by(messages);
             let (receiver, cause) = (receiver.as_deref(), reason.label());
             tracing::warn!(

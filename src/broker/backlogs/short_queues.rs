@@ -9,7 +9,7 @@ use crate::broker::context::BrokerContext;
 use crate::machine::clock::InstantWallConverter;
 
 /// The most queues that one tick moves into blocks, unless memory is short.
-const QUEUES_A_TICK: usize = 1000;
+const QUEUES_PAGED_OUT_PER_TICK: usize = 1000;
 
 /// Moves the queued messages of sleepers (packed offline sessions) into blocks, while together they exceed their memory
 /// budget. Begins with the queue that has waited longest. Returns whether it has moved any.
@@ -19,10 +19,12 @@ pub fn seal_sleepers(
     is_short: impl Fn() -> bool,
 ) -> bool {
     let (budget, mut sealed) = (context.blocks.budget(), 0);
-    while sleepers.counts().loose_bytes > budget.sleeping_max() && (sealed < QUEUES_A_TICK || is_short()) {
+    while sleepers.counts().loose_bytes > budget.sleeping_max()
+        && (sealed < QUEUES_PAGED_OUT_PER_TICK || is_short())
+    {
         let (mut block, mut clients) = (SharedBlockBuilder::new(&context.blocks), Vec::<Arc<Client>>::new());
         while !block.is_full()
-            && clients.len() < QUEUES_A_TICK
+            && clients.len() < QUEUES_PAGED_OUT_PER_TICK
             && let Some(client) = sleepers.pop_unsealed()
         {
             let mut guard = client.lock_without_waking().err();

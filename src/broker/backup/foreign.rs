@@ -18,7 +18,7 @@ use crate::session::image::SessionDeliveryProgress;
 use crate::session::saved::SavedQueueEntry;
 
 /// The most packet identifiers from the oldest message in flight to the newest.
-const WINDOW_MAX: usize = 16_384;
+const IN_FLIGHT_PACKET_ID_SPAN_MAX: usize = 16_384;
 
 /// A session of another broker.
 pub struct OtherBrokerSession {
@@ -65,7 +65,7 @@ impl OtherBrokerSession {
         self.first = if self.window.is_empty() { id } else { self.first };
         let ids = usize::from(u16::MAX);
         let place = (usize::from(id.get()) + ids - usize::from(self.first.get())) % ids;
-        if (self.window.len()..WINDOW_MAX).contains(&place) {
+        if (self.window.len()..IN_FLIGHT_PACKET_ID_SPAN_MAX).contains(&place) {
             self.window.resize_with(place, || InFlight::Done);
             self.window.push(entry);
         } else if let InFlight::Published(message) = entry {

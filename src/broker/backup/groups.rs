@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
-use super::{BackupImporter, IncompleteBacklog, PART_BYTES, SavedPart, SessionsBackup};
+use super::{BACKUP_CHUNK_BYTES, BackupImporter, IncompleteBacklog, SavedPart, SessionsBackup};
 use crate::backlog::MessageRun;
 use crate::broker::persistence::write;
 use crate::cluster::Cluster;
@@ -19,7 +19,7 @@ use crate::thin::SmallCodeSort;
 use crate::topic::SubscriptionFilter;
 
 /// An imported backlog waits this long for the sessions of its members, which may be further down in the backup.
-const MEMBERS_FOLLOW: Duration = Duration::from_secs(24 * 3600);
+const IMPORTED_GROUP_MEMBER_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 
 /// The groups and backlog chunks that were imported since the node started, so that a second import adds nothing.
 #[derive(Debug, Default)]
@@ -32,7 +32,7 @@ pub(in crate::broker) struct ImportedGroups {
 
 impl SessionsBackup {
     /// Adds the groups' backlogs, starting at the group and message number `from`, until the backup has about
-    /// `PART_BYTES`. Returns where to continue. If `from` is the key of history records, adds those records instead.
+    /// `BACKUP_CHUNK_BYTES`. Returns where to continue. If `from` is the key of history records, adds those records instead.
     pub fn add_groups(
         &mut self,
         cluster: &Cluster,
@@ -54,7 +54,7 @@ impl SessionsBackup {
                 let first = from.filter(|from| from.0 == **share).map_or(0, |from| from.1);
                 let has_room = |run: &&MessageRun| {
                     bytes += run.bytes();
-                    bytes - run.bytes() < PART_BYTES
+                    bytes - run.bytes() < BACKUP_CHUNK_BYTES
                 };
                 let runs: Vec<MessageRun> =
                     backlog.unloaded_from(first).take_while(has_room).cloned().collect();
@@ -129,7 +129,7 @@ impl BackupImporter {
                     let message = std::sync::Arc::unwrap_or_clone(it.message).named(None);
                     waiting.insert(SharedMessage::new(message.into(), share.clone(), key));
                 });
-                waiting.await_member(&share, clock::now() + MEMBERS_FOLLOW);
+                waiting.await_member(&share, clock::now() + IMPORTED_GROUP_MEMBER_TIMEOUT);
             });
         }
     }

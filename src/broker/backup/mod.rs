@@ -45,7 +45,7 @@ pub(super) type SavedPart = (String, u64, BackupMessages, Option<u64>);
 pub(super) type BackupMessages = Vec<(u64, usize, SavedQueueEntry)>;
 
 /// The bytes of stored messages after which a backlog continues in the next chunk of the backup.
-pub(super) const PART_BYTES: usize = 4 << 20;
+pub(super) const BACKUP_CHUNK_BYTES: usize = 4 << 20;
 
 /// One chunk of a backup: some encoded sessions, and their messages.
 #[derive(Default)]
@@ -85,7 +85,7 @@ impl SessionsBackup {
         image.runs.retain(|run| run.last() >= first);
         let has_room = |run: &&MessageRun| {
             bytes += run.bytes();
-            bytes - run.bytes() < PART_BYTES
+            bytes - run.bytes() < BACKUP_CHUNK_BYTES
         };
         let count = image.runs.iter().take_while(has_room).count();
         let next = image.runs.drain(count..).next().map(|run| run.first());

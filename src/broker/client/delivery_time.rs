@@ -9,7 +9,7 @@ use crate::machine::clock;
 
 /// Each thread measures the delivery latency at most once in this time. Deliveries in between are assumed to be
 /// similar.
-const EVERY: Duration = Duration::from_millis(1);
+const DELIVERY_LATENCY_SAMPLE_EVERY: Duration = Duration::from_millis(1);
 
 thread_local! {
     static TIMED_LAST: Cell<Option<Instant>> = const { Cell::new(None) };
@@ -17,7 +17,7 @@ thread_local! {
 
 /// Returns whether this thread should sample the latency of the deliveries that begin at `now`.
 pub fn is_due(now: Instant) -> bool {
-    TIMED_LAST.get().is_none_or(|last| now.saturating_duration_since(last) >= EVERY)
+    TIMED_LAST.get().is_none_or(|last| now.saturating_duration_since(last) >= DELIVERY_LATENCY_SAMPLE_EVERY)
 }
 
 /// Returns the time since `now`, when the sampled deliveries began, and records that this thread has taken a sample.
@@ -83,7 +83,7 @@ mod tests {
         let begin = Instant::now();
         assert!(is_due(begin));
         time(begin);
-        assert!(!is_due(begin + EVERY / 2));
-        assert!(is_due(begin + EVERY));
+        assert!(!is_due(begin + DELIVERY_LATENCY_SAMPLE_EVERY / 2));
+        assert!(is_due(begin + DELIVERY_LATENCY_SAMPLE_EVERY));
     }
 }

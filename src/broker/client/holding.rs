@@ -16,7 +16,7 @@ use crate::machine::clock;
 use crate::session::version::{SessionMessageId, SessionRecencyRank};
 
 /// A client that has been connected for this many milliseconds is assumed to have received its CONNACK.
-const CONNACK_RECEIVED_MS: u64 = 10_000;
+const CONNACK_ASSUMED_RECEIVED_MS: u64 = 10_000;
 
 impl ClientState {
     /// Returns a snapshot of the session, for a move or a merge. See
@@ -108,8 +108,9 @@ impl ClientState {
     /// Returns whether the current connection has lasted long enough for the client to have received its CONNACK.
     fn has_heard(&self) -> bool {
         let opened_ms = self.record.connection.as_ref().map(|connection| connection.since_ms);
-        opened_ms
-            .is_some_and(|opened_ms| clock::cluster_ms().saturating_sub(opened_ms) >= CONNACK_RECEIVED_MS)
+        opened_ms.is_some_and(|opened_ms| {
+            clock::cluster_ms().saturating_sub(opened_ms) >= CONNACK_ASSUMED_RECEIVED_MS
+        })
     }
 
     /// Returns the identifier that the session's version gives its newest message.

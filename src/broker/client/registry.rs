@@ -15,7 +15,7 @@ use crate::access::client_id::split_id;
 pub struct ClientRegistry {
     /// The clients, sharded by the hash of their identifier. Each lock is held for one access, or while the few
     /// references of a shard are copied. No other lock is taken meanwhile.
-    shards: [Mutex<ClientRegistryShard>; SHARDS],
+    shards: [Mutex<ClientRegistryShard>; CLIENT_REGISTRY_SHARDS],
     hasher: RandomState,
     /// The number of clients in all shards. It changes under the lock of the changed shard.
     len: AtomicUsize,
@@ -24,7 +24,7 @@ pub struct ClientRegistry {
 }
 
 /// Enough shards that a task that visits all sessions never holds one lock for long.
-const SHARDS: usize = 64;
+const CLIENT_REGISTRY_SHARDS: usize = 64;
 
 #[derive(Debug, Default)]
 struct ClientRegistryShard {
@@ -206,7 +206,7 @@ impl ClientRegistry {
     }
 
     fn shard(&self, id: &str) -> &Mutex<ClientRegistryShard> {
-        &self.shards[self.hasher.hash_one(id) as usize % SHARDS]
+        &self.shards[self.hasher.hash_one(id) as usize % CLIENT_REGISTRY_SHARDS]
     }
 }
 

@@ -15,7 +15,7 @@ use crate::session::saved::SavedSessionState;
 
 /// If a subscriber has more unacknowledged messages than this, a publisher does not wait for its acknowledgement, and
 /// the new message is saved instead.
-const AHEAD_MAX: u32 = 1 << 15;
+const UNACKED_BEFORE_SAVE_MAX: u32 = 1 << 15;
 
 /// Tracks what the disk and the keeper have of a session, and what has changed since.
 pub struct SessionSaveState {
@@ -191,7 +191,7 @@ impl ClientState {
         if self.attachment.is_none()
             || saving.gate.waits_for_disk()
             || !self.session.may_save_without_new()
-            || newest.wrapping_sub(ended) > AHEAD_MAX
+            || newest.wrapping_sub(ended) > UNACKED_BEFORE_SAVE_MAX
         {
             return false;
         }

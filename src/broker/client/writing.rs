@@ -8,10 +8,10 @@ use super::attachment::{AttachedConnection, BrokerCloseReason, ConnectionSignal}
 use super::guard::ClientGuard;
 use super::{Client, ClientState};
 use crate::session::SentPacketCounts;
-use crate::session::outbox::{MAX_SLICES, Outbox};
+use crate::session::outbox::{Outbox, VECTORED_WRITE_SLICES_MAX};
 
 /// Most times in a row that a task writes an outbox which other tasks keep filling.
-const ROUNDS_MAX: usize = 4;
+const OUTBOX_WRITE_ROUNDS_MAX: usize = 4;
 
 /// Statistics of the output that was written to a client since they were last taken for the metrics.
 #[derive(Clone, Copy, Debug, Default)]
@@ -220,7 +220,7 @@ fn write_with(
     state.flushing = true;
     let mut rounds = 0;
     while !state.output().is_empty() {
-        if rounds == ROUNDS_MAX {
+        if rounds == OUTBOX_WRITE_ROUNDS_MAX {
             // Other tasks append as fast as this one writes. Leave the rest to the connection's own task.
             state.flushing = false;
             state.leave_to_connection();
@@ -280,7 +280,7 @@ pub fn write_out(
         let result = if all {
             write(&[IoSlice::new(first)])
         } else {
-            let mut slices = [IoSlice::new(&[]); MAX_SLICES];
+            let mut slices = [IoSlice::new(&[]); VECTORED_WRITE_SLICES_MAX];
             let count = outbox.slices(&mut slices);
             write(&slices[..count])
         };

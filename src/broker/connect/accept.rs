@@ -8,7 +8,7 @@ use crate::access::client_id::split_id;
 use crate::broker::auth::{ConnectRefused, InitialAuthResult, ProvedIdentity};
 use crate::broker::client::AttachedConnection;
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::broker::naming::BRIDGE_CLIENTS;
+use crate::broker::naming::BRIDGE_CLIENT_ID_PREFIX;
 use crate::codec::packet::{Connect, ReasonCode};
 
 /// A CONNECT with its connection.
@@ -82,5 +82,5 @@ impl ClientConnector {
 
 /// Returns whether only the node itself may give a session this identifier.
 fn is_reserved(id: &str) -> bool {
-    id.starts_with(BRIDGE_CLIENTS) || split_id(id).is_some()
+    id.starts_with(BRIDGE_CLIENT_ID_PREFIX) || split_id(id).is_some()
 }

@@ -14,21 +14,21 @@ pub(crate) struct ContestedIds(WindowedEventCounts);
 
 /// The period in which the takeovers of one client identifier are counted. The operator is warned at most once in a
 /// period.
-const WINDOW: Duration = Duration::from_secs(300);
-/// The number of takeovers of one client identifier within `WINDOW` that causes a warning. A device with a bad network
+const TAKEOVER_COUNT_WINDOW: Duration = Duration::from_secs(300);
+/// The number of takeovers of one client identifier within `TAKEOVER_COUNT_WINDOW` that causes a warning. A device with a bad network
 /// has one or two.
-const TAKEOVERS: u32 = 4;
+const TAKEOVERS_TO_WARN: u32 = 4;
 
 impl Default for ContestedIds {
     fn default() -> ContestedIds {
-        ContestedIds(WindowedEventCounts::new(WINDOW))
+        ContestedIds(WindowedEventCounts::new(TAKEOVER_COUNT_WINDOW))
     }
 }
 
 impl ContestedIds {
     /// Counts a takeover. Returns whether to warn the operator now.
     pub fn note(&self, client_id: &str, now: Instant) -> bool {
-        self.0.note(client_id, now) == TAKEOVERS
+        self.0.note(client_id, now) == TAKEOVERS_TO_WARN
     }
 }
 
@@ -79,6 +79,6 @@ mod tests {
         assert_eq!(told(0..300), [3]);
         assert_eq!(told(300..600), [303]);
         // A client that reconnects rarely is a single device.
-        assert!((1..9).all(|round| !ids.note("d", begin + round * WINDOW / 3)));
+        assert!((1..9).all(|round| !ids.note("d", begin + round * TAKEOVER_COUNT_WINDOW / 3)));
     }
 }

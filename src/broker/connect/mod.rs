@@ -36,8 +36,8 @@ use contested_ids::ContestedIds;
 pub use drain::ClientDrainState;
 use drain::DrainTargets;
 pub use open::{
-    AcceptedConnection, BRIDGE_MARK, COMPRESSION, EDGE_CERTIFICATES, EDGE_GRANT, EDGE_URGENT, KEEP_ORDER,
-    asks_for_compression,
+    AcceptedConnection, BRIDGE_CLUSTER_PROPERTY, BRIDGE_KEEP_ORDER_PROPERTY, EDGE_COMPRESSION_PROPERTY,
+    EDGE_GRANT_PROPERTY, EDGE_SPARKPLUG_BIRTHS_PROPERTY, EDGE_URGENT_SESSION_PROPERTY, asks_for_compression,
 };
 use overload::Overload;
 pub use overload::ProcessLoadSample;

@@ -38,14 +38,14 @@ pub struct AcceptedConnection {
     pub limits: Arc<Limits>,
     /// Whether the client is a bridge of 3.1 or 3.1.1, according to the bridge bit or its will.
     pub is_bridge: bool,
-    /// Whether the client is a bridge that has sent [`KEEP_ORDER`]: none of its publishes may overtake a refused one.
+    /// Whether the client is a bridge that has sent [`BRIDGE_KEEP_ORDER_PROPERTY`]: none of its publishes may overtake a refused one.
     pub keeps_order: bool,
     /// The grant and the topics of the client, if it is an edge node.
     pub edge: Option<Box<EdgeRights>>,
     /// Whether the client is an edge node whose second session, for urgent topics, has the filters of its grant,
-    /// according to [`EDGE_URGENT`].
+    /// according to [`EDGE_URGENT_SESSION_PROPERTY`].
     pub has_urgent_lane: bool,
-    /// Whether the client is an edge node that has asked for [`COMPRESSION`].
+    /// Whether the client is an edge node that has asked for [`EDGE_COMPRESSION_PROPERTY`].
     pub is_compressed: bool,
 }
 
@@ -107,7 +107,10 @@ impl ClientConnector {
             .map_err(|it| self.permissions.deny(it, connect, attachment.peer))?;
         let granted = edge.as_ref().map(|edge| self.greeting(edge)).unwrap_or_default();
         let has_urgent_lane = edge.as_ref().is_some_and(|edge| {
-            connect.properties.user_properties.contains(&(EDGE_URGENT, &edge.topics.urgent_checksum()))
+            connect
+                .properties
+                .user_properties
+                .contains(&(EDGE_URGENT_SESSION_PROPERTY, &edge.topics.urgent_checksum()))
         });
         if let Some(EdgeRights { grant, .. }) = edge.as_deref() {
             let rates = &mut Arc::make_mut(&mut limits).rates;
@@ -216,7 +219,7 @@ impl ClientConnector {
                 let will = connect.will.as_ref().filter(|_| connect.version < ProtocolVersion::V500);
                 let is_bridge = will.is_some_and(|will| is_own_bridge_state(will.topic.as_str(), id));
                 let limits = limits.clone();
-                let keeps_order = connect.properties.user_properties.contains(&KEEP_ORDER);
+                let keeps_order = connect.properties.user_properties.contains(&BRIDGE_KEEP_ORDER_PROPERTY);
                 let is_compressed = asks_for_compression(connect);
                 return Ok(AcceptedConnection {
                     client,
@@ -374,11 +377,18 @@ impl ClientConnector {
 
     /// Returns the user properties of the CONNACK for an edge node.
     fn greeting(&self, edge: &EdgeRights) -> Vec<(&'static str, String)> {
-        let mut properties = vec![(EDGE_GRANT, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
-        properties.push((EDGE_CERTIFICATES, String::new()));
+        let mut properties =
+            vec![(EDGE_GRANT_PROPERTY, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
+        properties.push((EDGE_SPARKPLUG_BIRTHS_PROPERTY, String::new()));
         let urgent = edge_session(&edge.name, EdgePriorityLane::Urgent);
-        properties.extend(self.sessions.exists(&urgent).then(|| (EDGE_URGENT, String::new())));
-        properties.extend(self.sessions.filters_of(&urgent).into_iter().map(|filter| (EDGE_URGENT, filter)));
+        properties
+            .extend(self.sessions.exists(&urgent).then(|| (EDGE_URGENT_SESSION_PROPERTY, String::new())));
+        properties.extend(
+            self.sessions
+                .filters_of(&urgent)
+                .into_iter()
+                .map(|filter| (EDGE_URGENT_SESSION_PROPERTY, filter)),
+        );
         properties
     }
 
@@ -405,7 +415,8 @@ impl ClientConnector {
         let asked = u64::from(connect.properties.session_expiry_interval_secs.unwrap_or(0));
         let changed = (asked != expiry.as_secs()).then_some(expiry.as_secs() as u32);
         // CONNACK names this cluster only to bridges, which ask by sending the name of their own cluster.
-        let asked_for_name = connect.properties.user_properties.iter().any(|(name, _)| *name == BRIDGE_MARK);
+        let asked_for_name =
+            connect.properties.user_properties.iter().any(|(name, _)| *name == BRIDGE_CLUSTER_PROPERTY);
         let name =
             asked_for_name.then(|| self.context.cluster().map_or("", |cluster| cluster.context.name()));
         let properties = Properties::from(PropertySet {
@@ -413,7 +424,7 @@ impl ClientConnector {
                 .user_properties
                 .iter()
                 .copied()
-                .chain(name.map(|name| (BRIDGE_MARK, name)))
+                .chain(name.map(|name| (BRIDGE_CLUSTER_PROPERTY, name)))
                 .collect(),
             session_expiry_interval_secs: changed,
             receive_maximum: Some(limits.session.receive_maximum),
@@ -440,28 +451,29 @@ fn negotiate(connect: &Connect<'_>, limits: &SessionLimits) -> NegotiatedParamet
 
 /// The user property with which bridges name clusters: in CONNECT their own, in CONNACK the one that they have reached,
 /// and in messages those that the message has passed.
-pub const BRIDGE_MARK: &str = "rumormq-bridge";
+pub const BRIDGE_CLUSTER_PROPERTY: &str = "rumormq-bridge";
 
 /// The user property of CONNECT with which a bridge promises to repeat a publish that is refused with 0x97. Until it
 /// does, the node refuses its later QoS 1 and 2 publishes as well, so that none of them overtakes.
-pub const KEEP_ORDER: (&str, &str) = ("rumormq-keep-order", "1");
+pub const BRIDGE_KEEP_ORDER_PROPERTY: (&str, &str) = ("rumormq-keep-order", "1");
 
 /// The user property of CONNACK that tells an edge node its granted topics, in JSON.
-pub const EDGE_GRANT: &str = "rumormq-grant";
+pub const EDGE_GRANT_PROPERTY: &str = "rumormq-grant";
 
 /// The user property of CONNACK with which a hub says that it accepts Sparkplug birth certificates from an edge node.
-pub const EDGE_CERTIFICATES: &str = "rumormq-certificates";
+pub const EDGE_SPARKPLUG_BIRTHS_PROPERTY: &str = "rumormq-certificates";
 
 /// The user property about an edge node's second session, which carries urgent topics. In the CONNECT of the ordinary
 /// session, it has the checksum of the urgent session's filters. In CONNACK, an empty value says that the urgent
 /// session exists, and further values list its filters.
-pub const EDGE_URGENT: &str = "rumormq-urgent";
+pub const EDGE_URGENT_SESSION_PROPERTY: &str = "rumormq-urgent";
 
 /// The user property of CONNECT with which an edge node asks for compression. Compression begins with the CONNACK that
 /// accepts the edge node.
-pub const COMPRESSION: (&str, &str) = ("rumormq-compression", "zstd");
+pub const EDGE_COMPRESSION_PROPERTY: (&str, &str) = ("rumormq-compression", "zstd");
 
-/// Returns whether a CONNECT comes from an edge node and asks for [`COMPRESSION`].
+/// Returns whether a CONNECT comes from an edge node and asks for [`EDGE_COMPRESSION_PROPERTY`].
 pub fn asks_for_compression(connect: &Connect<'_>) -> bool {
-    edge_name(connect.client_id).is_some() && connect.properties.user_properties.contains(&COMPRESSION)
+    edge_name(connect.client_id).is_some()
+        && connect.properties.user_properties.contains(&EDGE_COMPRESSION_PROPERTY)
 }

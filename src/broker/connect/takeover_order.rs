@@ -18,7 +18,7 @@ use crate::broker::client::{ConnectionSignal, Handled};
 /// Longest time that a connect, on this node or another, waits for the client's former connection. A connection that is
 /// stuck within a packet is not awaited at all. Only one that goes on receiving, or whose publishes wait for other
 /// nodes, takes that long.
-const PREDECESSOR_TIMEOUT: Duration = Duration::from_millis(500);
+const FORMER_CONNECTION_WAIT_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The last connect of each client whose connects wait for former connections. Their number is limited by that of the
 /// connections that are not accepted yet.
@@ -44,7 +44,7 @@ impl QueuedTakeover {
 
     /// Waits until the former connections have handled all received data, for a limited time.
     pub async fn wait(&mut self) {
-        let deadline = Instant::now() + PREDECESSOR_TIMEOUT;
+        let deadline = Instant::now() + FORMER_CONNECTION_WAIT_TIMEOUT;
         for handled in self.predecessors.drain(..) {
             // Only the timeout matters. An error of `handled` itself means that the former connection has ended.
             if timeout_at(deadline, handled).await.is_err() {

@@ -69,17 +69,18 @@ const DROP_REASONS: [DropReason; 4] =
     [DropReason::Offline, DropReason::SlowConsumer, DropReason::QueueFull, DropReason::PacketTooLarge];
 
 /// The work after which a connection lets other tasks run. It takes about a tenth of a millisecond.
-const WORK_A_TURN: usize = 384;
+const WORK_UNITS_BEFORE_YIELD: usize = 384;
 /// The cost of changing a subscription or a retained message, counted in ordinary packets.
-const WORK_A_CHANGE: usize = 12;
+const WORK_UNITS_PER_STATE_CHANGE: usize = 12;
 /// The number of changes to subscriptions or retained messages after which a task lets other tasks run.
-pub(crate) const CHANGES_A_TURN: usize = WORK_A_TURN.div_ceil(WORK_A_CHANGE);
+pub(crate) const STATE_CHANGES_BEFORE_YIELD: usize =
+    WORK_UNITS_BEFORE_YIELD.div_ceil(WORK_UNITS_PER_STATE_CHANGE);
 /// A queue's job counts as this many deliveries in the time that it gets to finish before it is saved. A job takes
 /// longer, and publishers that are answered before it is done get ahead of the workers, so that all further jobs are
 /// stored, too.
-const DELIVERIES_A_JOB: u32 = 5;
+const JOB_WEIGHT_IN_DELIVERIES: u32 = 5;
 /// Number of sockets that one turn writes to before other tasks get a chance to run.
-const FLUSHES_A_TURN: usize = 64;
+const SOCKET_FLUSHES_BEFORE_YIELD: usize = 64;
 
 impl FlushAndMetricsBatch {
     /// Creates a batch for the work that a task does from `now` until it yields.
@@ -210,7 +211,7 @@ impl FlushAndMetricsBatch {
         may_be_done_soon: bool,
     ) -> Option<&Arc<UnsavedDeliveryBurst>> {
         let turn = self.wait_at(gate)?;
-        (turn.has_jobs, turn.deliveries) = (true, turn.deliveries + DELIVERIES_A_JOB);
+        (turn.has_jobs, turn.deliveries) = (true, turn.deliveries + JOB_WEIGHT_IN_DELIVERIES);
         turn.needs_batch |= !may_be_done_soon || gate.waits_for_disk();
         (!turn.needs_batch).then_some(&turn.shared)
     }
@@ -289,12 +290,12 @@ impl FlushAndMetricsBatch {
 
     /// Counts a subscription or retained message that a client asks to change.
     pub fn count_change(&mut self) {
-        self.work += WORK_A_CHANGE;
+        self.work += WORK_UNITS_PER_STATE_CHANGE;
     }
 
     /// Returns whether further packets have to wait for the next turn, because other clients would wait for too long.
     pub fn is_used_up(&self) -> bool {
-        self.work >= WORK_A_TURN
+        self.work >= WORK_UNITS_BEFORE_YIELD
     }
 
     /// Counts a publish that arrived.
@@ -329,7 +330,7 @@ impl FlushAndMetricsBatch {
 
     /// Flushes a limited number of the clients with new output, or postpones that. Returns `true` when none is left.
     pub fn flush_some(&mut self) -> bool {
-        let from = self.touched.len().saturating_sub(FLUSHES_A_TURN);
+        let from = self.touched.len().saturating_sub(SOCKET_FLUSHES_BEFORE_YIELD);
         let timed = self.timed && self.delivered != [0; 3];
         let mut written_here = false;
         for client in self.touched.drain(from..) {
@@ -346,7 +347,7 @@ impl FlushAndMetricsBatch {
             // Other tasks time the messages that they write.
             self.delay = self.delay.max(written_here.then_some(took));
         }
-        if self.touched.is_empty() && self.touched.capacity() > FLUSHES_A_TURN {
+        if self.touched.is_empty() && self.touched.capacity() > SOCKET_FLUSHES_BEFORE_YIELD {
             self.touched = Vec::new();
         }
         self.touched.is_empty()

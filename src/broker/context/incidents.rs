@@ -8,9 +8,9 @@ use crate::machine::clock;
 use parking_lot::Mutex;
 
 /// The most incidents that a node keeps for all clients together, and the most that it returns for one client.
-const KEPT: (usize, usize) = (32_768, 10);
+const CLIENT_INCIDENTS_MAX: (usize, usize) = (32_768, 10);
 /// The length in bytes at which the reason of an incident is cut off.
-const TEXT_MAX: usize = 200;
+const INCIDENT_REASON_BYTES_MAX: usize = 200;
 
 /// The kind of an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
@@ -39,14 +39,14 @@ impl ClientIncidentLog {
     /// Adds an incident. The oldest one makes room.
     pub fn note(&self, client: &str, kind: IncidentKind, reason: impl Into<Cow<'static, str>>) {
         let reason = match reason.into() {
-            long if long.len() > TEXT_MAX => {
-                format!("{}…", &long[..long.floor_char_boundary(TEXT_MAX)]).into()
+            long if long.len() > INCIDENT_REASON_BYTES_MAX => {
+                format!("{}…", &long[..long.floor_char_boundary(INCIDENT_REASON_BYTES_MAX)]).into()
             }
             short => short,
         };
         let entry = (self.hasher.hash_one(client), (clock::cluster_ms(), kind, reason));
         let mut latest = self.latest.lock();
-        if latest.len() == KEPT.0 {
+        if latest.len() == CLIENT_INCIDENTS_MAX.0 {
             latest.pop_front();
         }
         latest.push_back(entry);
@@ -59,7 +59,7 @@ impl ClientIncidentLog {
             .iter()
             .rev()
             .filter(|(of, _)| *of == hash)
-            .take(KEPT.1)
+            .take(CLIENT_INCIDENTS_MAX.1)
             .map(|(_, incident)| incident.clone())
             .collect()
     }

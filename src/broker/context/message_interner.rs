@@ -20,7 +20,7 @@ pub(crate) struct MessageInterner {
 }
 
 /// With this many messages or more, those that no session has any more are removed before the memory grows.
-const CLEAN_FROM: usize = 1024;
+const INTERNER_CLEANUP_THRESHOLD: usize = 1024;
 
 impl MessageInterner {
     /// Returns the message, or an earlier one with the same content.
@@ -35,7 +35,7 @@ impl MessageInterner {
         {
             return known;
         }
-        if messages.len() >= CLEAN_FROM && messages.len() == messages.capacity() {
+        if messages.len() >= INTERNER_CLEANUP_THRESHOLD && messages.len() == messages.capacity() {
             messages.retain(|_, message| message.strong_count() > 0);
             let left = messages.len();
             messages.shrink_to(2 * left);
@@ -78,9 +78,12 @@ mod tests {
         let mut retained = message("a");
         Arc::make_mut(&mut retained).retain = true;
         assert!(!Arc::ptr_eq(&first, &common.share(retained)));
-        for number in 0..10 * CLEAN_FROM {
+        for number in 0..10 * INTERNER_CLEANUP_THRESHOLD {
             common.share(message(&number.to_string()));
         }
-        assert!(common.messages.lock().len() < 4 * CLEAN_FROM, "those that no session has are forgotten");
+        assert!(
+            common.messages.lock().len() < 4 * INTERNER_CLEANUP_THRESHOLD,
+            "those that no session has are forgotten"
+        );
     }
 }

@@ -69,7 +69,7 @@ pub struct SentPacketCounters {
 }
 
 /// The types of packets that clients send, by number (2.1.2). The others are errors.
-const PACKETS_IN: [&str; 16] = [
+const INBOUND_PACKET_TYPE_LABELS: [&str; 16] = [
     "invalid",
     "connect",
     "invalid",
@@ -89,7 +89,7 @@ const PACKETS_IN: [&str; 16] = [
 ];
 
 /// The limits that are counted when they take effect.
-const ABUSE_LIMITS: [&str; 11] = [
+const ABUSE_LIMIT_LABELS: [&str; 11] = [
     "max_subscriptions",
     "max_filters_per_subscribe",
     "max_connect_rate",
@@ -104,7 +104,7 @@ const ABUSE_LIMITS: [&str; 11] = [
 ];
 
 /// The reasons for dropped messages that are known in advance.
-const DROPPED: [&str; 14] = [
+const DROP_REASON_LABELS: [&str; 14] = [
     "backlog_full",
     "delayed_full",
     "denied",
@@ -151,8 +151,9 @@ impl BrokerMetrics {
     /// Returns the number of packets that were read from clients, of all types.
     pub fn packets_received(&self) -> u64 {
         // All invalid packet types share one counter, which must be added only once.
-        let distinct = |at: &usize| *at == 0 || PACKETS_IN[*at] != PACKETS_IN[0];
-        (0..PACKETS_IN.len()).filter(distinct).map(|at| self.packets_in[at].get()).sum()
+        let distinct =
+            |at: &usize| *at == 0 || INBOUND_PACKET_TYPE_LABELS[*at] != INBOUND_PACKET_TYPE_LABELS[0];
+        (0..INBOUND_PACKET_TYPE_LABELS.len()).filter(distinct).map(|at| self.packets_in[at].get()).sum()
     }
 
     /// Returns the number of CONNECT packets, with all results.
@@ -235,7 +236,7 @@ impl BrokerMetrics {
                     "Times that a limit for clients that are broken or hostile has taken effect.",
                     &["limit"],
                 ),
-                &ABUSE_LIMITS,
+                &ABUSE_LIMIT_LABELS,
             ),
             authentications: with(
                 with(authentications, &["accepted", "accepted_again"]),
@@ -243,11 +244,11 @@ impl BrokerMetrics {
             ),
             messages_received: by_qos(&received),
             messages_delivered: by_qos(&delivered),
-            messages_dropped: with(dropped, &DROPPED),
+            messages_dropped: with(dropped, &DROP_REASON_LABELS),
             messages_lost: with(lost, &LossReason::ALL.map(LossReason::label)),
             bytes_in: bytes.with_label_values(&["in"]),
             bytes_out: bytes.with_label_values(&["out"]),
-            packets_in: PACKETS_IN.map(|name| packets.with_label_values(&["in", name])),
+            packets_in: INBOUND_PACKET_TYPE_LABELS.map(|name| packets.with_label_values(&["in", name])),
             packets_out: SentPacketCounters {
                 connack: out("connack"),
                 publish: out("publish"),

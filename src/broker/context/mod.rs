@@ -30,8 +30,8 @@ use crate::machine::clock;
 use crate::observation::slow::SlowSubscribers;
 use crate::observation::top_topics::TopTopics;
 use crate::observation::trace::Tracer;
-pub(crate) use batch::CHANGES_A_TURN;
 pub use batch::FlushAndMetricsBatch;
+pub(crate) use batch::STATE_CHANGES_BEFORE_YIELD;
 pub use disconnects::{DisconnectReason, Disconnected};
 use incidents::ClientIncidentLog;
 pub use incidents::{Incident, IncidentKind};
@@ -42,7 +42,7 @@ pub(crate) use traces::TracedPublish;
 
 /// For this long after a session was restored from a replica, origins are assumed to still have the replicated node's
 /// routes, and so to keep the session's new messages.
-const FRESH_FOR: Duration = Duration::from_secs(10);
+const RESTORED_ROUTES_VALID_FOR: Duration = Duration::from_secs(10);
 
 /// The limits, the cluster, the metrics and the traces.
 pub struct BrokerContext {
@@ -161,9 +161,9 @@ impl BrokerContext {
         match fresh.restored_on {
             Some(_) => cluster.streams.are_held(),
             // Origins drop the messages that they kept for the replicated node once that node's incarnation has ended.
-            None => {
-                fresh.since.is_some_and(|since| now < since + FRESH_FOR && !cluster.sets.has_any_ended(since))
-            }
+            None => fresh.since.is_some_and(|since| {
+                now < since + RESTORED_ROUTES_VALID_FOR && !cluster.sets.has_any_ended(since)
+            }),
         }
     }
 

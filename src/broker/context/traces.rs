@@ -16,7 +16,7 @@ use crate::router::MatchedReceivers;
 use crate::topic::Topic;
 
 /// Most subscribers that are named for one message.
-const NAMES_MAX: usize = 20;
+const TRACED_SUBSCRIBER_NAMES_MAX: usize = 20;
 
 /// A publish with a traced topic, while it is being routed.
 pub(crate) struct TracedPublish {
@@ -169,9 +169,9 @@ impl BrokerContext {
         }
         let (delivered, dropped) = batch.outcome();
         let names = |names: &mut dyn Iterator<Item = &str>, all: usize| {
-            let mut text = names.take(NAMES_MAX).collect::<Vec<_>>().join(" ");
-            if all > NAMES_MAX {
-                text.push_str(&format!(" and {} more", all - NAMES_MAX));
+            let mut text = names.take(TRACED_SUBSCRIBER_NAMES_MAX).collect::<Vec<_>>().join(" ");
+            if all > TRACED_SUBSCRIBER_NAMES_MAX {
+                text.push_str(&format!(" and {} more", all - TRACED_SUBSCRIBER_NAMES_MAX));
             }
             Some(text).filter(|text| !text.is_empty())
         };

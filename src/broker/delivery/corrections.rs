@@ -24,9 +24,9 @@ use crate::session::frames::PublishFrames;
 use crate::topic::Topic;
 
 /// The most corrections (resent retained messages) that a connection sends before it lets other tasks run.
-const A_TURN: usize = 256;
+const RETAINED_RESENDS_BEFORE_YIELD: usize = 256;
 /// The most topics whose publisher with No Local is remembered. Beyond that, the oldest is forgotten.
-const WITHHELD_MAX: usize = 1 << 20;
+const NO_LOCAL_TOPICS_MAX: usize = 1 << 20;
 
 /// What the node remembers about clients to decide which retained messages to resend to them as corrections. No other
 /// lock is taken under these locks.
@@ -39,7 +39,7 @@ pub(super) struct RetainedResendState {
 
 impl Default for RetainedResendState {
     fn default() -> RetainedResendState {
-        let withheld = Mutex::new(ExpiringMap::new(WITHHELD_MAX, WhenFull::ReplaceEarliest));
+        let withheld = Mutex::new(ExpiringMap::new(NO_LOCAL_TOPICS_MAX, WhenFull::ReplaceEarliest));
         RetainedResendState { withheld, last: LastRetainedPublishes::default(), sent: AtomicU64::new(0) }
     }
 }
@@ -132,7 +132,7 @@ impl Deliverer {
         epoch: u64,
         batch: &mut FlushAndMetricsBatch,
     ) -> bool {
-        for _ in 0..A_TURN {
+        for _ in 0..RETAINED_RESENDS_BEFORE_YIELD {
             let mut state = client.lock();
             if state.epoch != epoch || state.record.owed_retained.corrections.is_empty() {
                 break;

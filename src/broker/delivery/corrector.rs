@@ -24,19 +24,19 @@ use super::last_publishes::{LastRetainedPublish, PublishArrival};
 use crate::broker::client::Subscriber;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::RetainedCorrection;
-use crate::broker::retained::{FORWARD_WITHIN, LapseId, MissedRetainedUpdate, value};
+use crate::broker::retained::{LapseId, MissedRetainedUpdate, RETAINED_FORWARD_TIMEOUT, value};
 use crate::cluster::Cluster;
-use crate::cluster::sets::SILENT;
+use crate::cluster::sets::SILENT_RETAINED_REMOVAL_MARK;
 use crate::codec::packet::QoS;
 use crate::router::{MatchOptions, Router};
 
 /// The most topics and subscribers that one tick handles.
-const A_TICK: usize = 5000;
+const RETAINED_RESEND_WORK_PER_TICK: usize = 5000;
 /// The time until a changed retained message is examined again, if its publish may still arrive.
-const RETRY_AFTER: Duration = Duration::from_secs(2);
+const RETAINED_CHANGE_RECHECK_AFTER: Duration = Duration::from_secs(2);
 /// How long the replicated retained message may lag behind a forwarded publish. After that, subscribers get the older,
 /// replicated message again.
-const RETAINED_LAG_MAX: Duration = Duration::from_secs(30);
+const RETAINED_REPLICATION_LAG_MAX: Duration = Duration::from_secs(30);
 
 /// Sends subscribers a topic's retained message if it has changed and the publish has not reached them.
 pub struct MissedRetainedResender {
@@ -78,14 +78,14 @@ impl MissedRetainedResender {
         steps.fences.retain(|_, (fence, lapses)| {
             match fence.try_recv() {
                 Err(TryRecvError::Empty) => return true,
-                Err(TryRecvError::Closed) => {
-                    steps.waiting.extend(lapses.drain(..).map(|(id, _)| (now + RETRY_AFTER, id)))
-                }
+                Err(TryRecvError::Closed) => steps
+                    .waiting
+                    .extend(lapses.drain(..).map(|(id, _)| (now + RETAINED_CHANGE_RECHECK_AFTER, id))),
                 Ok(()) => steps.fenced.extend(lapses.drain(..)),
             }
             false
         });
-        while work < A_TICK {
+        while work < RETAINED_RESEND_WORK_PER_TICK {
             let next = steps.fenced.pop_front().map(|(id, change)| (id, Some(change))).or_else(|| {
                 let again = || steps.waiting.pop_front_if(|(due, _)| *due <= now).map(|(_, id)| id);
                 Some((self.delivery.retained.poll_lapse(now).or_else(again)?, None))
@@ -118,7 +118,9 @@ impl MissedRetainedResender {
         let (retained, topic, now) = (&self.delivery.retained, topic_of(&id.0), batch.now);
         let locals = topic.map(|topic| self.router.matches(topic, None).locals).unwrap_or_default();
         let Some(topic) = topic.filter(|_| !locals.is_empty()) else {
-            steps.waiting.extend((!retained.end_lapse(&id, lapse.change)).then_some((now + RETRY_AFTER, id)));
+            steps.waiting.extend(
+                (!retained.end_lapse(&id, lapse.change)).then_some((now + RETAINED_CHANGE_RECHECK_AFTER, id)),
+            );
             return 0;
         };
         let (shown, latest) =
@@ -138,10 +140,10 @@ impl MissedRetainedResender {
             && qos > Some(QoS::AtMostOnce)
             && writer.is_some_and(|it| cluster.sets.is_member(it));
         if may_come
-            || lapse.is_ahead() && now < lapse.changed + RETAINED_LAG_MAX
+            || lapse.is_ahead() && now < lapse.changed + RETAINED_REPLICATION_LAG_MAX
             || !retained.end_lapse(&id, lapse.change)
         {
-            steps.waiting.push_back((now + RETRY_AFTER, id));
+            steps.waiting.push_back((now + RETAINED_CHANGE_RECHECK_AFTER, id));
             return locals.len();
         }
         if shown.is_some() || latest.as_ref().is_none_or(is_published_removal) {
@@ -168,7 +170,7 @@ impl MissedRetainedResender {
     /// Sends the current retained messages to sessions that have got older ones out of order, once they have caught up.
     fn correct_late(&self, cluster: &Cluster, batch: &mut FlushAndMetricsBatch) {
         let (all, now, mut work) = (&self.delivery.corrections.last, batch.now, 0);
-        let clients = all.due(|noted| noted + FORWARD_WITHIN <= now);
+        let clients = all.due(|noted| noted + RETAINED_FORWARD_TIMEOUT <= now);
         if clients.is_empty() || !cluster.sets.has_converged() {
             return;
         }
@@ -212,7 +214,7 @@ impl MissedRetainedResender {
                     self.delivery.correct(&client, QoS::AtLeastOnce, &Arc::new(correction), batch);
                 }
                 work += 1;
-                if work == A_TICK {
+                if work == RETAINED_RESEND_WORK_PER_TICK {
                     return;
                 }
             }
@@ -252,5 +254,5 @@ impl MissedRetainedResender {
 
 /// Returns whether an entry is a tombstone of which subscribers are told.
 fn is_published_removal(latest: &Winner) -> bool {
-    latest.entry.value().is_none() && latest.entry.remark() != SILENT
+    latest.entry.value().is_none() && latest.entry.remark() != SILENT_RETAINED_REMOVAL_MARK
 }

@@ -21,7 +21,7 @@ use crate::backlog::{
 use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::{Client, ClientGuard, ClientState, PackedSessionGuard, Subscriber};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
-use crate::broker::naming::{DIVERTED, lane_of};
+use crate::broker::naming::{SKIP_URGENT_SUBSCRIPTION_ID, lane_of};
 use crate::broker::record::report_loss;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::routing::Routing;
@@ -294,7 +294,7 @@ impl Deliverer {
 /// Returns whether these Subscription Identifiers leave a message to the urgent session of a bridge or an edge.
 #[inline(never)]
 fn is_diverted(client: &Client, identifiers: &[NonZeroU32]) -> bool {
-    identifiers.contains(&DIVERTED) && lane_of(client.id()).is_some()
+    identifiers.contains(&SKIP_URGENT_SUBSCRIPTION_ID) && lane_of(client.id()).is_some()
 }
 
 /// Follows up on a message that was not sent at once: pages the backlog, has the origin keep it, or records its loss.

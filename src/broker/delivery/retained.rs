@@ -19,13 +19,13 @@ use crate::session::frames::PublishFrames;
 use crate::topic::{Topic, TopicFilter};
 
 /// Number of filters without a wildcard that are handled at once. Each matches one message at most.
-const FILTERS_A_TURN: usize = 64;
+const EXACT_FILTERS_BEFORE_YIELD: usize = 64;
 
 impl Deliverer {
     /// Sends some of the client's retained messages, as many as its connection takes now. The connection is woken to
     /// continue: at once if it could take more, otherwise when its outbox is empty or an acknowledgement arrives.
     pub fn send_retained(&self, client: &Arc<Client>, epoch: u64, batch: &mut FlushAndMetricsBatch) {
-        for _ in 0..FILTERS_A_TURN {
+        for _ in 0..EXACT_FILTERS_BEFORE_YIELD {
             let mut state = client.lock();
             if state.epoch != epoch || !state.session.is_idle() {
                 return;

@@ -17,14 +17,14 @@ use crate::cluster::host::MalformedSession;
 use crate::custody::SessionCatchUpRange;
 use crate::machine::clock::{self, InstantWallConverter};
 use crate::session::Session;
-use crate::session::image::NUMBER_MAX;
+use crate::session::image::MESSAGE_NUMBER_MAX;
 use crate::session::saved::SavedSessionState;
 use crate::session::version::SessionRecencyRank;
 use crate::thin::CollectBTree;
 use crate::topic::SubscriptionFilter;
 
 /// The least delay for the will of a session from the disk. By then the keeper has said if it has published the will.
-const RESTORED_WILL_WAITS: Duration = Duration::from_secs(3);
+const RESTORED_WILL_DELAY_MIN: Duration = Duration::from_secs(3);
 
 /// Where the snapshot of a session comes from.
 pub enum SessionSnapshotSource<'a> {
@@ -163,7 +163,7 @@ impl SessionInstaller {
         if !is_restored || head.ends_ms.is_none() {
             self.storage.keep_stored(client, &mut state);
         }
-        let earliest = if is_restored { now + RESTORED_WILL_WAITS } else { now };
+        let earliest = if is_restored { now + RESTORED_WILL_DELAY_MIN } else { now };
         self.install_will(client, &mut state, &head, earliest, clocks);
         client.set_claim(claim);
         self.context.page_backlog(client, &mut state);
@@ -246,7 +246,7 @@ impl SessionInstaller {
         ancestry.version.rank = rank;
         let limits = self.context.limits().session.clone();
         let mut session = Session::from_image(body, limits, now).map_err(|_| MalformedSession)?;
-        if ancestry.version.last().max(rank.changes) > NUMBER_MAX {
+        if ancestry.version.last().max(rank.changes) > MESSAGE_NUMBER_MAX {
             return Err(MalformedSession);
         }
         session.skip_numbers(ancestry.version.last());

@@ -3,7 +3,7 @@
 use super::Histories;
 use crate::cluster::shared::StoredHistoryPage;
 use crate::history::{
-    HistoryPage, HistoryScanAnswer, HistoryScanQuery, HistoryTrackPages, LOST, NextPage, scan,
+    HistoryPage, HistoryScanAnswer, HistoryScanQuery, HistoryTrackPages, NextPage, RECORDS_LOST_MARKER, scan,
 };
 
 impl Histories {
@@ -36,7 +36,9 @@ impl Histories {
                 match self.context.blocks.load_now(&run) {
                     None => NextPage::Missing,
                     Some(loaded) => NextPage::Page(
-                        loaded.first_payload().map_or_else(|| HistoryPage::tombstone(LOST), HistoryPage),
+                        loaded
+                            .first_payload()
+                            .map_or_else(|| HistoryPage::tombstone(RECORDS_LOST_MARKER), HistoryPage),
                         last,
                     ),
                 }

@@ -14,10 +14,10 @@ use crate::broker::delivery::DeliveryCause;
 use crate::broker::delivery::{CachedReadAccess, JobOrRecordAccess, QueueOrHistorySubscription};
 use crate::broker::record::ReplayProgress;
 use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::history::POSSIBLY_LOST;
+use crate::history::RECORDS_POSSIBLY_LOST_MARKER;
 use crate::history::{
-    AFTERLIFE, FoundHistorySpan, History, HistoryPosition, HistoryRecord, ReplayRequest, ReplayStart,
-    SpanContent, gap_topic,
+    FoundHistorySpan, HISTORY_EXTRA_RETENTION_US, History, HistoryPosition, HistoryRecord, ReplayRequest,
+    ReplayStart, SpanContent, gap_topic,
 };
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
@@ -27,11 +27,11 @@ use crate::session::{DropReason, SessionDeliveryOutcome};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// With this many readers, a node refuses new subscriptions to histories. Existing subscriptions are always served.
-const READERS_MAX: usize = 500;
+const HISTORY_READERS_MAX: usize = 500;
 /// The most records that a reader's task delivers before it yields. They take about a tenth of a millisecond.
-const RECORDS_A_TURN: usize = 256;
+const REPLAY_RECORDS_PER_YIELD: usize = 256;
 /// How often a reader's position is saved while the reader only skips records, and delivers none.
-const STORED_EVERY: Duration = Duration::from_secs(10);
+const REPLAY_POSITION_SAVE_EVERY: Duration = Duration::from_secs(10);
 
 /// A subscription to a history, for as long as one connection of its client lasts.
 pub struct HistoryReader {
@@ -83,7 +83,7 @@ impl HistoryReader {
     /// Returns which records the reader has received, after forgetting the recordings that have expired by `now`.
     pub fn position(&self, max_age: u64, now: u64) -> Option<HistoryPosition> {
         self.with_reading(|reading| {
-            reading.position.forget_through(now.saturating_sub(max_age + 2 * AFTERLIFE));
+            reading.position.forget_through(now.saturating_sub(max_age + 2 * HISTORY_EXTRA_RETENTION_US));
             reading.position.clone()
         })
     }
@@ -121,7 +121,7 @@ impl Histories {
             return Err(invalid("the history records no topic that this filter matches"));
         }
         let readers: u64 = self.router.histories().iter().map(|it| it.counts.readers.load(Relaxed)).sum();
-        match readers >= READERS_MAX as u64 && !state.record.readings.contains_key(filter) {
+        match readers >= HISTORY_READERS_MAX as u64 && !state.record.readings.contains_key(filter) {
             true => Err((
                 ReasonCode::QuotaExceeded,
                 "this node has too many readers of histories: try another one".to_owned(),
@@ -211,7 +211,7 @@ impl Histories {
         };
         let mut turn = ReplayOutcome::UsedUp;
         let oldest = self.now().saturating_sub(self.max_age_us(&history.config));
-        for count in 0..RECORDS_A_TURN {
+        for count in 0..REPLAY_RECORDS_PER_YIELD {
             let mut state = client.lock();
             let has_room = state.session.is_idle();
             let Some(reading) = reader.reading(&mut state) else {
@@ -238,7 +238,7 @@ impl Histories {
             let is_missed = |ended: u64| {
                 is_hole
                     || began
-                        < if ended >= POSSIBLY_LOST {
+                        < if ended >= RECORDS_POSSIBLY_LOST_MARKER {
                             stamp.saturating_add(self.now() - oldest)
                         } else {
                             ended
@@ -279,11 +279,11 @@ impl Histories {
                     }
                 }
                 SpanContent::Gap(ended) if is_new && is_missed(*ended) && !reader.is_in_gap => {
-                    let is_possible = *ended == POSSIBLY_LOST;
+                    let is_possible = *ended == RECORDS_POSSIBLY_LOST_MARKER;
                     reader.is_in_gap = !is_possible;
                     self.tell_of_gap(&client, state, history, (options, stamp, is_possible), &mut batch);
                 }
-                _ if batch.now > reader.stored_at + STORED_EVERY => {
+                _ if batch.now > reader.stored_at + REPLAY_POSITION_SAVE_EVERY => {
                     reader.stored_at = batch.now;
                     state.note_record_unsaved();
                 }

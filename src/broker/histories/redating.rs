@@ -11,7 +11,7 @@ use crate::history::{HistoryTrackPages, NextPage};
 
 /// The most pages (groups of history records) that get corrected timestamps in one call. Other periodic work waits
 /// meanwhile.
-const PAGES_A_TURN: usize = 16;
+const RESTAMPED_HISTORY_PAGES_PER_TICK: usize = 16;
 
 /// The progress of moving history records with timestamps in the future to a new sequence with corrected timestamps.
 pub(super) struct HistoryTimestampRepair {
@@ -25,7 +25,7 @@ impl Histories {
     /// Corrects the timestamps of some of the records that were made while the clock was ahead. Called periodically.
     pub(super) fn redate_records(&self) {
         let mut redating = self.redating.lock();
-        for _ in 0..PAGES_A_TURN {
+        for _ in 0..RESTAMPED_HISTORY_PAGES_PER_TICK {
             *redating = redating.take().or_else(|| self.begin_redating());
             let Some(HistoryTimestampRepair { from, to, reached }) = &mut *redating else { return };
             let (shift, now) = (from.born - to.born, self.now());

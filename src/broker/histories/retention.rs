@@ -8,12 +8,15 @@ use super::Histories;
 use crate::backlog::{
     BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, Retention, RetentionConfigTable,
 };
-use crate::history::{AFTERLIFE, HistoryConfig, HistoryPage, HistoryTrackPages, LOST, POSSIBLY_LOST};
+use crate::history::{
+    HISTORY_EXTRA_RETENTION_US, HistoryConfig, HistoryPage, HistoryTrackPages, RECORDS_LOST_MARKER,
+    RECORDS_POSSIBLY_LOST_MARKER,
+};
 use crate::machine::clock;
 use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The most pages (groups of history records) that one call deletes. Other periodic work waits meanwhile.
-pub(super) const PAGES_A_TURN: usize = 2000;
+pub(super) const DELETED_HISTORY_PAGES_PER_TICK: usize = 2000;
 
 /// The size and the time range of a history's records on this node.
 #[derive(Clone, Copy, Debug, Default)]
@@ -95,7 +98,7 @@ impl Histories {
 
     /// Gives each history a gap up to now, because a node has lost records of unknown times, or may have.
     pub(in crate::broker) fn mark_gap(&self, lacks_replica: bool) {
-        let ended = if lacks_replica { LOST } else { POSSIBLY_LOST };
+        let ended = if lacks_replica { RECORDS_LOST_MARKER } else { RECORDS_POSSIBLY_LOST_MARKER };
         for history in self.router.histories().iter() {
             let (part, now) = (HistoryTrackPages::begin(&history.config.name, 0, 0), self.now());
             self.context.with_groups(|it| it.import_page(&part, HistoryPage::tombstone(ended), now));
@@ -105,7 +108,7 @@ impl Histories {
     /// Deletes the records beyond `max_age` and `max_bytes`. Called periodically, once the configuration is known.
     pub(in crate::broker) fn end_old_records(&self) {
         self.redate_records();
-        let (mut parts, now, mut turn) = (self.parts(), self.now(), 0..PAGES_A_TURN);
+        let (mut parts, now, mut turn) = (self.parts(), self.now(), 0..DELETED_HISTORY_PAGES_PER_TICK);
         if parts.is_empty() {
             return;
         }
@@ -130,7 +133,7 @@ impl Histories {
                 match self.router.history(&part.history).map(|it| self.retention(&it.config)) {
                     Some(limits) => (limits.max_age.as_micros() as u64, limits.max_bytes),
                     // Keep a removed history's records for a while: it may be declared again, with any `max_age`.
-                    None if undeclared_for() < Duration::from_micros(AFTERLIFE) => continue,
+                    None if undeclared_for() < Duration::from_micros(HISTORY_EXTRA_RETENTION_US) => continue,
                     None => (0, 0),
                 };
             let (mut oldest, bytes) =
@@ -143,7 +146,7 @@ impl Histories {
                 (freed, oldest) = self.end_oldest_page(&sized.key, ended);
                 *bytes = bytes.saturating_sub(freed);
             }
-            if oldest.is_none() && sized.stamps.1.saturating_add(max_age + AFTERLIFE) < now {
+            if oldest.is_none() && sized.stamps.1.saturating_add(max_age + HISTORY_EXTRA_RETENTION_US) < now {
                 self.context.with_groups(|it| it.end_tombstone(&sized.key));
             }
         }

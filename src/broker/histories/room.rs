@@ -12,15 +12,15 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 use super::Histories;
-use super::retention::{HistoryPartSize, PAGES_A_TURN};
+use super::retention::{DELETED_HISTORY_PAGES_PER_TICK, HistoryPartSize};
 use crate::backlog::BacklogUsage;
 
 /// The percentage of a budget from which history records are deleted to make room. That is before the log warns, or
 /// publishes are refused.
-const EVICT_AT_PERCENT: usize = 75;
+const HISTORY_EVICT_AT_BUDGET_PERCENT: usize = 75;
 /// The interval at which the allowance for deleting records to fit the keeper is halved, and the records in replicas
 /// are measured even if there is room.
-const AGES_EVERY: Duration = Duration::from_secs(30);
+const HISTORY_EVICTION_REVIEW_EVERY: Duration = Duration::from_secs(30);
 
 /// The bytes of the records on this node, as last measured.
 #[derive(Default)]
@@ -42,7 +42,7 @@ impl Histories {
     /// Returns the total size of message blocks above which history records are deleted to make room.
     pub(in crate::broker) fn room_for_blocks(&self) -> usize {
         let blocks = &self.context.blocks;
-        let of_budget = blocks.budget().of_blocks(blocks.usage()).0 / 100 * EVICT_AT_PERCENT;
+        let of_budget = blocks.budget().of_blocks(blocks.usage()).0 / 100 * HISTORY_EVICT_AT_BUDGET_PERCENT;
         let volume = (self.evictable_bytes() > 0).then(|| blocks.volume(None)).flatten();
         volume.map_or(of_budget, |it| it.room().min(of_budget))
     }
@@ -52,7 +52,7 @@ impl Histories {
     pub(in crate::broker) fn make_room(&self, now: Instant) -> Option<usize> {
         let (blocks, cluster, known) = (&self.context.blocks, self.context.cluster()?, &self.room);
         let own: usize = self.parts().iter().map(|part| part.bytes).sum();
-        let has_aged = known.aged_at.lock().is_none_or(|at| now >= at + AGES_EVERY);
+        let has_aged = known.aged_at.lock().is_none_or(|at| now >= at + HISTORY_EVICTION_REVIEW_EVERY);
         if has_aged {
             *known.aged_at.lock() = Some(now);
         }
@@ -99,7 +99,8 @@ impl Histories {
     pub(in crate::broker) fn watch_flood(&self, usage: BacklogUsage) {
         let budget = self.context.blocks.budget();
         self.is_flooded.store(
-            budget.disk.is_some() && budget.excess(BacklogUsage { disk: 0, ..usage }, EVICT_AT_PERCENT) > 0,
+            budget.disk.is_some()
+                && budget.excess(BacklogUsage { disk: 0, ..usage }, HISTORY_EVICT_AT_BUDGET_PERCENT) > 0,
             Relaxed,
         );
     }
@@ -113,7 +114,7 @@ impl Histories {
         let (mut parts, now, mut freed) = (self.parts(), self.now(), 0);
         let mut sizes = BTreeMap::<_, usize>::new();
         parts.iter().for_each(|part| *sizes.entry(part.key.history.clone()).or_default() += part.bytes);
-        for _ in 0..PAGES_A_TURN {
+        for _ in 0..DELETED_HISTORY_PAGES_PER_TICK {
             let rank = |part: &&mut HistoryPartSize| {
                 let is_over = self
                     .router

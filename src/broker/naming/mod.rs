@@ -9,8 +9,9 @@ mod template;
 mod topic_memo;
 
 pub use reserved::{
-    BRIDGE_CLIENTS, DIVERTED, EDGE_CONTROL, JOBS, ROOT, UPLINK_CLIENTS, bridge_state_name, edge_topic,
-    is_of_edge_link, is_own_bridge_state, is_own_edge_state, is_system, lane_of,
+    BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, JOBS_TOPIC_PREFIX, SKIP_URGENT_SUBSCRIPTION_ID,
+    SYS_TOPIC_ROOT, UPLINK_CLIENT_ID_PREFIX, bridge_state_name, edge_topic, is_of_edge_link,
+    is_own_bridge_state, is_own_edge_state, is_system, lane_of,
 };
 pub use rewrite::{RewriteCache, RewriteRule, RewrittenTopic, TopicRewriteRules};
 pub use template::{ClientIdAndUsername, TopicTemplate};

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use crate::topic::Topic;
 
 /// Memory for an entry in addition to its topic and the heap memory of its value.
-const OVERHEAD: usize = 96;
+const TOPIC_CACHE_ENTRY_OVERHEAD: usize = 96;
 
 /// A value that a `PerTopicCache` can cache.
 pub(crate) trait TopicCacheValue: Clone {
@@ -55,7 +55,7 @@ impl<V: TopicCacheValue, const MAX_BYTES: usize> PerTopicCache<V, MAX_BYTES> {
 }
 
 fn entry_size(topic: &str, found: &impl TopicCacheValue) -> usize {
-    OVERHEAD + topic.len() + found.heap_size()
+    TOPIC_CACHE_ENTRY_OVERHEAD + topic.len() + found.heap_size()
 }
 
 #[cfg(test)]

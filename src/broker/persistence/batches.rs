@@ -9,10 +9,10 @@ use super::entries::{for_each, write};
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table with the number of the last saved batch of each incarnation of the node.
-pub(super) const BATCHES: StoreTable = StoreTable("batches");
+pub(super) const LAST_SAVED_BATCH_TABLE: StoreTable = StoreTable("batches");
 /// The most earlier incarnations whose last batch is remembered. The replica of an older incarnation is merged session
 /// by session.
-const STARTS_MAX: usize = 16;
+const REMEMBERED_INCARNATIONS_MAX: usize = 16;
 
 /// The numbers of this node's batches.
 #[derive(Debug, Default)]
@@ -40,7 +40,7 @@ impl SaveBatchNumbers {
         let SaveBatchNumbersState { restored, resends, .. } = &mut *self.0.lock();
         // A damaged disk may lack any batch. Its batch numbers are reset to 0, so that every replica counts as newer.
         *resends = !state.damage().is_empty();
-        for_each(state, BATCHES, unreadable, |start, last: u64| {
+        for_each(state, LAST_SAVED_BATCH_TABLE, unreadable, |start, last: u64| {
             restored.insert(postcard::from_bytes(start).ok()?, if *resends { 0 } else { last });
             Some(())
         })?;
@@ -68,17 +68,17 @@ impl SaveBatchNumbers {
     pub fn number(&self, me: &IncarnationId, changes: &mut StoreChanges) {
         let mut numbers = self.0.lock();
         (numbers.last, numbers.start) = (numbers.last + 1, Some(me.incarnation));
-        changes.put(BATCHES, &write(me), write(&numbers.last));
-        while numbers.restored.len() > STARTS_MAX
+        changes.put(LAST_SAVED_BATCH_TABLE, &write(me), write(&numbers.last));
+        while numbers.restored.len() > REMEMBERED_INCARNATIONS_MAX
             && let Some((oldest, _)) = numbers.restored.pop_first()
         {
-            changes.remove(BATCHES, &write(&oldest));
+            changes.remove(LAST_SAVED_BATCH_TABLE, &write(&oldest));
         }
         if std::mem::take(&mut numbers.resends) {
             numbers
                 .restored
                 .iter()
-                .for_each(|(start, last)| changes.put(BATCHES, &write(start), write(last)));
+                .for_each(|(start, last)| changes.put(LAST_SAVED_BATCH_TABLE, &write(start), write(last)));
         }
     }
 }

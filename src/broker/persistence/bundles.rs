@@ -1,6 +1,6 @@
 //! Saves the new messages of many offline sessions in few store entries.
 //!
-//! A publish to a whole fleet would give one batch an entry in [`QUEUED`] for each session, and all clients would wait
+//! A publish to a whole fleet would give one batch an entry in [`SESSION_QUEUE_ENTRIES_TABLE`] for each session, and all clients would wait
 //! for that batch. So sessions with neighbouring numbers share one entry, a *bundle*, and each later batch unpacks a
 //! few bundles into ordinary entries. Readers treat a bundle as if it were unpacked. A session's messages leave the
 //! bundle before any other change of that session is written.
@@ -10,17 +10,17 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::entries::{for_each_raw, read_number, write_after};
-use super::sessions::{PROGRESS, QUEUED, queued_key};
+use super::sessions::{SESSION_DELIVERY_PROGRESS_TABLE, SESSION_QUEUE_ENTRIES_TABLE, queued_key};
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of bundles, each with the new messages of several offline sessions. The key is the bundle's
 /// [number](bundle_of), and the value is its [`BundledOfflineMessage`]s, one after the other.
-pub(super) const BUNDLES: StoreTable = StoreTable("bundles");
+pub(super) const OFFLINE_MESSAGE_BUNDLES_TABLE: StoreTable = StoreTable("bundles");
 /// The most sessions whose new messages share one store entry (a bundle). The entry is rewritten whenever one of them
 /// changes.
-const SESSIONS_MAX: u64 = 64;
+const SESSIONS_PER_BUNDLE_MAX: u64 = 64;
 /// How many bytes of bundles (entries shared by several sessions) one batch splits into an entry for each message.
-const TURN_BYTES: usize = 12 << 10;
+const BUNDLE_SPLIT_BYTES_PER_BATCH: usize = 12 << 10;
 
 /// A new message of an offline session, as saved in a store entry that several sessions share (a bundle).
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -28,10 +28,10 @@ pub(super) struct BundledOfflineMessage<'a> {
     pub session: u64,
     /// The message's number in the session.
     pub number: u64,
-    /// The encoded reference to the message and its delivery options, as the table [`QUEUED`] would store it.
+    /// The encoded reference to the message and its delivery options, as the table [`SESSION_QUEUE_ENTRIES_TABLE`] would store it.
     #[serde(with = "serde_bytes")]
     pub queued: &'a [u8],
-    /// The session's new value in the table [`PROGRESS`], if the message changes that value.
+    /// The session's new value in the table [`SESSION_DELIVERY_PROGRESS_TABLE`], if the message changes that value.
     #[serde(with = "serde_bytes", borrow)]
     pub progress: Option<&'a [u8]>,
 }
@@ -46,7 +46,7 @@ pub(super) struct OfflineMessageBundles {
 
 /// Returns the number of the store entry (bundle) that a session shares with its neighbours for new messages.
 pub(super) fn bundle_of(session: u64) -> u64 {
-    session / SESSIONS_MAX
+    session / SESSIONS_PER_BUNDLE_MAX
 }
 
 /// Decodes the messages in a bundle, the store entry that several offline sessions share. The oldest comes first.
@@ -61,7 +61,7 @@ pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = BundledOfflin
 impl OfflineMessageBundles {
     /// Reads the bundles from the disk that an earlier incarnation had not yet split into an entry for each message.
     pub fn restore(&mut self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
-        for_each_raw(state, BUNDLES, unreadable, |key, bundle| {
+        for_each_raw(state, OFFLINE_MESSAGE_BUNDLES_TABLE, unreadable, |key, bundle| {
             let readable = additions(bundle).fold(Vec::new(), |bytes, it| write_after(bytes, &it));
             let is_whole = readable == bundle;
             tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "restored");
@@ -97,18 +97,18 @@ impl OfflineMessageBundles {
     /// changed.
     pub fn finish_batch(&mut self, changes: &mut StoreChanges) {
         let mut unpacked = 0;
-        while unpacked < TURN_BYTES
+        while unpacked < BUNDLE_SPLIT_BYTES_PER_BATCH
             && let Some((number, bundle)) = self.stored.pop_first()
         {
             additions(&bundle).for_each(|it| it.put(changes));
-            changes.remove(BUNDLES, &number.to_be_bytes());
+            changes.remove(OFFLINE_MESSAGE_BUNDLES_TABLE, &number.to_be_bytes());
             unpacked += bundle.len();
         }
         for (number, new) in std::mem::take(&mut self.new) {
             if self.stored.contains_key(&number) || additions(&new).nth(1).is_some() {
                 let bundle = self.stored.entry(number).or_default();
                 bundle.extend(new);
-                changes.put(BUNDLES, &number.to_be_bytes(), bundle.clone());
+                changes.put(OFFLINE_MESSAGE_BUNDLES_TABLE, &number.to_be_bytes(), bundle.clone());
             } else {
                 additions(&new).for_each(|it| it.put(changes));
             }
@@ -118,9 +118,14 @@ impl OfflineMessageBundles {
 
 impl BundledOfflineMessage<'_> {
     fn put(&self, changes: &mut StoreChanges) {
-        changes.put(QUEUED, &queued_key(self.session, self.number), self.queued.to_vec());
-        self.progress
-            .inspect(|progress| changes.put(PROGRESS, &self.session.to_be_bytes(), progress.to_vec()));
+        changes.put(
+            SESSION_QUEUE_ENTRIES_TABLE,
+            &queued_key(self.session, self.number),
+            self.queued.to_vec(),
+        );
+        self.progress.inspect(|progress| {
+            changes.put(SESSION_DELIVERY_PROGRESS_TABLE, &self.session.to_be_bytes(), progress.to_vec())
+        });
     }
 }
 
@@ -141,9 +146,12 @@ mod tests {
     /// Returns what a start finds after these changes.
     fn unpacked(disk: &StoreChanges) -> Vec<(StoreTable, Vec<u8>, Vec<u8>)> {
         let mut all = disk.clone();
-        let bundles = disk.iter().filter(|(table, ..)| *table == BUNDLES).filter_map(|(.., bundle)| bundle);
+        let bundles = disk
+            .iter()
+            .filter(|(table, ..)| *table == OFFLINE_MESSAGE_BUNDLES_TABLE)
+            .filter_map(|(.., bundle)| bundle);
         bundles.flat_map(additions).for_each(|it| it.put(&mut all));
-        let entries = all.iter().filter(|(table, ..)| *table != BUNDLES);
+        let entries = all.iter().filter(|(table, ..)| *table != OFFLINE_MESSAGE_BUNDLES_TABLE);
         entries.filter_map(|(table, key, value)| Some((table, key.to_vec(), value?.to_vec()))).collect()
     }
 
@@ -166,8 +174,12 @@ mod tests {
                     if random(4) == 0 {
                         bundles.take_out(session, &mut disk);
                         for changes in [&mut disk, &mut model] {
-                            changes.remove(QUEUED, &queued_key(session, *number));
-                            changes.put(PROGRESS, &session.to_be_bytes(), value.to_vec());
+                            changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &queued_key(session, *number));
+                            changes.put(
+                                SESSION_DELIVERY_PROGRESS_TABLE,
+                                &session.to_be_bytes(),
+                                value.to_vec(),
+                            );
                         }
                         continue;
                     }
@@ -182,7 +194,10 @@ mod tests {
                 assert!(unpacked(&disk) == unpacked(&model), "batch {batch}");
             }
             (0..10).for_each(|_| bundles.finish_batch(&mut disk));
-            assert!(disk.iter().all(|(table, _, value)| table != BUNDLES || value.is_none()));
+            assert!(
+                disk.iter()
+                    .all(|(table, _, value)| table != OFFLINE_MESSAGE_BUNDLES_TABLE || value.is_none())
+            );
         }
     }
 

@@ -7,7 +7,7 @@ use super::entries::write;
 use super::full_sync::ReplicaFullSync;
 use super::replicas::{are_replicated, write_changes};
 use super::saved_message::{SavedDelayedMessage, SavedMessage};
-use super::{AfterSaveActions, BrokerStorage, CollectedSaveBatch, DELAYED};
+use super::{AfterSaveActions, BrokerStorage, CollectedSaveBatch, DELAYED_MESSAGES_TABLE};
 use crate::broker::client::WaitingSenderKind;
 use crate::cluster::SavedForwardPositions;
 use crate::cluster::forward::StoredForwardStreamKey;
@@ -59,7 +59,7 @@ impl BrokerStorage {
                 due_ms: clocks.to_wall_ms(due),
                 message: SavedMessage::of(message, clocks),
             });
-            changes.set(DELAYED, &number.to_be_bytes(), saved.map(|saved| write(&saved)));
+            changes.set(DELAYED_MESSAGES_TABLE, &number.to_be_bytes(), saved.map(|saved| write(&saved)));
         });
         let mut streams = SavedForwardPositions::default();
         if let Some(cluster) = self.context.cluster() {

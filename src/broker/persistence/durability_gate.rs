@@ -19,7 +19,7 @@ use crate::cluster::SavedForwardPositions;
 use crate::machine::clock;
 
 /// The most waiting clients and publishers that one task answers after a batch is saved.
-const RELEASES_PER_TASK: usize = 64;
+const SAVE_WAITERS_RELEASED_PER_TASK: usize = 64;
 
 /// The clients, publishers and outgoing streams whose output or acknowledgements wait until a batch of changes is
 /// saved.
@@ -43,9 +43,11 @@ impl SaveBatchWaiters {
     /// Splits off some of the waiters for another task to release. Returns `None` if one task can release all that are
     /// left.
     pub fn split_off(&mut self) -> Option<SaveBatchWaiters> {
-        (self.clients.len() + self.turns.len() > RELEASES_PER_TASK).then(|| {
-            let clients = self.clients.split_off(self.clients.len().saturating_sub(RELEASES_PER_TASK));
-            let turns = self.turns.split_off(self.turns.len() - (RELEASES_PER_TASK - clients.len()));
+        (self.clients.len() + self.turns.len() > SAVE_WAITERS_RELEASED_PER_TASK).then(|| {
+            let clients =
+                self.clients.split_off(self.clients.len().saturating_sub(SAVE_WAITERS_RELEASED_PER_TASK));
+            let turns =
+                self.turns.split_off(self.turns.len() - (SAVE_WAITERS_RELEASED_PER_TASK - clients.len()));
             SaveBatchWaiters { batch: self.batch, clients, turns, ..SaveBatchWaiters::default() }
         })
     }

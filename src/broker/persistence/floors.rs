@@ -13,7 +13,7 @@ use crate::topic::TopicFilter;
 /// The table of pins: the stream positions from which origins keep messages for a session. The key is the client
 /// identifier. The value is a zero byte, the pins, and the session's routes. Earlier releases wrote a non-empty list
 /// instead, in which each pin also names its origin's incarnation.
-const SLOTS: StoreTable = StoreTable("slots");
+const SESSION_STREAM_PINS_TABLE: StoreTable = StoreTable("slots");
 
 impl BrokerStorage {
     /// Adds the changed pins to `changes`. A pin is the stream position from which an origin keeps messages for a
@@ -23,7 +23,7 @@ impl BrokerStorage {
         self.unsaved.begin(floors.unsaved());
         for (client, pins) in floors.take_unsaved() {
             changes.set(
-                SLOTS,
+                SESSION_STREAM_PINS_TABLE,
                 client.as_bytes(),
                 (!pins.is_empty()).then(|| write(&(0u8, pins, floors.routes(&client)))),
             );
@@ -35,7 +35,7 @@ impl BrokerStorage {
     pub(super) fn restore_floors(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let (mut floors, mut routes) = (cluster.streams.floors(), Vec::new());
-        for_each_raw(state, SLOTS, unreadable, |client, pins| {
+        for_each_raw(state, SESSION_STREAM_PINS_TABLE, unreadable, |client, pins| {
             let client = std::str::from_utf8(client).ok()?;
             let (pins, filters) = read_pins(pins)?;
             pins.into_iter().for_each(|pin| floors.pin(client, pin));

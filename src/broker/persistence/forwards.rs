@@ -17,21 +17,21 @@ use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of messages that this node has to forward: a [`PendingForwardEntry`] by the destination's name and the position
 /// in the stream.
-pub(super) const BUFFERED: StoreTable = StoreTable("buffered");
+pub(super) const PENDING_FORWARDS_TABLE: StoreTable = StoreTable("buffered");
 /// The table of messages that this node forwards on behalf of an unreachable or ended origin: a [`PendingForwardEntry`] by
 /// the [`ForwardStreamId`] and the position in the stream.
-pub(super) const INHERITED: StoreTable = StoreTable("inherited");
+pub(super) const INHERITED_FORWARDS_TABLE: StoreTable = StoreTable("inherited");
 
-/// The table of the paged-out parts (runs) of this node's streams to other nodes, with keys like those of [`BUFFERED`].
-pub(super) const BUFFERED_RUNS: StoreTable = StoreTable("buffered_runs");
+/// The table of the paged-out parts (runs) of this node's streams to other nodes, with keys like those of [`PENDING_FORWARDS_TABLE`].
+pub(super) const PAGED_FORWARDS_TABLE: StoreTable = StoreTable("buffered_runs");
 /// The table of the paged-out parts (runs) of streams taken over from other origins, with keys like those of
-/// [`INHERITED`].
-pub(super) const INHERITED_RUNS: StoreTable = StoreTable("inherited_runs");
+/// [`INHERITED_FORWARDS_TABLE`].
+pub(super) const PAGED_INHERITED_FORWARDS_TABLE: StoreTable = StoreTable("inherited_runs");
 
 /// The saved entry of a message that waits to be forwarded to another node.
 #[derive(Serialize, Deserialize)]
 pub(super) struct PendingForwardEntry {
-    /// The number of the message in [`MESSAGES`](super::sessions::MESSAGES).
+    /// The number of the message in [`MESSAGES`](super::sessions::SESSION_MESSAGES_TABLE).
     pub message: u64,
     /// The stamp of the message if it was retained.
     retained: Option<u64>,
@@ -66,8 +66,12 @@ impl BrokerStorage {
         clocks: InstantWallConverter,
     ) {
         let name = || match stream {
-            StoredForwardStreamKey::Own(to) => (BUFFERED, BUFFERED_RUNS, to.as_str().as_bytes().to_vec()),
-            StoredForwardStreamKey::Inherited(name) => (INHERITED, INHERITED_RUNS, write(name)),
+            StoredForwardStreamKey::Own(to) => {
+                (PENDING_FORWARDS_TABLE, PAGED_FORWARDS_TABLE, to.as_str().as_bytes().to_vec())
+            }
+            StoredForwardStreamKey::Inherited(name) => {
+                (INHERITED_FORWARDS_TABLE, PAGED_INHERITED_FORWARDS_TABLE, write(name))
+            }
         };
         let (sequence, forward) = match change {
             StoredForwardChange::Single(sequence, forward) => (sequence, forward),
@@ -106,7 +110,7 @@ impl BrokerStorage {
         let forward = |saved: PendingForwardEntry| {
             Some(messages.get(&saved.message)?.clone()).map(|it| saved.into_forward(it, clocks))
         };
-        for_each_raw(state, BUFFERED, unreadable, |key, value| {
+        for_each_raw(state, PENDING_FORWARDS_TABLE, unreadable, |key, value| {
             let ((to, sequence), saved) = (read_buffered_key(key)?, PendingForwardEntry::read(value)?);
             cluster.streams.restore_forward(
                 last_start.filter(|_| saved.number.is_some()),
@@ -116,15 +120,15 @@ impl BrokerStorage {
             );
             Some(())
         })?;
-        for_each_raw(state, INHERITED_RUNS, unreadable, |key, value| {
+        for_each_raw(state, PAGED_INHERITED_FORWARDS_TABLE, unreadable, |key, value| {
             cluster.streams.inherit_run(&read_inherited_key(key)?.0, self.read_run(value)?, true);
             Some(())
         })?;
-        for_each_raw(state, BUFFERED_RUNS, unreadable, |key, value| {
+        for_each_raw(state, PAGED_FORWARDS_TABLE, unreadable, |key, value| {
             cluster.streams.restore_run(last_start?, read_buffered_key(key)?.0, self.read_run(value)?);
             Some(())
         })?;
-        for_each_raw(state, INHERITED, unreadable, |key, value| {
+        for_each_raw(state, INHERITED_FORWARDS_TABLE, unreadable, |key, value| {
             let (name, sequence) = read_inherited_key(key)?;
             cluster.streams.inherit(&name, sequence, forward(PendingForwardEntry::read(value)?), true);
             Some(())
@@ -132,13 +136,13 @@ impl BrokerStorage {
     }
 }
 
-/// Returns the destination and the position of a key in [`BUFFERED`].
+/// Returns the destination and the position of a key in [`PENDING_FORWARDS_TABLE`].
 pub(super) fn read_buffered_key(key: &[u8]) -> Option<(NodeName, u64)> {
     let (node, sequence) = key.split_last_chunk()?;
     Some((NodeName::parse(std::str::from_utf8(node).ok()?).ok()?, u64::from_be_bytes(*sequence)))
 }
 
-/// Returns the stream and the position of a key in [`INHERITED`].
+/// Returns the stream and the position of a key in [`INHERITED_FORWARDS_TABLE`].
 pub(super) fn read_inherited_key(key: &[u8]) -> Option<(ForwardStreamId, u64)> {
     let (name, sequence) = key.split_last_chunk()?;
     Some((postcard::from_bytes(name).ok()?, u64::from_be_bytes(*sequence)))

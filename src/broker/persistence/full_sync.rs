@@ -9,7 +9,7 @@ use crate::broker::client::Client;
 use crate::cluster::replicas::ReplicaScope;
 
 /// How many whole sessions are collected for one batch. Clients wait while they are collected.
-const SESSIONS_MAX: usize = 1000;
+const FULL_SYNC_SESSIONS_PER_BATCH: usize = 1000;
 
 /// The part of this node's state that a new keeper has still to get. A session that changes meanwhile is sent at once,
 /// as a whole.
@@ -56,7 +56,7 @@ impl ReplicaFullSync {
 
     /// Takes the sessions that go with the next batch.
     pub(super) fn take_next(&mut self) -> Vec<Arc<Client>> {
-        self.left.split_off(self.left.len().saturating_sub(SESSIONS_MAX))
+        self.left.split_off(self.left.len().saturating_sub(FULL_SYNC_SESSIONS_PER_BATCH))
     }
 }
 

@@ -13,7 +13,7 @@ use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use crate::topic::SubscriptionFilter;
 
 /// The table of groups that have members on other nodes. The key is the shared subscription, and the value is empty.
-const GROUPS: StoreTable = StoreTable("groups");
+const GROUPS_WITH_REMOTE_MEMBERS_TABLE: StoreTable = StoreTable("groups");
 
 /// The groups that the disk lists as having members on other nodes, and the groups to check again. No other lock is
 /// taken while either lock is held.
@@ -33,7 +33,7 @@ impl BrokerStorage {
 
     pub(super) fn restore_groups(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         let mut groups = BTreeSet::new();
-        for_each_raw(state, GROUPS, unreadable, |key, _| {
+        for_each_raw(state, GROUPS_WITH_REMOTE_MEMBERS_TABLE, unreadable, |key, _| {
             groups.insert(postcard::from_bytes::<SubscriptionFilter>(key).ok()?);
             Some(())
         })?;
@@ -59,7 +59,7 @@ impl BrokerStorage {
             let key = write(&group);
             let is_changed = if has_peers { saved.lock().insert(group) } else { saved.lock().remove(&group) };
             if is_changed {
-                changes.set(GROUPS, &key, has_peers.then(Vec::new));
+                changes.set(GROUPS_WITH_REMOTE_MEMBERS_TABLE, &key, has_peers.then(Vec::new));
             }
         }
     }

@@ -66,9 +66,9 @@ use wills::OrphanedWills;
 
 /// The table of operators' access entries, such as bans. The value is the entry's timestamp (8 bytes, little endian),
 /// followed by its value in the replicated set.
-const ACCESS: StoreTable = StoreTable("access");
+const ACCESS_ENTRIES_TABLE: StoreTable = StoreTable("access");
 /// Delayed messages: a [`SavedDelayedMessage`] by number.
-const DELAYED: StoreTable = StoreTable("delayed");
+const DELAYED_MESSAGES_TABLE: StoreTable = StoreTable("delayed");
 
 /// Collects this node's changes for its disk and its keeper, and holds the replicas of other nodes.
 pub struct BrokerStorage {
@@ -234,7 +234,7 @@ impl UnsavedChanges {
         };
         for (key, entry) in entries {
             let write = |entry: Entry| Some([&entry.stamp().0.to_le_bytes(), entry.value()?].concat());
-            changes.set(ACCESS, &key, entry.and_then(write));
+            changes.set(ACCESS_ENTRIES_TABLE, &key, entry.and_then(write));
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::custody::SessionStreamPosition;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// A [`SessionStreamPosition`] by the origin of the stream.
-pub(super) const POSITIONS: StoreTable = StoreTable("positions");
+pub(super) const STREAM_POSITIONS_TABLE: StoreTable = StoreTable("positions");
 
 /// The positions that are on disk or about to be written. `None` stands for a position that must be written again.
 #[derive(Debug, Default)]
@@ -27,11 +27,11 @@ impl SavedStreamPositions {
     ) {
         let mut saved = self.0.lock();
         for origin in saved.keys().filter(|origin| !positions.contains_key(origin)) {
-            changes.remove(POSITIONS, &write(origin));
+            changes.remove(STREAM_POSITIONS_TABLE, &write(origin));
         }
         for (origin, position) in positions {
             if saved.get(origin) != Some(&Some(*position)) {
-                changes.put(POSITIONS, &write(origin), write(position));
+                changes.put(STREAM_POSITIONS_TABLE, &write(origin), write(position));
             }
         }
         *saved = with_some(positions);
@@ -58,7 +58,7 @@ impl BrokerStorage {
     ) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let mut positions = BTreeMap::new();
-        for_each(state, POSITIONS, unreadable, |origin, position: SessionStreamPosition| {
+        for_each(state, STREAM_POSITIONS_TABLE, unreadable, |origin, position: SessionStreamPosition| {
             positions.insert(postcard::from_bytes(origin).ok()?, position);
             Some(())
         })?;

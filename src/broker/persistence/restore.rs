@@ -9,10 +9,13 @@ use rumormq_gossip::Stamp;
 
 use super::entries::{for_each, for_each_raw, read_number};
 use super::saved_message::{SavedDelayedMessage, SavedMessage};
-use super::sessions::{MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_queued_key};
+use super::sessions::{
+    PAGED_SESSION_MESSAGES_TABLE, SESSION_DELIVERY_PROGRESS_TABLE, SESSION_HEADERS_TABLE,
+    SESSION_MESSAGES_TABLE, SESSION_QUEUE_ENTRIES_TABLE, read_queued_key,
+};
 use super::shares::RestoredGroupMessages;
 use super::stored_session::{StoredSession, StoredSessionQueueEntry};
-use super::{ACCESS, BrokerStorage, DELAYED};
+use super::{ACCESS_ENTRIES_TABLE, BrokerStorage, DELAYED_MESSAGES_TABLE};
 use crate::backlog::MessageRun;
 use crate::broker::record::SessionSnapshot;
 use crate::cluster::host::MalformedSession;
@@ -74,12 +77,17 @@ impl BrokerStorage {
         self.restore_access(state, &mut restored, clocks)?;
         configure();
         self.restore_retained(state, &mut restored, clocks.now)?;
-        for_each(state, DELAYED, &mut restored.unreadable, |number, saved: SavedDelayedMessage| {
-            let due = clocks.to_instant(clocks.wall_ms.saturating_add(saved.left_ms(clocks)));
-            self.delayed.restore(read_number(number)?, due, saved.message.into_message(clocks)?);
-            restored.delayed += 1;
-            Some(())
-        })?;
+        for_each(
+            state,
+            DELAYED_MESSAGES_TABLE,
+            &mut restored.unreadable,
+            |number, saved: SavedDelayedMessage| {
+                let due = clocks.to_instant(clocks.wall_ms.saturating_add(saved.left_ms(clocks)));
+                self.delayed.restore(read_number(number)?, due, saved.message.into_message(clocks)?);
+                restored.delayed += 1;
+                Some(())
+            },
+        )?;
         self.context.cluster().inspect(|it| self.delayed.begin_numbers(it.context.me().incarnation.0));
         self.unsaved.has_disk.store(true, Ordering::Relaxed);
         self.note_unsaved();
@@ -101,7 +109,7 @@ impl BrokerStorage {
         restored: &mut RestoredEntryCounts,
         clocks: InstantWallConverter,
     ) -> Result<(), StoreError> {
-        let access = entries(state, ACCESS, &mut restored.unreadable)?;
+        let access = entries(state, ACCESS_ENTRIES_TABLE, &mut restored.unreadable)?;
         if let Some(cluster) = self.context.cluster() {
             cluster.sets.restore_access(access.iter().map(borrow), clocks.now);
         }
@@ -119,7 +127,7 @@ impl BrokerStorage {
         let unreadable = &mut restored.unreadable;
         let mut messages: HashMap<u64, Arc<Message>> = HashMap::new();
         let mut last = 0;
-        for_each(state, MESSAGES, unreadable, |number, saved: SavedMessage| {
+        for_each(state, SESSION_MESSAGES_TABLE, unreadable, |number, saved: SavedMessage| {
             last = read_number(number)?;
             let message = saved.into_message(clocks)?;
             // A message that no session has is removed from the disk when it is dropped here.
@@ -138,8 +146,11 @@ impl BrokerStorage {
             }
             Some(())
         };
-        for_each_raw(state, QUEUED, unreadable, |key, value| add(read_queued_key(key)?, value))?;
-        let (mut bundles, mut progress) = (unsaved.bundles.lock(), packed(state, PROGRESS)?);
+        for_each_raw(state, SESSION_QUEUE_ENTRIES_TABLE, unreadable, |key, value| {
+            add(read_queued_key(key)?, value)
+        })?;
+        let (mut bundles, mut progress) =
+            (unsaved.bundles.lock(), packed(state, SESSION_DELIVERY_PROGRESS_TABLE)?);
         bundles.restore(state, unreadable)?;
         for it in bundles.additions() {
             *unreadable += usize::from(add((it.session, it.number), it.queued).is_none());
@@ -153,7 +164,8 @@ impl BrokerStorage {
         drop(messages);
         // To save memory, sessions stay encoded here and are decoded one at a time. Most are packed again once
         // installed.
-        let (heads, runs) = (packed(state, SESSIONS)?, packed(state, RUNS)?);
+        let (heads, runs) =
+            (packed(state, SESSION_HEADERS_TABLE)?, packed(state, PAGED_SESSION_MESSAGES_TABLE)?);
         let sessions: Vec<u64> = heads.from(&[]).filter_map(|head| read_number(head.key)).collect();
         *unreadable += heads.len() - sessions.len();
         *unreadable += runs.from(&[]).filter(|run| read_queued_key(run.key).is_none()).count();

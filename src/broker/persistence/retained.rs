@@ -17,9 +17,9 @@ use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in the replicated set.
 /// A tombstone has only the stamp.
-const RETAINED: StoreTable = StoreTable("retained");
+const RETAINED_MESSAGES_TABLE: StoreTable = StoreTable("retained");
 /// The time between two searches for stored tombstones that the replicated set has no longer.
-const SWEEP_EVERY: Duration = Duration::from_secs(600);
+const RETAINED_TOMBSTONE_SWEEP_EVERY: Duration = Duration::from_secs(600);
 
 /// The changes of retained messages that are not on disk yet. No other lock is taken under this one.
 #[derive(Default)]
@@ -104,14 +104,16 @@ impl BrokerStorage {
             }
             UnsavedRetainedValue::Cleared(stamp) => stamp.0.to_le_bytes().to_vec(),
         };
-        changed.into_iter().for_each(|(topic, change)| changes.set(RETAINED, &topic, change.map(write)));
+        changed
+            .into_iter()
+            .for_each(|(topic, change)| changes.set(RETAINED_MESSAGES_TABLE, &topic, change.map(write)));
     }
 
     /// Marks for deletion the tombstones on disk that the replicated set has dropped. Does so at most once in
-    /// `SWEEP_EVERY`.
+    /// `RETAINED_TOMBSTONE_SWEEP_EVERY`.
     pub(super) fn sweep_tombstones(&self, now: Instant) {
         let mut pending = self.unsaved.retained.0.lock();
-        let is_due = now >= *pending.swept_at.get_or_insert(now) + SWEEP_EVERY;
+        let is_due = now >= *pending.swept_at.get_or_insert(now) + RETAINED_TOMBSTONE_SWEEP_EVERY;
         let Some(cluster) = self.context.cluster().filter(|_| is_due) else { return };
         pending.swept_at = Some(now);
         let cleared: Vec<_> = pending.cleared.iter().cloned().collect();
@@ -127,7 +129,7 @@ impl BrokerStorage {
         restored: &mut RestoredEntryCounts,
         now: Instant,
     ) -> Result<(), StoreError> {
-        let stored = entries(state, RETAINED, &mut restored.unreadable)?;
+        let stored = entries(state, RETAINED_MESSAGES_TABLE, &mut restored.unreadable)?;
         let cleared = stored.iter().filter(|(_, value, _)| value.is_empty());
         self.unsaved.retained.0.lock().cleared =
             cleared.clone().map(|(topic, ..)| topic[..].into()).collect();

@@ -9,10 +9,10 @@ use crate::broker::context::FlushAndMetricsBatch;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of message losses that no operator has seen yet: one [`UnclearedLosses`] under an empty key.
-const LOSSES: StoreTable = StoreTable("losses");
+const UNSEEN_LOSSES_TABLE: StoreTable = StoreTable("losses");
 
 /// The table of the wall clock's jumps: one [`ClockSteps`](crate::backlog::ClockSteps) under an empty key.
-const CLOCK_STEPS: StoreTable = StoreTable("clock_steps");
+const CLOCK_STEPS_TABLE: StoreTable = StoreTable("clock_steps");
 
 impl BrokerStorage {
     /// Adds a backlog's new and removed runs (paged-out ranges of messages) to `changes`. A key is the backlog's name,
@@ -55,7 +55,9 @@ impl BrokerStorage {
             .losses
             .take_unsaved()
             .filter(|_| self.unsaved.has_disk.load(Ordering::Relaxed));
-        losses.into_iter().for_each(|it| changes.set(LOSSES, &[], (it.messages > 0).then(|| write(&it))));
+        losses
+            .into_iter()
+            .for_each(|it| changes.set(UNSEEN_LOSSES_TABLE, &[], (it.messages > 0).then(|| write(&it))));
     }
 
     pub(super) fn take_clock_steps(&self, changes: &mut StoreChanges) {
@@ -65,7 +67,7 @@ impl BrokerStorage {
             .clock
             .take_unsaved()
             .filter(|_| self.unsaved.has_disk.load(Ordering::Relaxed));
-        steps.into_iter().for_each(|steps| changes.set(CLOCK_STEPS, &[], Some(write(&steps))));
+        steps.into_iter().for_each(|steps| changes.set(CLOCK_STEPS_TABLE, &[], Some(write(&steps))));
     }
 
     pub(super) fn restore_clock_steps(
@@ -73,13 +75,13 @@ impl BrokerStorage {
         state: &StateFile,
         unreadable: &mut usize,
     ) -> Result<(), StoreError> {
-        for_each_raw(state, CLOCK_STEPS, unreadable, |_, value| {
+        for_each_raw(state, CLOCK_STEPS_TABLE, unreadable, |_, value| {
             postcard::from_bytes(value).ok().map(|steps| self.context.blocks.clock.restore(steps))
         })
     }
 
     pub(super) fn restore_losses(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
-        for_each_raw(state, LOSSES, unreadable, |_, value| {
+        for_each_raw(state, UNSEEN_LOSSES_TABLE, unreadable, |_, value| {
             self.context.blocks.losses.inherit(postcard::from_bytes::<UnclearedLosses>(value).ok()?);
             Some(())
         })

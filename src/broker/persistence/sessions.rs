@@ -35,19 +35,19 @@ use crate::session::version::SessionVersion;
 use crate::store::{StoreChanges, StoreTable};
 
 /// The table of sessions without their messages: a [`SessionSnapshotHeader`] and its [`SessionMergeLog`] by session number.
-pub(super) const SESSIONS: StoreTable = StoreTable("sessions");
+pub(super) const SESSION_HEADERS_TABLE: StoreTable = StoreTable("sessions");
 /// The progress of sessions with their messages, by number: a [`SessionDeliveryProgress`], the [`SessionVersion`], and whether the
 /// next packet identifiers are [reserved](crate::custody::id_reserve).
-pub(super) const PROGRESS: StoreTable = StoreTable("progress");
+pub(super) const SESSION_DELIVERY_PROGRESS_TABLE: StoreTable = StoreTable("progress");
 /// The table that says which session has which message queued. The key is the session's number and the message's number
-/// in the session. The value is the number of the message in [`MESSAGES`] and a [`SavedQueueEntry`]. For a message of a
+/// in the session. The value is the number of the message in [`SESSION_MESSAGES_TABLE`] and a [`SavedQueueEntry`]. For a message of a
 /// shared subscription, the origin that also holds the message follows.
-pub(super) const QUEUED: StoreTable = StoreTable("queued");
+pub(super) const SESSION_QUEUE_ENTRIES_TABLE: StoreTable = StoreTable("queued");
 /// The table of sessions' paged-out messages: a [run](crate::backlog::MessageRun) by the session's number and the number of
 /// the run's first message.
-pub(super) const RUNS: StoreTable = StoreTable("runs");
+pub(super) const PAGED_SESSION_MESSAGES_TABLE: StoreTable = StoreTable("runs");
 /// The messages of sessions: a [`SavedMessage`] by number.
-pub(super) const MESSAGES: StoreTable = StoreTable("messages");
+pub(super) const SESSION_MESSAGES_TABLE: StoreTable = StoreTable("messages");
 
 /// The sessions that have changed since they were last saved, and the bookkeeping for saving them.
 #[derive(Default)]
@@ -127,7 +127,7 @@ impl UnsavedSessions {
         &self.unneeded
     }
 
-    /// Encodes a session's reference to a queued message, as a value in [`QUEUED`]. Adds the message itself to
+    /// Encodes a session's reference to a queued message, as a value in [`SESSION_QUEUE_ENTRIES_TABLE`]. Adds the message itself to
     /// `changes` if it is not saved yet.
     fn write_queued(
         &self,
@@ -175,7 +175,7 @@ impl UnsavedSessions {
             number
         });
         if !message.on_disk.note_replicated(self.series()) || known.is_none() {
-            changes.put(MESSAGES, &number.to_be_bytes(), SavedMessage::write(message, clocks));
+            changes.put(SESSION_MESSAGES_TABLE, &number.to_be_bytes(), SavedMessage::write(message, clocks));
         }
         number
     }
@@ -243,10 +243,10 @@ impl BrokerStorage {
     ) -> (PositionsByOrigin, Vec<Arc<UnsavedDeliveryBurst>>) {
         let unsaved = &self.unsaved.sessions;
         // Unneeded messages are removed first. The sessions that had them have been noted as changed since, or will be.
-        // Until then, an entry in [`QUEUED`] without its message is ignored.
+        // Until then, an entry in [`SESSION_QUEUE_ENTRIES_TABLE`] without its message is ignored.
         let unneeded = std::mem::take(&mut *unsaved.unneeded.lock());
         for message in unneeded {
-            changes.remove(MESSAGES, &message.to_be_bytes());
+            changes.remove(SESSION_MESSAGES_TABLE, &message.to_be_bytes());
         }
         for will in std::mem::take(&mut *unsaved.obsolete_wills.lock()) {
             put_will(will, None, changes);
@@ -320,10 +320,14 @@ impl BrokerStorage {
             }
             SessionChange::Ended(messages, jobs) => {
                 self.put_jobs(jobs, changes, clocks);
-                changes.remove(SESSIONS, &session.to_be_bytes());
-                changes.remove(PROGRESS, &session.to_be_bytes());
-                messages.numbers().for_each(|number| changes.remove(QUEUED, &queued_key(session, number)));
-                messages.runs().for_each(|run| changes.remove(RUNS, &queued_key(session, run.first())));
+                changes.remove(SESSION_HEADERS_TABLE, &session.to_be_bytes());
+                changes.remove(SESSION_DELIVERY_PROGRESS_TABLE, &session.to_be_bytes());
+                messages.numbers().for_each(|number| {
+                    changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &queued_key(session, number))
+                });
+                messages.runs().for_each(|run| {
+                    changes.remove(PAGED_SESSION_MESSAGES_TABLE, &queued_key(session, run.first()))
+                });
                 return;
             }
             SessionChange::Changed { difference, record, version, reserves_ids, .. } => {
@@ -334,18 +338,22 @@ impl BrokerStorage {
             let claim = self.context.cluster().map(|cluster| cluster.sets.discards_below(client.id()));
             record.0.discard_below = claim.unwrap_or_default().0;
             record.0.exclusive = self.routing.exclusive_of(client);
-            changes.put(SESSIONS, &session.to_be_bytes(), write(&record));
+            changes.put(SESSION_HEADERS_TABLE, &session.to_be_bytes(), write(&record));
         }
         for number in removed {
-            changes.remove(QUEUED, &queued_key(session, number));
+            changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &queued_key(session, number));
         }
         for (number, queued) in added {
             let value = self.unsaved.sessions.write_queued(changes, &queued, clocks);
-            changes.put(QUEUED, &queued_key(session, number), value);
+            changes.put(SESSION_QUEUE_ENTRIES_TABLE, &queued_key(session, number), value);
         }
-        self.put_runs(changes, (RUNS, &session.to_be_bytes()), runs);
+        self.put_runs(changes, (PAGED_SESSION_MESSAGES_TABLE, &session.to_be_bytes()), runs);
         if let Some(progress) = progress {
-            changes.put(PROGRESS, &session.to_be_bytes(), write(&(progress, version, reserves_ids)));
+            changes.put(
+                SESSION_DELIVERY_PROGRESS_TABLE,
+                &session.to_be_bytes(),
+                write(&(progress, version, reserves_ids)),
+            );
         }
     }
 }
@@ -497,7 +505,7 @@ fn compare_unstored(
     SessionChange::Unstored { will, jobs }
 }
 
-/// Returns the three parts of a value in [`PROGRESS`]. Earlier releases have written only the first one or two.
+/// Returns the three parts of a value in [`SESSION_DELIVERY_PROGRESS_TABLE`]. Earlier releases have written only the first one or two.
 pub(super) fn read_progress(value: &[u8]) -> Option<(SessionDeliveryProgress, SessionVersion, bool)> {
     let (progress, rest) = postcard::take_from_bytes(value).ok()?;
     let (version, reserves_ids) = if rest.is_empty() { Default::default() } else { read_both(rest)? };

@@ -25,14 +25,14 @@ use crate::topic::SubscriptionFilter;
 
 /// The table of messages that wait for groups: a [`SavedGroupMessage`] and its position in the backlog, by entry number. For a
 /// [`NonPersistentMemberMessage`], the origin that also holds the message follows.
-pub(super) const SHARES: StoreTable = StoreTable("shares");
+pub(super) const GROUP_MESSAGES_TABLE: StoreTable = StoreTable("shares");
 /// The table of the paged-out parts (runs) of groups' backlogs, by the shared subscription and the position of the
 /// run's first message.
-pub(super) const SHARED_RUNS: StoreTable = StoreTable("shared_runs");
+pub(super) const PAGED_GROUP_MESSAGES_TABLE: StoreTable = StoreTable("shared_runs");
 
 #[derive(Serialize, Deserialize)]
 struct SavedGroupMessage {
-    /// The number of the message in [`MESSAGES`](super::sessions::MESSAGES).
+    /// The number of the message in [`MESSAGES`](super::sessions::SESSION_MESSAGES_TABLE).
     message: u64,
     share: String,
     /// The key for the strategies that choose a member by hash.
@@ -95,7 +95,7 @@ pub(super) fn take_jobs(
 }
 
 impl StoredGroupBacklogs {
-    /// Decodes and adds an entry of [`SHARES`]. Returns `None` if it is unreadable. Otherwise returns the number of an
+    /// Decodes and adds an entry of [`GROUP_MESSAGES_TABLE`]. Returns `None` if it is unreadable. Otherwise returns the number of an
     /// entry to delete, if any: a duplicate, or one whose message is gone.
     pub fn add_message(
         &mut self,
@@ -114,7 +114,7 @@ impl StoredGroupBacklogs {
         Some(group.loose.insert(entry.place, (number, entry)).map(|(twin, _)| twin))
     }
 
-    /// Adds an entry of [`SHARED_RUNS`]. Returns `None` if it cannot be read.
+    /// Adds an entry of [`PAGED_GROUP_MESSAGES_TABLE`]. Returns `None` if it cannot be read.
     pub fn add_run(&mut self, key: &[u8], run: MessageRun) -> Option<()> {
         self.0.entry(postcard::from_bytes(key).ok()?).or_default().runs.push(run);
         Some(())
@@ -194,12 +194,14 @@ impl BrokerStorage {
         let save = |change: BacklogChange<'_>| {
             self.unsaved.begin(1);
             match change {
-                BacklogChange::Message(number, None) => changes.remove(SHARES, &number.to_be_bytes()),
+                BacklogChange::Message(number, None) => {
+                    changes.remove(GROUP_MESSAGES_TABLE, &number.to_be_bytes())
+                }
                 BacklogChange::Message(number, Some(kept)) => {
                     self.put_share((number, kept, None), changes, clocks)
                 }
                 BacklogChange::Runs(share, runs) => {
-                    self.put_runs(changes, (SHARED_RUNS, &write(share)), runs)
+                    self.put_runs(changes, (PAGED_GROUP_MESSAGES_TABLE, &write(share)), runs)
                 }
             }
         };
@@ -227,7 +229,7 @@ impl BrokerStorage {
         let message = self.unsaved.sessions.put_message(changes, &entry.message, clocks);
         let saved = (SavedGroupMessage { message, share: share.to_string(), key: entry.key }, entry.place);
         let value = if origin.is_some() { write(&(saved, origin)) } else { write(&saved) };
-        changes.put(SHARES, &number.to_be_bytes(), value);
+        changes.put(GROUP_MESSAGES_TABLE, &number.to_be_bytes(), value);
     }
 
     /// Restores the messages that wait for members of shared subscriptions.
@@ -240,12 +242,12 @@ impl BrokerStorage {
     ) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let mut groups = StoredGroupBacklogs::default();
-        for_each_raw(state, SHARES, unreadable, |key, value| {
+        for_each_raw(state, GROUP_MESSAGES_TABLE, unreadable, |key, value| {
             let unneeded = groups.add_message(key, value, |number| messages.get(&number).cloned())?;
             unneeded.inspect(|number| cluster.shared.with_backlogs(|it| it.discard(*number)));
             Some(())
         })?;
-        for_each_raw(state, SHARED_RUNS, unreadable, |key, value| {
+        for_each_raw(state, PAGED_GROUP_MESSAGES_TABLE, unreadable, |key, value| {
             groups.add_run(key, self.read_run(value)?)
         })?;
         *self.unsaved.restored_jobs.lock() = std::mem::take(&mut groups.1);

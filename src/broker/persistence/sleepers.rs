@@ -12,7 +12,7 @@ use crate::machine::clock::InstantWallConverter;
 use crate::store::StoreChanges;
 
 /// How many changed sessions are examined before the task yields to others.
-const TURN: usize = 256;
+const UNSAVED_SESSIONS_PER_YIELD: usize = 256;
 
 impl BrokerStorage {
     /// Adds the new messages of packed offline sessions to `changes`. Pass `changes` to [`BrokerStorage::take_unsaved`] next.
@@ -25,7 +25,7 @@ impl BrokerStorage {
         self.context.cluster().inspect(|cluster| cluster.streams.await_deliveries());
         let (unsaved, mut passed) = (&self.unsaved.sessions, 0);
         // Bound the loop, because publishers may mark sessions as changed as fast as it handles them.
-        for _ in 0..=self.sessions.registry().len() / TURN {
+        for _ in 0..=self.sessions.registry().len() / UNSAVED_SESSIONS_PER_YIELD {
             let clocks = InstantWallConverter::read();
             for client in self.take_sleepers(&mut passed) {
                 let new = client
@@ -43,19 +43,19 @@ impl BrokerStorage {
                     passed += 1;
                 }
             }
-            if unsaved.len() < passed + TURN {
+            if unsaved.len() < passed + UNSAVED_SESSIONS_PER_YIELD {
                 return;
             }
             tokio::task::yield_now().await;
         }
     }
 
-    /// Takes up to `TURN` packed offline sessions from the list of changed sessions. `passed` counts the sessions at
+    /// Takes up to `UNSAVED_SESSIONS_PER_YIELD` packed offline sessions from the list of changed sessions. `passed` counts the sessions at
     /// the front of the list that are left for the ordinary collection.
     fn take_sleepers(&self, passed: &mut usize) -> Vec<Arc<Client>> {
         let (mut changed, mut sleepers) = (self.unsaved.sessions.changed.lock(), Vec::new());
         debug_assert!(*passed <= changed.len(), "skipped sessions have left the list of changed ones");
-        for _ in 0..TURN.min(changed.len() - *passed) {
+        for _ in 0..UNSAVED_SESSIONS_PER_YIELD.min(changed.len() - *passed) {
             match changed[*passed].is_asleep() {
                 true => sleepers.push(changed.swap_remove(*passed)),
                 false => *passed += 1,

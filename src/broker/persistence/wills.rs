@@ -19,9 +19,9 @@ use crate::machine::clock;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// A [`SavedWill`] by the number of the session.
-pub(super) const WILLS: StoreTable = StoreTable("wills");
+pub(super) const WILLS_TABLE: StoreTable = StoreTable("wills");
 /// The least time that a client has to reconnect after its node restarts from a crash, before its will is published.
-const GRACE: Duration = Duration::from_secs(10);
+const WILL_DELAY_AFTER_CRASH_MIN: Duration = Duration::from_secs(10);
 
 /// A client's will without its session.
 #[derive(Serialize, Deserialize)]
@@ -55,7 +55,7 @@ impl SavedWill {
 
     fn into_orphan(self, on_disk: u64, now: Instant) -> Option<OrphanedWill> {
         let will = self.will.into_pending(now)?;
-        let due = now + GRACE.max(will.delay);
+        let due = now + WILL_DELAY_AFTER_CRASH_MIN.max(will.delay);
         Some(OrphanedWill { due, client: self.client.into(), claim: Stamp(self.claim), will, on_disk })
     }
 }
@@ -65,7 +65,7 @@ impl BrokerStorage {
     /// the highest number of a will.
     pub(super) fn restore_wills(&self, state: &StateFile, unreadable: &mut usize) -> Result<u64, StoreError> {
         let (now, mut last) = (clock::now(), 0);
-        for_each(state, WILLS, unreadable, |number, saved: SavedWill| {
+        for_each(state, WILLS_TABLE, unreadable, |number, saved: SavedWill| {
             let number = read_number(number)?;
             last = last.max(number);
             self.orphaned_wills.wills.lock().push(saved.into_orphan(number, now)?);
@@ -125,5 +125,5 @@ impl BrokerStorage {
 
 /// Writes a client's will, or removes it.
 pub(super) fn put_will(number: u64, will: Option<SavedWill>, changes: &mut StoreChanges) {
-    changes.set(WILLS, &number.to_be_bytes(), will.map(|will| write(&will)));
+    changes.set(WILLS_TABLE, &number.to_be_bytes(), will.map(|will| write(&will)));
 }

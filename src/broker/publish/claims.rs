@@ -6,8 +6,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use parking_lot::RwLock;
 
 use crate::codec::packet::PropertySet;
-use crate::rules::{EDGE_CLIENT, EDGE_TIME};
-use crate::sparkplug::{BIRTH_MARK, SparkplugBirth};
+use crate::rules::{EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY};
+use crate::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirth};
 use crate::topic::{Topic, TopicFilter};
 
 /// The filters of the topics that this edge node sends to its hub. Their messages are marked with publisher and time.
@@ -45,8 +45,9 @@ pub(super) fn with_edge_properties<'a>(
     birth: Option<&'a SparkplugBirth>,
 ) -> Box<PropertySet<'a>> {
     let mut set = Box::new(set.clone());
-    set.user_properties.retain(|(name, _)| ![EDGE_CLIENT, EDGE_TIME].contains(name));
-    set.user_properties.extend([(EDGE_CLIENT, client), (EDGE_TIME, time)]);
-    set.user_properties.extend(birth.map(|birth| (BIRTH_MARK, &*birth.id)));
+    set.user_properties
+        .retain(|(name, _)| ![EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY].contains(name));
+    set.user_properties.extend([(EDGE_CLIENT_USER_PROPERTY, client), (EDGE_TIME_USER_PROPERTY, time)]);
+    set.user_properties.extend(birth.map(|birth| (BIRTH_ID_USER_PROPERTY, &*birth.id)));
     set
 }

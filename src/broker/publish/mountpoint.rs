@@ -7,7 +7,7 @@
 //! [`Session::mount`]: crate::session::Session::mount
 
 use super::resolved_topic::TopicResolver;
-use crate::broker::naming::ROOT;
+use crate::broker::naming::SYS_TOPIC_ROOT;
 use crate::codec::packet::Properties;
 use crate::topic::{Topic, TopicError};
 
@@ -36,7 +36,7 @@ impl TopicResolver {
     fn mounted_topic(&self, mountpoint: &str, topic: Topic<'_>) -> String {
         let text = topic.as_str();
         match self.split_delay(topic) {
-            Ok((_, named)) if named.levels().next() != Some(ROOT) => {
+            Ok((_, named)) if named.levels().next() != Some(SYS_TOPIC_ROOT) => {
                 let (before, named) = text.split_at(text.len() - named.as_str().len());
                 format!("{before}{mountpoint}{named}")
             }

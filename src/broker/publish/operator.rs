@@ -20,7 +20,7 @@ use crate::rules::RowOrigin;
 use crate::session::Session;
 
 /// Longest time to wait for the acknowledgement.
-const PATIENCE: Duration = Duration::from_secs(10);
+const OPERATOR_PUBLISH_ACK_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The result of an operator's publish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -119,7 +119,7 @@ impl PublishPipeline {
         let epoch = client
             .lock()
             .attach(AttachedConnection { signal: signal.clone(), ..AttachedConnection::default() });
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + OPERATOR_PUBLISH_ACK_TIMEOUT;
         if messages.iter().any(|(message, _)| message.qos > QoS::AtMostOnce) {
             let caught_up = poll_fn(|cx| {
                 signal.waker.register(cx.waker());

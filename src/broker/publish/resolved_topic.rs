@@ -10,12 +10,12 @@ use crate::broker::client::Client;
 use crate::broker::context::BrokerContext;
 use crate::broker::delayed;
 use crate::broker::naming::{
-    ClientIdAndUsername, ROOT, RewriteCache, RewrittenTopic, TopicRewriteRules, is_own_bridge_state,
-    is_own_edge_state,
+    ClientIdAndUsername, RewriteCache, RewrittenTopic, SYS_TOPIC_ROOT, TopicRewriteRules,
+    is_own_bridge_state, is_own_edge_state,
 };
 use crate::broker::routing::Routing;
 use crate::codec::packet::{PropertySet, ReasonCode};
-use crate::sparkplug::CERTIFICATES;
+use crate::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
 use crate::topic::{Topic, TopicError, discouraged_character};
 
 /// The rules that make the final topic of a publish: mountpoint, delay and renaming.
@@ -127,10 +127,11 @@ impl TopicResolver {
         let is_own_state = resolved.is_none()
             && (is_own_bridge_state(topic.as_str(), client.own_id())
                 || is_own_edge_state(topic.as_str(), client.id()));
-        let is_certificate = self.keeps_certificates() && destination.as_str().starts_with(CERTIFICATES);
+        let is_certificate =
+            self.keeps_certificates() && destination.as_str().starts_with(SPARKPLUG_CERTIFICATE_PREFIX);
         // An edge node may publish Sparkplug certificates: `EdgePublishChecker` has checked the topic against its grant.
         let is_of_edge = resolved.is_none() && edge_name(client.id()).is_some();
-        if destination.levels().next() == Some(ROOT) && !is_own_state
+        if destination.levels().next() == Some(SYS_TOPIC_ROOT) && !is_own_state
             || self.routing.is_reserved(destination.as_str())
             || is_certificate && !is_of_edge
         {

@@ -29,7 +29,7 @@ use crate::sparkplug;
 use crate::topic::Topic;
 
 /// Most delayed messages that are published at once, before other periodic work.
-const DELAYED_A_TICK: usize = 10_000;
+const DELAYED_PUBLISHES_PER_TICK: usize = 10_000;
 
 /// The source of a new message. A variant's `Client` supplies the publisher's client identifier and user name.
 pub(crate) enum PublishSource<'a> {
@@ -263,7 +263,7 @@ impl PublishPipeline {
         if self.context.phase() < NodePhase::Serving {
             return;
         }
-        for _ in 0..DELAYED_A_TICK {
+        for _ in 0..DELAYED_PUBLISHES_PER_TICK {
             let Some(DelayedEntry { message, publisher }) = self.delayed.pop(batch.now) else { return };
             self.context.activity.note();
             if message.is_expired(batch.now) {

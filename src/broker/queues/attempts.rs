@@ -10,17 +10,17 @@ use serde::{Deserialize, Serialize};
 
 use crate::backoff::Backoff;
 use crate::message::{JobFailure, Message};
-use crate::suspicion::{ItemFailureCount, SHORT_PAUSES};
+use crate::suspicion::{CHEAP_RETRY_BACKOFF, ItemFailureCount};
 
-const PROPERTY: &str = "rumormq-attempts";
+const JOB_ATTEMPTS_PROPERTY: &str = "rumormq-attempts";
 /// The user property of a redelivery, with the number of earlier deliveries.
-const DELIVERY_COUNT: &str = "x-delivery-count";
+const DELIVERY_COUNT_PROPERTY: &str = "x-delivery-count";
 /// A job is suspected of crashing its workers when this many connections have ended with it in flight. A single one may
 /// be an ordinary restart.
-const SUSPICIOUS_BREAKS: u32 = 2;
+const POISON_JOB_DISCONNECT_THRESHOLD: u32 = 2;
 /// How long a silent worker gets no other job beside one that is suspected of crashing workers, at first and at most.
 /// The time is limited, because a worker that acknowledges in batches needs further jobs before it answers.
-const ISOLATION: Backoff = Backoff::from_millis(1_000, 600_000);
+const POISON_JOB_ISOLATION_BACKOFF: Backoff = Backoff::from_millis(1_000, 600_000);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -54,20 +54,25 @@ impl JobAttempts {
     /// Reads a job's record of failed deliveries from a user property of its message.
     #[inline]
     pub fn of(message: &Message) -> JobAttempts {
-        message.user_property(PROPERTY).and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default()
+        message
+            .user_property(JOB_ATTEMPTS_PROPERTY)
+            .and_then(|text| serde_json::from_str(text).ok())
+            .unwrap_or_default()
     }
 
     /// Returns a clone of the job's message with this record of failed deliveries as a user property.
     pub fn write(&self, message: &Message) -> Message {
-        message
-            .with_user_property(PROPERTY, Some(&serde_json::to_string(self).expect("numbers can be encoded")))
+        message.with_user_property(
+            JOB_ATTEMPTS_PROPERTY,
+            Some(&serde_json::to_string(self).expect("numbers can be encoded")),
+        )
     }
 
     /// Returns the message without the internal user property that records failed deliveries.
     #[inline]
     pub fn clear(message: Arc<Message>) -> Arc<Message> {
-        match message.user_property(PROPERTY) {
-            Some(_) => Arc::new(message.with_user_property(PROPERTY, None)),
+        match message.user_property(JOB_ATTEMPTS_PROPERTY) {
+            Some(_) => Arc::new(message.with_user_property(JOB_ATTEMPTS_PROPERTY, None)),
             None => message,
         }
     }
@@ -79,7 +84,8 @@ impl JobAttempts {
         match self.deliveries {
             0 => message,
             count => Arc::new(
-                JobAttempts::clear(message).with_user_property(DELIVERY_COUNT, Some(&count.to_string())),
+                JobAttempts::clear(message)
+                    .with_user_property(DELIVERY_COUNT_PROPERTY, Some(&count.to_string())),
             ),
         }
     }
@@ -94,13 +100,14 @@ impl JobAttempts {
             JobFailure::Interrupted => return RetryDecision::Return,
             JobFailure::DENIED => return RetryDecision::DeadLetter,
             JobFailure::LostInCompany => {
-                self.in_company.handle_failure(SUSPICIOUS_BREAKS - 1, ISOLATION);
+                self.in_company
+                    .handle_failure(POISON_JOB_DISCONNECT_THRESHOLD - 1, POISON_JOB_ISOLATION_BACKOFF);
                 return RetryDecision::Return;
             }
-            _ => self.alone.handle_failure(is_break.into(), SHORT_PAUSES),
+            _ => self.alone.handle_failure(is_break.into(), CHEAP_RETRY_BACKOFF),
         };
         match is_break {
-            true if self.breaks < SUSPICIOUS_BREAKS => RetryDecision::Return,
+            true if self.breaks < POISON_JOB_DISCONNECT_THRESHOLD => RetryDecision::Return,
             _ if self.alone.failures() >= max_deliveries => RetryDecision::DeadLetter,
             true if pause.is_zero() => RetryDecision::Return,
             true => RetryDecision::AwaitWitness(pause),
@@ -112,9 +119,12 @@ impl JobAttempts {
     /// zero unless the job is suspected of crashing workers. It doubles with each further connection that is lost with
     /// several jobs in flight.
     pub fn isolation(&self) -> Duration {
-        match self.breaks < SUSPICIOUS_BREAKS {
+        match self.breaks < POISON_JOB_DISCONNECT_THRESHOLD {
             true => Duration::ZERO,
-            false => self.in_company.pause(SUSPICIOUS_BREAKS - 1, ISOLATION).max(ISOLATION.first),
+            false => self
+                .in_company
+                .pause(POISON_JOB_DISCONNECT_THRESHOLD - 1, POISON_JOB_ISOLATION_BACKOFF)
+                .max(POISON_JOB_ISOLATION_BACKOFF.first),
         }
     }
 

@@ -11,19 +11,19 @@ use crate::backoff::Backoff;
 use crate::message::{JobFailure, JobLeaseId, SharedDeliveryOutcome};
 
 /// The most bytes of unfinished jobs that an origin sends to a node, for each worker on that node.
-const BYTES_PER_WORKER: usize = 16 << 20;
+const LEASED_JOB_BYTES_PER_WORKER_MAX: usize = 16 << 20;
 /// While the failed jobs that wait for a retry have more bytes than this, no new job is given out.
-const PAUSED_BYTES_MAX: usize = 16 << 20;
+const RETRY_PENDING_JOB_BYTES_MAX: usize = 16 << 20;
 /// The delays between retries of a job that no worker may read. Each retry may cross the network.
-const DENIED_PAUSES: Backoff = Backoff::from_millis(1000, 3_600_000);
+const DENIED_JOB_RETRY_BACKOFF: Backoff = Backoff::from_millis(1000, 3_600_000);
 /// The period over which the jobs that a node completes are counted, to estimate its rate.
-const RATE_PERIOD: Duration = Duration::from_secs(1);
+const JOB_COMPLETION_RATE_PERIOD: Duration = Duration::from_secs(1);
 /// How many round trips pass between a worker's acknowledgement and the arrival of its next job. On a long path, a
 /// node's report first waits until its previous report is confirmed.
-const ROUND_TRIPS: u32 = 3;
-/// A node that has reported no room and has no jobs is tried again after this many `RATE_PERIOD`s, because it may have
+const ACK_TO_NEXT_JOB_ROUND_TRIPS: u32 = 3;
+/// A node that has reported no room and has no jobs is tried again after this many `JOB_COMPLETION_RATE_PERIOD`s, because it may have
 /// forgotten this origin.
-const CLOSED_PERIODS: u8 = 10;
+const FULL_WORKER_NODE_RETRY_PERIODS: u8 = 10;
 
 /// An origin's record of which node has which job of a queue, and which jobs wait for a retry. `handle_*` take input,
 /// and `poll_*` give output.
@@ -62,7 +62,7 @@ pub(super) struct WorkerNodeLeases {
     room: Option<usize>,
     round: u8,
     closed_periods: u8,
-    /// How many jobs the node has completed in the previous `RATE_PERIOD`, and in the current one.
+    /// How many jobs the node has completed in the previous `JOB_COMPLETION_RATE_PERIOD`, and in the current one.
     done: (u32, u32),
 }
 
@@ -155,7 +155,7 @@ impl JobLeaseLedger {
             // A job that was denied before has succeeded, so a worker with read access exists and was only busy. Retry
             // the other denied jobs soon.
             if !self.denials.is_empty() && ended.done.iter().any(|place| self.denials.contains_key(place)) {
-                self.retry_denied(now + DENIED_PAUSES.first);
+                self.retry_denied(now + DENIED_JOB_RETRY_BACKOFF.first);
             }
             self.borrowers[index].done.1 += ended.done.len() as u32;
             self.progress_at = now;
@@ -172,7 +172,7 @@ impl JobLeaseLedger {
         is_gone: impl Fn(&IncarnationId) -> bool,
         now: Instant,
     ) -> Vec<(IncarnationId, Vec<JobLeaseId>)> {
-        if now >= self.period_began + RATE_PERIOD {
+        if now >= self.period_began + JOB_COMPLETION_RATE_PERIOD {
             debug_assert!(
                 self.borrowers.iter().all(|it| it.bytes == 0 || !it.leases.is_empty()),
                 "bytes are counted for a node that has no job"
@@ -211,12 +211,12 @@ impl JobLeaseLedger {
     /// they would soon block the queue.
     pub fn handle_denied(&mut self, place: u64) -> Option<Duration> {
         let count = self.denials.remove(&place).unwrap_or(0) + 1;
-        (self.paused_bytes < PAUSED_BYTES_MAX / 2).then(|| {
+        (self.paused_bytes < RETRY_PENDING_JOB_BYTES_MAX / 2).then(|| {
             self.denials.insert(place, count);
             // The job visits all nodes with workers between two pauses.
             let nodes = self.readers.1.len().max(1) as u32;
             if count.is_multiple_of(nodes) {
-                DENIED_PAUSES.pause(3 * (count / nodes) - 2)
+                DENIED_JOB_RETRY_BACKOFF.pause(3 * (count / nodes) - 2)
             } else {
                 Duration::ZERO
             }
@@ -280,7 +280,7 @@ impl JobLeaseLedger {
 
     /// Returns whether so many failed jobs wait for a retry that no new job is given out.
     pub fn is_congested(&self) -> bool {
-        self.paused_bytes > PAUSED_BYTES_MAX
+        self.paused_bytes > RETRY_PENDING_JOB_BYTES_MAX
     }
 
     /// Returns the number of jobs that were sent to workers' nodes and have no outcome yet.
@@ -308,12 +308,13 @@ impl WorkerNodeLeases {
     /// it gets as many jobs as it completes while a report takes effect, so that its workers do not idle on a long
     /// path.
     pub fn limit(&self, untold: usize, round_trip: Duration) -> usize {
-        let under_way = (round_trip * ROUND_TRIPS * self.done.0).div_duration_f32(RATE_PERIOD) as usize;
+        let under_way = (round_trip * ACK_TO_NEXT_JOB_ROUND_TRIPS * self.done.0)
+            .div_duration_f32(JOB_COMPLETION_RATE_PERIOD) as usize;
         self.room.map_or(untold, |room| if room > 0 { room + under_way } else { 0 })
     }
 
     pub fn has_room(&self, limit: usize, workers: usize) -> bool {
-        self.lent() < limit && self.bytes < workers.saturating_mul(BYTES_PER_WORKER)
+        self.lent() < limit && self.bytes < workers.saturating_mul(LEASED_JOB_BYTES_PER_WORKER_MAX)
     }
 
     pub fn lent(&self) -> usize {
@@ -324,7 +325,7 @@ impl WorkerNodeLeases {
         self.done = (self.done.1, 0);
         self.closed_periods =
             if self.room == Some(0) && self.leases.is_empty() { self.closed_periods + 1 } else { 0 };
-        if self.closed_periods == CLOSED_PERIODS {
+        if self.closed_periods == FULL_WORKER_NODE_RETRY_PERIODS {
             (self.room, self.round, self.closed_periods) = (None, 0, 0);
         }
     }

@@ -22,7 +22,7 @@ use crate::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, Share
 use crate::router::{ShareGroup, ShareTarget, Strategy};
 
 /// The most jobs of one queue that are handled in one pass, before other work gets to run.
-pub(super) const TURN: usize = 1000;
+pub(super) const QUEUE_JOBS_PER_PASS_MAX: usize = 1000;
 
 /// A reachable node with connected workers, to which a job could be sent.
 struct WorkerNode {
@@ -100,7 +100,7 @@ impl JobQueues {
                          job: &GroupBacklogEntry,
                          avoided: Option<ShareTarget>,
                          is_denied: bool| {
-            if loans.len() + expired.len() >= TURN {
+            if loans.len() + expired.len() >= QUEUE_JOBS_PER_PASS_MAX {
                 self.note_jobs(share);
                 return false;
             }

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::JobQueues;
-use super::lending::TURN;
+use super::lending::QUEUE_JOBS_PER_PASS_MAX;
 use super::table::ServedQueue;
 use crate::backlog::{Backlog, BacklogReceiver, BacklogRemovalReason, LossReason};
 use crate::backlog::{Retention, RetentionConfigTable};
@@ -39,7 +39,7 @@ impl JobQueues {
                 .backlog(share)
                 .is_some_and(|it| it.bytes() > max_bytes || age_of_first(it, now) > max_age)
             {
-                if dropped == TURN {
+                if dropped == QUEUE_JOBS_PER_PASS_MAX {
                     self.note_jobs(share);
                     return false;
                 }

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::attempts::JobAttempts;
 use super::handing::WorkerConnection;
-use super::lending::TURN;
+use super::lending::QUEUE_JOBS_PER_PASS_MAX;
 use super::table::ServedQueue;
 use super::worker::Workers;
 use super::{JobQueues, WantedRuns};
@@ -19,8 +19,8 @@ use crate::thin::SmallCodeSort;
 use crate::topic::SubscriptionFilter;
 
 /// A queue or a worker counts as stuck after this time without progress, plus the queue's `ack_wait` if it has one.
-const STUCK: Duration = Duration::from_secs(60);
-const DISCARDED: BacklogRemovalReason = BacklogRemovalReason::End(NoLongerOwedReason::Discarded);
+const QUEUE_OR_WORKER_STUCK_AFTER: Duration = Duration::from_secs(60);
+const DISCARDED_JOB_OUTCOME: BacklogRemovalReason = BacklogRemovalReason::End(NoLongerOwedReason::Discarded);
 
 /// The statistics of a queue on one node.
 #[derive(Debug, Default)]
@@ -72,7 +72,8 @@ impl JobQueues {
                 }
                 (size, jobs.backlog(&queue.dead).map_or(0, |it| it.len()))
             });
-            let patience = STUCK + Duration::from_millis(queue.limits.ack_wait_ms.unwrap_or(0));
+            let patience =
+                QUEUE_OR_WORKER_STUCK_AFTER + Duration::from_millis(queue.limits.ack_wait_ms.unwrap_or(0));
             let owed = workers
                 .iter()
                 .filter_map(|(_, it)| Some((it.oldest(queue.id, clocks.now)?.1, it.connection.client.id())));
@@ -91,7 +92,7 @@ impl JobQueues {
                 blocked_worker: queue
                     .blocked_worker
                     .clone()
-                    .filter(|(_, at)| clocks.now < *at + 10 * STUCK)
+                    .filter(|(_, at)| clocks.now < *at + 10 * QUEUE_OR_WORKER_STUCK_AFTER)
                     .map(|(id, _)| id),
                 stuck_worker: worker.map(|(_, id)| id.to_owned()),
             }
@@ -143,7 +144,7 @@ impl JobQueues {
                 let messages = jobs.all_lent(&queue.share).map(|job| &job.message).chain(unsent);
                 self.context
                     .blocks
-                    .note_exit(DISCARDED, receiver, || messages.map(|it| it.publish).collect());
+                    .note_exit(DISCARDED_JOB_OUTCOME, receiver, || messages.map(|it| it.publish).collect());
                 jobs.settle(
                     &queue.share,
                     jobs.all_lent(&queue.share).map(|job| job.place).collect::<Vec<_>>(),
@@ -164,9 +165,9 @@ impl JobQueues {
     fn empty(&self, share: &Arc<SubscriptionFilter>, jobs: &mut NamedBacklogs) -> usize {
         jobs.change(share, |backlog| {
             let count = backlog.len();
-            self.context
-                .blocks
-                .note_exit(DISCARDED, BacklogReceiver::Group(share), || backlog.publishes(0..=u64::MAX));
+            self.context.blocks.note_exit(DISCARDED_JOB_OUTCOME, BacklogReceiver::Group(share), || {
+                backlog.publishes(0..=u64::MAX)
+            });
             backlog.remove_through(u64::MAX - 1, drop);
             self.storage.gate.wake_writer();
             count
@@ -215,7 +216,7 @@ impl JobQueues {
     fn move_loaded_letters(&self, queue: &ServedQueue, jobs: &mut NamedBacklogs, now: Instant) {
         let mut letters = Vec::new();
         jobs.lend(&queue.dead, |letter| {
-            let goes = letter.place < queue.retries_before && letters.len() < TURN;
+            let goes = letter.place < queue.retries_before && letters.len() < QUEUE_JOBS_PER_PASS_MAX;
             letters.extend(goes.then(|| (letter.place, JobAttempts::clear(letter.message.clone()))));
             goes
         });

@@ -10,7 +10,7 @@ use super::inbox::JobInbox;
 use super::ledger::JobLeaseLedger;
 use super::worker::Workers;
 use crate::broker::client::{Subscriber, UnsavedDeliveryBurst};
-use crate::broker::naming::JOBS;
+use crate::broker::naming::JOBS_TOPIC_PREFIX;
 use crate::broker::settings::QueueLimits;
 use crate::log_throttle::LogThrottle;
 use crate::router::ShareGroup;
@@ -19,7 +19,7 @@ use crate::topic::TopicFilter;
 
 /// The suffix that turns a queue's name into the name of its dead-letter backlog. No queue can be declared with such a
 /// name, so no worker can read that backlog.
-const DEAD: &str = "/dead";
+const DEAD_LETTER_QUEUE_SUFFIX: &str = "/dead";
 
 /// The index of a queue in the [`QueueTable`].
 pub(super) type QueueId = u16;
@@ -74,7 +74,8 @@ impl JobQueues {
         now: Instant,
     ) -> &'a mut ServedQueue {
         let name = share.filter.as_str();
-        let name = name.strip_suffix(DEAD).filter(|name| !name.is_empty()).unwrap_or(name);
+        let name =
+            name.strip_suffix(DEAD_LETTER_QUEUE_SUFFIX).filter(|name| !name.is_empty()).unwrap_or(name);
         let id = table.ids.get(name).copied().unwrap_or_else(|| self.add(table, name, share, now));
         debug_assert!(table.queues[usize::from(id)].id == id, "a queue is not at its own index");
         table.due.insert(id);
@@ -96,8 +97,8 @@ impl JobQueues {
         let queue = ServedQueue {
             id,
             share: key(name),
-            dead: key(&format!("{name}{DEAD}")),
-            prefix: format!("{JOBS}{name}/"),
+            dead: key(&format!("{name}{DEAD_LETTER_QUEUE_SUFFIX}")),
+            prefix: format!("{JOBS_TOPIC_PREFIX}{name}/"),
             blocked_worker: None,
             filter: None,
             limits: QueueLimits::default(),

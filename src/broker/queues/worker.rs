@@ -15,15 +15,15 @@ use smallvec::SmallVec;
 use super::table::QueueId;
 use crate::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, SharedDeliveryOutcome};
 
-const FIRST_WINDOW: usize = 4;
+const WORKER_INITIAL_JOB_WINDOW: usize = 4;
 /// A worker's acknowledgements within this time count as one burst, whose size shows how many jobs it handles at once.
-const BURST: Duration = Duration::from_millis(50);
+const WORKER_ACK_BURST_SPAN: Duration = Duration::from_millis(50);
 /// How long a new worker may be silent before its window (limit of jobs in flight) doubles, while no worker
 /// acknowledges anything. The time grows with the window, because the worker may be busy with one long job. Once any
 /// worker acknowledges, the longer stall time applies instead.
-const FIRST_PATIENCE: Duration = Duration::from_secs(1);
+const NEW_WORKER_WINDOW_DOUBLES_AFTER: Duration = Duration::from_secs(1);
 /// A worker has stalled when it is silent for this long, and four times as long as ever before.
-const STALL: Duration = Duration::from_secs(10);
+const WORKER_STALL_TIMEOUT_MIN: Duration = Duration::from_secs(10);
 
 /// The index of a worker in [`Workers`].
 pub(super) type WorkerId = usize;
@@ -79,7 +79,7 @@ impl<C> Worker<C> {
             receive_maximum: receive_maximum.into(),
             in_flight: VecDeque::new(),
             counts: SmallVec::new(),
-            window: FIRST_WINDOW,
+            window: WORKER_INITIAL_JOB_WINDOW,
             grown_at: now,
             burst: (now, 0),
             silent_since: now,
@@ -114,7 +114,7 @@ impl<C> Worker<C> {
         if self.silent_since != now || self.longest_silence.is_none() {
             self.longest_silence =
                 self.longest_silence.max(Some(now.saturating_duration_since(self.silent_since)));
-            self.burst = if now < self.burst.0 + BURST { self.burst } else { (now, 0) };
+            self.burst = if now < self.burst.0 + WORKER_ACK_BURST_SPAN { self.burst } else { (now, 0) };
         }
         (self.silent_since, self.isolation) = (now, Duration::ZERO);
         self.oldest_since = if at == 0 { now } else { self.oldest_since };
@@ -138,12 +138,13 @@ impl<C> Worker<C> {
     /// is acknowledging jobs.
     pub fn handle_tick(&mut self, has_relief: bool, now: Instant) {
         // Reset what was learned about a worker that has long been idle, because its next jobs may be of another kind.
-        if self.in_flight.is_empty() && now >= self.silent_since + STALL {
-            (self.window, self.longest_silence) = (FIRST_WINDOW, None);
+        if self.in_flight.is_empty() && now >= self.silent_since + WORKER_STALL_TIMEOUT_MIN {
+            (self.window, self.longest_silence) = (WORKER_INITIAL_JOB_WINDOW, None);
         }
         let patience = match has_relief || self.longest_silence.is_some() {
             true => self.stall_time(),
-            false => STALL.min(FIRST_PATIENCE * (self.window / FIRST_WINDOW) as u32),
+            false => WORKER_STALL_TIMEOUT_MIN
+                .min(NEW_WORKER_WINDOW_DOUBLES_AFTER * (self.window / WORKER_INITIAL_JOB_WINDOW) as u32),
         };
         if self.in_flight.len() >= self.window && now >= self.silent_since.max(self.grown_at) + patience {
             (self.window, self.grown_at) = (2 * self.window, now);
@@ -182,7 +183,7 @@ impl<C> Worker<C> {
     }
 
     fn stall_time(&self) -> Duration {
-        STALL.max(4 * self.longest_silence.unwrap_or_default())
+        WORKER_STALL_TIMEOUT_MIN.max(4 * self.longest_silence.unwrap_or_default())
     }
 
     /// Returns the worker's oldest job in flight if it belongs to `queue`, and for how long it has been the oldest.

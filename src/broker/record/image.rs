@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | disk, keeper | an entry each for the head and the notes, the progress and the version, and every message | the format of `state` |
 //! | backup | the head's record, the progress and the messages | the format of the backup |
-//! | move | [`SessionSnapshot::write`] | [`VERSION`] |
+//! | move | [`SessionSnapshot::write`] | [`SESSION_SNAPSHOT_FORMAT_VERSION`] |
 //!
 //! On disk and in a backup, a message that several sessions have is written once.
 
@@ -21,7 +21,7 @@ use crate::session::version::SessionRecencyRank;
 use crate::topic::TopicFilter;
 
 /// The format version of a session that is encoded for a move to another node. It follows a zero byte.
-const VERSION: u8 = 1;
+const SESSION_SNAPSHOT_FORMAT_VERSION: u8 = 1;
 
 /// A serializable snapshot of a session and its messages, without any state of a connection.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
@@ -65,13 +65,13 @@ pub struct WillSnapshot {
 impl SessionSnapshot<PortableQueuedMessage> {
     /// Encodes the session for a move to another node.
     pub fn write(self) -> Option<Vec<u8>> {
-        postcard::to_stdvec(&(0u8, VERSION, self)).ok()
+        postcard::to_stdvec(&(0u8, SESSION_SNAPSHOT_FORMAT_VERSION, self)).ok()
     }
 
     /// Decodes a session that another node has sent.
     pub fn read(bytes: &[u8]) -> Result<Self, MalformedSession> {
         let image = match bytes {
-            [0, VERSION, image @ ..] => postcard::from_bytes(image).ok(),
+            [0, SESSION_SNAPSHOT_FORMAT_VERSION, image @ ..] => postcard::from_bytes(image).ok(),
             _ => None,
         };
         image.ok_or(MalformedSession)

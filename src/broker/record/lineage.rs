@@ -14,9 +14,9 @@ use crate::thin::SmallCodeSort;
 use crate::topic::SubscriptionFilter;
 
 /// The most subscription changes that a session records for a later merge.
-const CHANGED_MAX: usize = 1000;
+const MERGE_LOG_FILTER_CHANGES_MAX: usize = 1000;
 /// The most unsubscribed filters that a merged session still remembers when it no longer expects another merge.
-const ENDED_MAX: usize = 16;
+const UNSUBSCRIBE_TOMBSTONES_MAX: usize = 16;
 
 /// How a session relates to other instances of it on other nodes, on disks and in replicas.
 #[derive(Clone, Debug, Default)]
@@ -113,7 +113,8 @@ impl SessionLineage {
     pub fn note_changed(&mut self, filter: &SubscriptionFilter, is_subscribed: bool) {
         let Some(SessionMergeMetadata { version, notes, .. }) = self.ancestry.if_allocated() else { return };
         version.rank.changes += 1;
-        if notes.since.is_some() && (notes.changed.len() < CHANGED_MAX || notes.changed.contains_key(filter))
+        if notes.since.is_some()
+            && (notes.changed.len() < MERGE_LOG_FILTER_CHANGES_MAX || notes.changed.contains_key(filter))
         {
             notes.changed.insert(filter.clone(), version.rank);
         } else if notes.since.is_none() && version.has_merged() {
@@ -167,12 +168,12 @@ impl SessionLineage {
 }
 
 impl SessionMergeLog {
-    /// Keeps only the last [`ENDED_MAX`] changes of the filters that `keeps` accepts.
+    /// Keeps only the last [`UNSUBSCRIBE_TOMBSTONES_MAX`] changes of the filters that `keeps` accepts.
     fn keep_last(&mut self, keeps: impl Fn(&SubscriptionFilter) -> bool) {
         let mut kept: Vec<_> =
             std::mem::take(&mut self.changed).into_iter().filter(|(it, _)| keeps(it)).collect();
         kept.thin_sort_by_key(|(_, rank)| *rank);
-        self.changed = kept.into_iter().rev().take(ENDED_MAX).collect();
+        self.changed = kept.into_iter().rev().take(UNSUBSCRIBE_TOMBSTONES_MAX).collect();
     }
 }
 
@@ -221,7 +222,7 @@ impl SessionMergeMetadata {
     pub fn merge_notes(&mut self, other: &SessionMergeMetadata) {
         self.notes.since = Some(self.since().max(other.since()));
         for (filter, rank) in &other.notes.changed {
-            if *rank > self.rank_of(filter) && self.notes.changed.len() < 2 * CHANGED_MAX {
+            if *rank > self.rank_of(filter) && self.notes.changed.len() < 2 * MERGE_LOG_FILTER_CHANGES_MAX {
                 self.notes.changed.insert(filter.clone(), *rank);
             }
         }

@@ -14,7 +14,7 @@ use crate::router::MatchOptions;
 use crate::topic::TopicFilter;
 
 /// A session with more subscriptions than this is not packed while offline, because unpacking takes time for each.
-const SUBSCRIPTIONS_MAX: usize = 64;
+const PACKED_SESSION_SUBSCRIPTIONS_MAX: usize = 64;
 
 /// A [`SessionRecord`] without its identity, for compact encoding. Nested fields that serde skips are repeated as
 /// separate fields. [`PackedSessionRecord::peek`] relies on the order of the first three fields.
@@ -56,7 +56,7 @@ impl SessionRecord {
             && self.readings.is_empty()
             && self.former_connections.is_empty()
             && !self.identity.is_node()
-            && self.subscriptions.len() <= SUBSCRIPTIONS_MAX
+            && self.subscriptions.len() <= PACKED_SESSION_SUBSCRIPTIONS_MAX
             && self.subscriptions.keys().all(|filter| filter.share.is_none())
     }
 

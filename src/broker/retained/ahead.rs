@@ -17,14 +17,14 @@ pub struct RetainedAwaitingReplication(ExpiringMap<Box<[u8]>, Stamp>);
 
 /// How long a forwarded retained message stays visible without an entry in the replicated set. After that, the entry is
 /// taken to be lost with its origin.
-const PATIENCE: Duration = Duration::from_secs(5);
+const RETAINED_REPLICATION_TIMEOUT: Duration = Duration::from_secs(5);
 /// The most forwarded retained messages that are visible before the replicated set has them. Further ones wait for the
 /// set.
-const MAX: usize = 100_000;
+const UNREPLICATED_RETAINED_MAX: usize = 100_000;
 
 impl Default for RetainedAwaitingReplication {
     fn default() -> RetainedAwaitingReplication {
-        RetainedAwaitingReplication(ExpiringMap::new(MAX, WhenFull::Refuse))
+        RetainedAwaitingReplication(ExpiringMap::new(UNREPLICATED_RETAINED_MAX, WhenFull::Refuse))
     }
 }
 
@@ -33,7 +33,7 @@ impl RetainedAwaitingReplication {
     /// are too many, or the topic has one at least as new.
     pub fn insert(&mut self, entry: &Entry, now: Instant) -> bool {
         self.stamp(entry.key()).is_none_or(|ahead| ahead < entry.stamp())
-            && self.0.insert(entry.key().into(), entry.stamp(), now + PATIENCE, now)
+            && self.0.insert(entry.key().into(), entry.stamp(), now + RETAINED_REPLICATION_TIMEOUT, now)
     }
 
     /// Handles a topic's new entry in the replicated set, or with `None` its absence. Returns `false` if a newer
@@ -56,7 +56,7 @@ impl RetainedAwaitingReplication {
         self.0.has_expired(now)
     }
 
-    /// Takes the topics whose forwarded retained messages the replicated set has not got within `PATIENCE`.
+    /// Takes the topics whose forwarded retained messages the replicated set has not got within `RETAINED_REPLICATION_TIMEOUT`.
     pub fn take_overdue(&mut self, now: Instant) -> Vec<Box<[u8]>> {
         std::iter::from_fn(|| self.0.pop_expired(now)).collect()
     }

@@ -14,7 +14,7 @@ use super::value;
 
 /// In a healthy cluster, a retained publish is forwarded within this time after its change of the replicated set
 /// arrives. Only after that is its origin asked about it.
-pub const FORWARD_WITHIN: Duration = Duration::from_millis(500);
+pub const RETAINED_FORWARD_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The topics whose local subscribers may have missed the current retained message. Each has one record, a *lapse*.
 #[derive(Default)]
@@ -102,9 +102,10 @@ impl MissedRetainedUpdates {
         self.of(key).filter(|lapse| lapse.id == *id)
     }
 
-    /// Returns the next topic whose subscribers still lack its retained message after `FORWARD_WITHIN`.
+    /// Returns the next topic whose subscribers still lack its retained message after `RETAINED_FORWARD_TIMEOUT`.
     pub fn poll_overdue(&mut self, now: Instant) -> Option<LapseId> {
-        while let Some((_, id)) = self.new.pop_front_if(|(began, _)| *began + FORWARD_WITHIN <= now) {
+        while let Some((_, id)) = self.new.pop_front_if(|(began, _)| *began + RETAINED_FORWARD_TIMEOUT <= now)
+        {
             if self.get(&id).is_some() {
                 return Some(id);
             }
@@ -117,7 +118,7 @@ impl MissedRetainedUpdates {
 
     /// Returns whether [`MissedRetainedUpdates::poll_overdue`] has work.
     pub fn has_overdue(&self, now: Instant) -> bool {
-        self.new.front().is_some_and(|(began, _)| *began + FORWARD_WITHIN <= now)
+        self.new.front().is_some_and(|(began, _)| *began + RETAINED_FORWARD_TIMEOUT <= now)
     }
 
     /// Returns the sequence number of the last update to any record of a missed retained message.

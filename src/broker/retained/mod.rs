@@ -32,7 +32,7 @@ use crate::message::ApplicationMessage;
 use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
 use ahead::RetainedAwaitingReplication;
-pub use lapses::{FORWARD_WITHIN, LapseId, MissedRetainedUpdate, MissedRetainedUpdates};
+pub use lapses::{LapseId, MissedRetainedUpdate, MissedRetainedUpdates, RETAINED_FORWARD_TIMEOUT};
 use value::RetainedMetadata;
 pub use value::summary;
 
@@ -82,17 +82,17 @@ pub struct FoundRetainedMessage {
 }
 
 /// Most messages that one step of a search finds.
-const PIECE: usize = 1024;
+const RETAINED_SEARCH_MATCHES_PER_STEP: usize = 1024;
 /// Most topic levels that one step of a search visits.
-const STEPS: usize = 4096;
+const RETAINED_SEARCH_LEVELS_PER_STEP: usize = 4096;
 /// Most expired messages that are handled at once.
-const SWEEP: usize = 1000;
+const EXPIRED_RETAINED_PER_SWEEP: usize = 1000;
 /// If the replicated set still has an expired message, the message is checked again after this time.
-const LOOK_AGAIN: Duration = Duration::from_secs(5);
+const EXPIRED_RETAINED_RECHECK_EVERY: Duration = Duration::from_secs(5);
 /// Memory for a level of a topic, if no other topic shares it.
-const LEVEL_BYTES: usize = 100;
+const RETAINED_TOPIC_LEVEL_BYTES: usize = 100;
 /// Memory for a message in addition to its topic and value.
-const MESSAGE_BYTES: usize = 250;
+const RETAINED_MESSAGE_OVERHEAD_BYTES: usize = 250;
 
 impl RetainedMessages {
     pub(super) fn new(context: Arc<BrokerContext>) -> RetainedMessages {
@@ -244,7 +244,7 @@ impl RetainedMessages {
         }
     }
 
-    /// Hides retained messages that have expired. Returns up to `SWEEP` of them, for removal from the replicated set.
+    /// Hides retained messages that have expired. Returns up to `EXPIRED_RETAINED_PER_SWEEP` of them, for removal from the replicated set.
     fn sweep(&self, now: Instant) -> Vec<Entry> {
         let is_due = |kept: &RetainedStore| kept.due.first().is_some_and(|(at, _)| *at <= now);
         if is_due(&self.kept.read()) { self.kept.write().sweep(now) } else { Vec::new() }
@@ -263,7 +263,13 @@ impl RetainedMessages {
     pub(super) fn search_on(&self, filter: &TopicFilter, search: &mut RetainedCursor) {
         if search.found.is_empty() {
             let kept = self.kept.read();
-            kept.topics.search_on(filter, &mut search.rest, &mut search.found, PIECE, STEPS);
+            kept.topics.search_on(
+                filter,
+                &mut search.rest,
+                &mut search.found,
+                RETAINED_SEARCH_MATCHES_PER_STEP,
+                RETAINED_SEARCH_LEVELS_PER_STEP,
+            );
         }
     }
 
@@ -328,7 +334,13 @@ impl RetainedMessages {
         let mut found = Vec::new();
         while !rest.is_over() {
             let kept = self.kept.read();
-            kept.topics.search_on(filter.unwrap_or(&all), &mut rest, &mut found, PIECE, STEPS);
+            kept.topics.search_on(
+                filter.unwrap_or(&all),
+                &mut rest,
+                &mut found,
+                RETAINED_SEARCH_MATCHES_PER_STEP,
+                RETAINED_SEARCH_LEVELS_PER_STEP,
+            );
             let held = found.drain(..).filter_map(|place| kept.topics.at(place));
             held.filter(|held| held.is_visible(now)).for_each(|held| visit(held));
         }
@@ -414,7 +426,7 @@ impl RetainedStore {
 
     fn sweep(&mut self, now: Instant) -> Vec<Entry> {
         let mut expired = Vec::new();
-        while expired.len() < SWEEP {
+        while expired.len() < EXPIRED_RETAINED_PER_SWEEP {
             let Some(&(at, place)) = self.due.first().filter(|(at, _)| *at <= now) else { break };
             self.due.remove(&(at, place));
             let Some(held) = self.topics.at_mut(place) else { continue };
@@ -423,9 +435,9 @@ impl RetainedStore {
                 self.visible -= 1;
             }
             debug_assert!(held.due == Some(at), "the expiry index disagrees with a retained message");
-            held.due = Some(now + LOOK_AGAIN);
+            held.due = Some(now + EXPIRED_RETAINED_RECHECK_EVERY);
             expired.push(held.entry.clone());
-            self.due.insert((now + LOOK_AGAIN, place));
+            self.due.insert((now + EXPIRED_RETAINED_RECHECK_EVERY, place));
         }
         expired
     }
@@ -444,5 +456,5 @@ fn footprint(entry: &Entry) -> usize {
 /// Returns the memory that a message takes, including the levels of its topic.
 fn memory(topic: &[u8], value_len: usize) -> usize {
     let levels = topic.iter().filter(|byte| **byte == b'/').count() + 1;
-    MESSAGE_BYTES + 2 * topic.len() + value_len + levels * LEVEL_BYTES
+    RETAINED_MESSAGE_OVERHEAD_BYTES + 2 * topic.len() + value_len + levels * RETAINED_TOPIC_LEVEL_BYTES
 }

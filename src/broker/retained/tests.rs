@@ -44,7 +44,7 @@ fn found(store: &RetainedMessages, text: &str, now: Instant) -> BTreeMap<String,
     let (filter, mut search, mut all) = (filter(text), store.search(), BTreeMap::new());
     while !search.is_over() {
         store.search_on(&filter, &mut search);
-        assert!(search.found.len() <= PIECE);
+        assert!(search.found.len() <= RETAINED_SEARCH_MATCHES_PER_STEP);
         while let Some(found) = store.take_found(&mut search, now) {
             let message = value::with_application(&found.entry, found.expires_at, |application| {
                 let payload = String::from_utf8_lossy(application.payload).into_owned();
@@ -64,13 +64,18 @@ fn topics(store: &RetainedMessages, text: &str, now: Instant) -> Vec<String> {
 #[test]
 fn a_search_returns_all_messages_in_pieces() {
     let (store, now) = (store(), Instant::now());
-    for n in 0..3 * PIECE {
+    for n in 0..3 * RETAINED_SEARCH_MATCHES_PER_STEP {
         publish(&store, &format!("a/{n}/{}", n % 3), b"x", now);
     }
     publish(&store, "$sys", b"x", now);
-    for (filter, count) in
-        [("#", 3 * PIECE), ("a/+/1", PIECE), ("a/7/#", 1), ("a/7/1", 1), ("+", 0), ("$sys/#", 1)]
-    {
+    for (filter, count) in [
+        ("#", 3 * RETAINED_SEARCH_MATCHES_PER_STEP),
+        ("a/+/1", RETAINED_SEARCH_MATCHES_PER_STEP),
+        ("a/7/#", 1),
+        ("a/7/1", 1),
+        ("+", 0),
+        ("$sys/#", 1),
+    ] {
         assert_eq!(found(&store, filter, now).len(), count, "{filter}");
     }
 }
@@ -102,17 +107,21 @@ fn later_publishes_are_not_found() {
 fn expired_messages_are_hidden_and_named_until_the_set_forgets_them() {
     let (store, now) = (store(), Instant::now());
     let soon = now + Duration::from_secs(1);
-    for n in 0..SWEEP + 1 {
+    for n in 0..EXPIRED_RETAINED_PER_SWEEP + 1 {
         learn(&store, &entry(&n.to_string(), b"old", Some(1), 0), now);
     }
     learn(&store, &entry("0", b"fresh", Some(2), 1), now);
     learn(&store, &entry("1", b"fresh", None, 1), now);
     assert_eq!(store.sweep(now).len(), 0);
-    assert_eq!(store.len(), SWEEP + 1);
+    assert_eq!(store.len(), EXPIRED_RETAINED_PER_SWEEP + 1);
     assert_eq!(topics(&store, "#", soon), ["0", "1"], "at the very moment");
     let expired = store.sweep(soon);
-    assert_eq!((expired.len(), store.sweep(soon).len(), store.len()), (SWEEP - 1, 0, 2));
-    assert_eq!(store.sweep(soon + LOOK_AGAIN).len(), SWEEP, "those again, and the one of two seconds");
+    assert_eq!((expired.len(), store.sweep(soon).len(), store.len()), (EXPIRED_RETAINED_PER_SWEEP - 1, 0, 2));
+    assert_eq!(
+        store.sweep(soon + EXPIRED_RETAINED_RECHECK_EVERY).len(),
+        EXPIRED_RETAINED_PER_SWEEP,
+        "those again, and the one of two seconds"
+    );
     for entry in &expired {
         store.hide(entry.key(), Some(entry.stamp()));
     }

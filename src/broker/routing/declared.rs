@@ -1,25 +1,27 @@
 //! Tells the names of queues and histories from plain topics. `$stream/farm` is reserved only while there is a history `farm`.
 
 use super::Routing;
-use super::routes::QUEUE;
+use super::routes::QUEUE_SUBSCRIPTION_PREFIX;
 use crate::broker::client::Client;
-use crate::broker::naming::JOBS;
+use crate::broker::naming::JOBS_TOPIC_PREFIX;
 use crate::history::{gap_topic, history_named_in};
 use crate::topic::SubscriptionFilter;
 
 /// The Jaro-Winkler similarity from which a first level such as `$job` or `$Replay` counts as a mistyped reserved one.
-const SIMILAR: f64 = 0.9;
+const TOPIC_PREFIX_TYPO_SIMILARITY_MIN: f64 = 0.9;
 
-const OLDER: &str = "it is older than its queue, and gets no jobs: subscribe again";
-const OUTSIDE: &str = "it gets no jobs: check that the queue's filter is below the client's mountpoint";
-const NO_QUEUE: &str =
+const HINT_SUBSCRIPTION_PREDATES_QUEUE: &str =
+    "it is older than its queue, and gets no jobs: subscribe again";
+const HINT_QUEUE_OUTSIDE_MOUNTPOINT: &str =
+    "it gets no jobs: check that the queue's filter is below the client's mountpoint";
+const HINT_NO_SUCH_QUEUE: &str =
     "it names no queue, and is a plain subscription: write $jobs/NAME/# with a name from `rumormq queues`";
-const NO_HISTORY: &str = "it names no history, and is a plain subscription: write $replay/NAME/FROM/FILTER with a name from `rumormq history`";
+const HINT_NO_SUCH_HISTORY: &str = "it names no history, and is a plain subscription: write $replay/NAME/FROM/FILTER with a name from `rumormq history`";
 
 impl Routing {
     /// Returns whether a topic is below the name of a queue or a history, so that no client may publish to it.
     pub(crate) fn is_reserved(&self, topic: &str) -> bool {
-        let queue = topic.strip_prefix(JOBS).and_then(|rest| rest.split('/').next());
+        let queue = topic.strip_prefix(JOBS_TOPIC_PREFIX).and_then(|rest| rest.split('/').next());
         queue.is_some_and(|name| self.permissions.tables.queue(name).is_some())
             || history_named_in(topic).is_some_and(|name| self.router.history(name).is_some())
     }
@@ -46,20 +48,25 @@ impl Routing {
         let text = as_written(client, filter)?;
         let (first, rest) = text.split_once('/')?;
         let is_like = |word: &str| {
-            strsim::jaro_winkler(&first[..first.floor_char_boundary(16)].to_lowercase(), word) >= SIMILAR
+            strsim::jaro_winkler(&first[..first.floor_char_boundary(16)].to_lowercase(), word)
+                >= TOPIC_PREFIX_TYPO_SIMILARITY_MIN
         };
-        let is_group = text.starts_with(QUEUE);
+        let is_group = text.starts_with(QUEUE_SUBSCRIPTION_PREFIX);
         let resembles_queue = || {
             self.permissions.tables.queues().keys().any(|name| !rest.contains('/') || rest.starts_with(name))
         };
         match () {
             () if self.declared_since(client, filter).is_some() => None,
-            () if is_group && self.queue_name(client, rest).is_some() => Some(OLDER),
-            () if self.is_reserved(&text) => text.starts_with(JOBS).then_some(OUTSIDE),
+            () if is_group && self.queue_name(client, rest).is_some() => {
+                Some(HINT_SUBSCRIPTION_PREDATES_QUEUE)
+            }
+            () if self.is_reserved(&text) => {
+                text.starts_with(JOBS_TOPIC_PREFIX).then_some(HINT_QUEUE_OUTSIDE_MOUNTPOINT)
+            }
             // `$queue/FILTER` that resembles no queue's name is a shared subscription in the syntax of EMQX 5.
             () if is_group && !resembles_queue() => None,
-            () if is_like("$jobs") || is_like("$queue") => Some(NO_QUEUE),
-            () => ["$replay", "$history", "$stream"].into_iter().any(is_like).then_some(NO_HISTORY),
+            () if is_like("$jobs") || is_like("$queue") => Some(HINT_NO_SUCH_QUEUE),
+            () => ["$replay", "$history", "$stream"].into_iter().any(is_like).then_some(HINT_NO_SUCH_HISTORY),
         }
     }
 }
@@ -73,5 +80,9 @@ fn as_written(client: &Client, SubscriptionFilter { share, filter }: &Subscripti
         .as_str()
         .strip_prefix(record.identity.mountpoint())
         .filter(|_| !record.readings.contains_key(filter))?;
-    if is_group { Some(format!("{QUEUE}{own}")) } else { own.starts_with('$').then(|| own.to_owned()) }
+    if is_group {
+        Some(format!("{QUEUE_SUBSCRIPTION_PREFIX}{own}"))
+    } else {
+        own.starts_with('$').then(|| own.to_owned())
+    }
 }

@@ -17,7 +17,7 @@ use super::Routing;
 use crate::broker::client::Client;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
-const PREFIX: &str = "$exclusive/";
+const EXCLUSIVE_SUBSCRIPTION_PREFIX: &str = "$exclusive/";
 
 /// The exclusive subscriptions of clients on this node.
 #[derive(Debug, Default)]
@@ -43,7 +43,7 @@ impl ExclusiveSubscriptions {
 
     /// Returns the topic filter in the text of a SUBSCRIBE, and whether the subscription is exclusive.
     pub fn split<'a>(&self, text: &'a str) -> (&'a str, bool) {
-        match text.strip_prefix(PREFIX).filter(|_| self.on) {
+        match text.strip_prefix(EXCLUSIVE_SUBSCRIPTION_PREFIX).filter(|_| self.on) {
             Some(filter) => (filter, true),
             None => (text, false),
         }

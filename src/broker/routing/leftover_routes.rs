@@ -14,9 +14,9 @@ use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
 
 /// How many routes are removed when a session ends.
-const AT_ONCE: usize = 64;
+const ROUTES_REMOVED_INLINE_MAX: usize = 64;
 /// How many leftover routes of ended sessions the background task removes before it yields.
-const A_TURN: usize = 16;
+const LEFTOVER_ROUTES_PER_YIELD: usize = 16;
 
 /// Subscriptions of ended sessions that are still routed. Their clients get nothing any more.
 #[derive(Debug, Default)]
@@ -38,7 +38,7 @@ impl Routing {
         // block an exclusive filter.
         let (mut first, mut rest): (Vec<_>, Vec<_>) = filters.partition(|filter| filter.share.is_some());
         rest.iter().for_each(|filter| self.release_exclusive(filter, client, now));
-        first.extend(rest.drain(rest.len().saturating_sub(AT_ONCE)..));
+        first.extend(rest.drain(rest.len().saturating_sub(ROUTES_REMOVED_INLINE_MAX)..));
         let subscriber = Subscriber(client.clone());
         self.unroute_some(&subscriber, &first, now);
         if !rest.is_empty() {
@@ -51,7 +51,7 @@ impl Routing {
     pub async fn remove_leftovers(&self) {
         loop {
             self.leftover_routes.are_there.notified().await;
-            while self.remove_some_leftovers(A_TURN, clock::now()) {
+            while self.remove_some_leftovers(LEFTOVER_ROUTES_PER_YIELD, clock::now()) {
                 tokio::task::yield_now().await;
             }
         }
@@ -94,18 +94,18 @@ mod tests {
             let texts = (0..count).map(|number| format!("t/{number}")).chain(["$share/g/t".into()]);
             texts.map(|text| SubscriptionFilter::parse(&text).expect("a filter"))
         };
-        for filter in filters(3 * AT_ONCE) {
+        for filter in filters(3 * ROUTES_REMOVED_INLINE_MAX) {
             broker.routing.route(&filter, Subscriber(client.clone()), plain(QoS::AtMostOnce), true);
         }
         let count = || broker.router.filter_count();
-        assert_eq!(count(), 3 * AT_ONCE + 1);
-        broker.routing.unroute_all(&client, filters(3 * AT_ONCE), now);
-        assert_eq!(count(), 2 * AT_ONCE);
-        assert!(broker.routing.remove_some_leftovers(AT_ONCE, now));
-        assert_eq!(count(), AT_ONCE);
+        assert_eq!(count(), 3 * ROUTES_REMOVED_INLINE_MAX + 1);
+        broker.routing.unroute_all(&client, filters(3 * ROUTES_REMOVED_INLINE_MAX), now);
+        assert_eq!(count(), 2 * ROUTES_REMOVED_INLINE_MAX);
+        assert!(broker.routing.remove_some_leftovers(ROUTES_REMOVED_INLINE_MAX, now));
+        assert_eq!(count(), ROUTES_REMOVED_INLINE_MAX);
         handle(&broker, &mut connect_with(&broker, true, PropertySet::EMPTY), subscribe_to("new"));
-        assert_eq!(count(), AT_ONCE, "a new route takes the place of an old one");
-        assert!(!broker.routing.remove_some_leftovers(AT_ONCE, now));
+        assert_eq!(count(), ROUTES_REMOVED_INLINE_MAX, "a new route takes the place of an old one");
+        assert!(!broker.routing.remove_some_leftovers(ROUTES_REMOVED_INLINE_MAX, now));
         assert_eq!(count(), 1);
     }
 }

@@ -11,7 +11,7 @@ use crate::access::edge::edge_name;
 use crate::access::lane::EdgePriorityLane;
 use crate::broker::auth::AclOperation;
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::naming::JOBS;
+use crate::broker::naming::JOBS_TOPIC_PREFIX;
 use crate::broker::naming::{ClientIdAndUsername, RewrittenTopic, is_system};
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
 use crate::history::{ReplayRequest, history_named_in};
@@ -20,7 +20,7 @@ use crate::router::MatchOptions;
 use crate::topic::{ShareName, SubscriptionFilter, TopicFilter};
 
 /// The beginning of a subscription to a queue.
-pub(super) const QUEUE: &str = "$queue/";
+pub(super) const QUEUE_SUBSCRIPTION_PREFIX: &str = "$queue/";
 
 /// The options of an edge's subscriptions. Subscribing sends no retained messages: edge node and hub compare theirs.
 pub(crate) const EDGE_OPTIONS: SubscriptionOptions = SubscriptionOptions {
@@ -40,12 +40,12 @@ impl Routing {
     ) -> Result<(SubscriptionFilter, bool), ReasonCode> {
         let invalid = |_| ReasonCode::TopicFilterInvalid;
         let (text, exclusive) = self.exclusive.split(text);
-        let mut requested = match text.strip_prefix(QUEUE) {
+        let mut requested = match text.strip_prefix(QUEUE_SUBSCRIPTION_PREFIX) {
             Some(rest) if let Some(name) = self.queue_name(client, rest) => {
                 SubscriptionFilter::of_queue(name)
             }
             // If no queue has this name, `$queue/FILTER` is a shared subscription, as in EMQX 5.
-            Some(filter) => SubscriptionFilter::parse(&format!("$share/{QUEUE}{filter}")),
+            Some(filter) => SubscriptionFilter::parse(&format!("$share/{QUEUE_SUBSCRIPTION_PREFIX}{filter}")),
             None if let Some(name) = self.jobs_name(client, text)? => SubscriptionFilter::of_queue(name),
             None => SubscriptionFilter::parse(text),
         }
@@ -106,7 +106,7 @@ impl Routing {
         client: &Client,
         text: &'a str,
     ) -> Result<Option<&'a str>, ReasonCode> {
-        let Some(rest) = text.strip_prefix(JOBS) else { return Ok(None) };
+        let Some(rest) = text.strip_prefix(JOBS_TOPIC_PREFIX) else { return Ok(None) };
         let (name, filter) = rest.split_once('/').unwrap_or((rest, ""));
         let is_whole = filter == "#" || !filter.is_empty() && self.queue_name(client, rest).is_some();
         self.queue_filter(client, name)
@@ -122,7 +122,7 @@ impl Routing {
             return read.as_str()[mountpoint..].to_owned().into();
         }
         let shared = text.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
-        let (group, filter) = match text.strip_prefix(QUEUE) {
+        let (group, filter) = match text.strip_prefix(QUEUE_SUBSCRIPTION_PREFIX) {
             Some(rest) => (ShareName::OF_QUEUES, self.queue_name(client, rest).unwrap_or(rest)),
             None if let Ok(Some(name)) = self.jobs_name(client, text) => (ShareName::OF_QUEUES, name),
             None => shared.unwrap_or(("", text)),

@@ -16,7 +16,7 @@ use crate::rules::{Row, SinkBacklogKeys};
 use crate::topic::SubscriptionFilter;
 
 /// The longest reason of a dead letter, in bytes.
-const REASON_MAX: usize = 500;
+const DEAD_LETTER_REASON_BYTES_MAX: usize = 500;
 
 /// An encoded [`Row`] with its sequence number in its sink's backlog.
 pub type StoredRow = (u64, Bytes);
@@ -35,7 +35,7 @@ impl RuleRunner {
 
     /// Appends a row to the dead letters of a sink.
     pub fn keep_dead_letter(&self, keys: &SinkBacklogKeys, row: Row, reason: &str) {
-        let reason = Some(reason[..reason.floor_char_boundary(REASON_MAX)].to_owned());
+        let reason = Some(reason[..reason.floor_char_boundary(DEAD_LETTER_REASON_BYTES_MAX)].to_owned());
         match (Row { reason, ..row }).encode() {
             Ok(letter) => _ = self.keep_row(&keys.dead, letter.into()),
             Err(_) => self.context.blocks.note_exit(

@@ -13,9 +13,9 @@ use crate::sparkplug::{SparkplugBirth, certificate_for};
 use crate::topic::Topic;
 
 /// The most bytes of cached Sparkplug births. Beyond this size, the cache is cleared.
-const REMEMBERED_MAX: usize = 64 << 20;
+const SPARKPLUG_BIRTH_CACHE_BYTES_MAX: usize = 64 << 20;
 /// The estimated bytes of a cached Sparkplug birth without its metrics.
-const ENTRY_BYTES: usize = 200;
+const SPARKPLUG_BIRTH_OVERHEAD_BYTES: usize = 200;
 
 pub(super) struct SparkplugBirthLookup {
     retained: Arc<RetainedMessages>,
@@ -58,10 +58,10 @@ impl SparkplugBirthLookup {
         }
         let birth = value::with_application(&entry, None, |it| Arc::new(SparkplugBirth::read(it.payload)))?;
         let mut remembered = self.remembered.lock();
-        if remembered.bytes > REMEMBERED_MAX {
+        if remembered.bytes > SPARKPLUG_BIRTH_CACHE_BYTES_MAX {
             *remembered = SparkplugBirthCache::default();
         }
-        remembered.bytes += 2 * (ENTRY_BYTES + topic.len()) + birth.bytes;
+        remembered.bytes += 2 * (SPARKPLUG_BIRTH_OVERHEAD_BYTES + topic.len()) + birth.bytes;
         if let Some((_, former)) = remembered.births.insert(topic.to_owned(), (entry.stamp(), birth.clone()))
             && former.id != birth.id
         {

@@ -7,7 +7,7 @@ use crate::broker::client::Client;
 use crate::broker::record::{ConnectionRecord, protocol};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
-use crate::rules::{EVENT_MARK, PublishFields, RuleEvent, RuleInput, Value};
+use crate::rules::{EVENT_RULE_USER_PROPERTY, PublishFields, RuleEvent, RuleInput, Value};
 use crate::session::DropReason;
 
 /// The data of a client that SQL rules can select: its identifier with its mountpoint, its identity and its connection.
@@ -68,7 +68,7 @@ impl RuleRunner {
     ) {
         // Prevent a loop: skip a message that an event's rule has published. That rule may have run on another node, so
         // only the user property shows it.
-        if message.properties.user_properties.iter().any(|(name, _)| *name == EVENT_MARK) {
+        if message.properties.user_properties.iter().any(|(name, _)| *name == EVENT_RULE_USER_PROPERTY) {
             return;
         }
         let field = |name: &str| match name {

@@ -18,13 +18,13 @@ use crate::message::ApplicationMessage;
 use crate::observation::trace::{self, Happening};
 use crate::router::MatchedReceivers;
 use crate::rules::{
-    Births, EDGE_CLIENT, EDGE_TIME, PublishFields, Row, RowId, RowOrigin, RuleEvent, RuleFailure, RuleInput,
-    RulePublishProperties, SqlRule, Value,
+    Births, EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY, PublishFields, Row, RowId, RowOrigin,
+    RuleEvent, RuleFailure, RuleInput, RulePublishProperties, SqlRule, Value,
 };
 use crate::sparkplug::SparkplugBirth;
 
 /// The most rows of one rule for one message, and their bytes.
-const ROWS_MAX: (usize, usize) = (100_000, 64 << 20);
+const RULE_OUTPUT_ROWS_AND_BYTES_MAX: (usize, usize) = (100_000, 64 << 20);
 
 /// The number of rows that a rule has made, or the reason why it has made none.
 type RuleRunResult = Result<usize, RuleFailure>;
@@ -57,8 +57,10 @@ impl RuleRunner {
         let field = |name: &str| match name {
             "reason" => "no_subscribers".into(),
             "edge" => edge().into(),
-            "edge_clientid" => claim(EDGE_CLIENT).into(),
-            "edge_timestamp" => claim(EDGE_TIME).and_then(|time| time.parse::<u64>().ok()).into(),
+            "edge_clientid" => claim(EDGE_CLIENT_USER_PROPERTY).into(),
+            "edge_timestamp" => {
+                claim(EDGE_TIME_USER_PROPERTY).and_then(|time| time.parse::<u64>().ok()).into()
+            }
             _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(from, name)),
         };
         let input = RuleInput::new(event, message.payload, &field, clock::cluster_ns())
@@ -157,11 +159,11 @@ impl RuleRunner {
             let encoded = row.encode()?;
             bytes += encoded.len();
             rows.push(Bytes::copy_from_slice(&encoded));
-            match rows.len() > ROWS_MAX.0 || bytes > ROWS_MAX.1 {
+            match rows.len() > RULE_OUTPUT_ROWS_AND_BYTES_MAX.0 || bytes > RULE_OUTPUT_ROWS_AND_BYTES_MAX.1 {
                 true => Err(RuleFailure(format!(
                     "it makes more than {} rows or {} MiB",
-                    ROWS_MAX.0,
-                    ROWS_MAX.1 >> 20
+                    RULE_OUTPUT_ROWS_AND_BYTES_MAX.0,
+                    RULE_OUTPUT_ROWS_AND_BYTES_MAX.1 >> 20
                 ))),
                 false => Ok(()),
             }

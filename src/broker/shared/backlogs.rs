@@ -11,10 +11,10 @@ use crate::cluster::shared::SharedMessageStore;
 use crate::topic::SubscriptionFilter;
 
 /// The most messages that are taken from one group's backlog before other work runs.
-const TURN: usize = 1000;
+const GROUP_BACKLOG_MESSAGES_PER_PASS: usize = 1000;
 /// A group has ended when it has had no member for this long, while all nodes were reachable. The wait is needed
 /// because a member's route on one node may vanish before its route on another appears.
-const WITHOUT_MEMBERS: Duration = Duration::from_secs(10);
+const EMPTY_GROUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl ShareGroups {
     /// Gives the oldest messages of a group's backlog to members with room. Returns the next run (a range of messages
@@ -32,13 +32,13 @@ impl ShareGroups {
         let Some(group) = self.group(share) else {
             // The group does not end while a node is unreachable, because a member may have moved to that node.
             match cluster.context.reaches_all() {
-                true => shared.with_backlogs(|it| it.note_no_member(share, now + WITHOUT_MEMBERS, now)),
-                false => shared.with_backlogs(|it| it.await_member(share, now + WITHOUT_MEMBERS)),
+                true => shared.with_backlogs(|it| it.note_no_member(share, now + EMPTY_GROUP_TIMEOUT, now)),
+                false => shared.with_backlogs(|it| it.await_member(share, now + EMPTY_GROUP_TIMEOUT)),
             }
             return None;
         };
         let (mut batch, mut given) = (FlushAndMetricsBatch::new(now), 0);
-        while let Some(entry) = first_of(shared, share).filter(|_| given < TURN) {
+        while let Some(entry) = first_of(shared, share).filter(|_| given < GROUP_BACKLOG_MESSAGES_PER_PASS) {
             let (place, room) = (entry.place, self.room(&group, entry.message.qos));
             let kept = SharedMessage { share: share.clone(), entry };
             if self.give_kept(&group, kept, room, None, &mut batch).is_some() {
@@ -49,7 +49,7 @@ impl ShareGroups {
             given += 1;
         }
         batch.finish(&self.context.metrics);
-        if given == TURN {
+        if given == GROUP_BACKLOG_MESSAGES_PER_PASS {
             shared.note_room(share);
         }
         // If the members have taken nothing, load only as much as the backlog's first message needs.

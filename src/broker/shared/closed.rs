@@ -15,13 +15,16 @@ use crate::machine::clock;
 use crate::topic::SubscriptionFilter;
 
 /// The most closed groups that are remembered, and for how long. Messages for a forgotten group are reported as lost.
-const REMEMBERED: (usize, Duration) = (1000, Duration::from_secs(10));
+const CLOSED_GROUPS_CAPACITY_AND_TTL: (usize, Duration) = (1000, Duration::from_secs(10));
 
 pub(super) struct CleanlyEndedGroups(Mutex<ExpiringMap<SubscriptionFilter, ()>>);
 
 impl Default for CleanlyEndedGroups {
     fn default() -> CleanlyEndedGroups {
-        CleanlyEndedGroups(Mutex::new(ExpiringMap::new(REMEMBERED.0, WhenFull::ReplaceEarliest)))
+        CleanlyEndedGroups(Mutex::new(ExpiringMap::new(
+            CLOSED_GROUPS_CAPACITY_AND_TTL.0,
+            WhenFull::ReplaceEarliest,
+        )))
     }
 }
 
@@ -32,7 +35,7 @@ impl ShareGroups {
         for group in state.record.subscriptions.keys().filter_map(|it| self.group(it)) {
             let (mut closed, now) = (self.closed.0.lock(), clock::now());
             if is_chosen && !group.is_queue() && group.members().total() <= 1 && group.peers().is_empty() {
-                closed.insert((*group.share).clone(), (), now + REMEMBERED.1, now);
+                closed.insert((*group.share).clone(), (), now + CLOSED_GROUPS_CAPACITY_AND_TTL.1, now);
             } else {
                 closed.remove(&*group.share);
             }

@@ -38,10 +38,10 @@ enum OfflineMemberSearchResult {
 }
 
 /// The time between two searches of a group's offline members for waiting messages.
-const SEARCH_INTERVAL: Duration = Duration::from_secs(1);
+const OFFLINE_MEMBER_SEARCH_EVERY: Duration = Duration::from_secs(1);
 /// The search of a group's offline members ends when it has moved no message for this long. It needs a limit, because a
 /// node that is down may count for days as having connected members.
-const SEARCH_GIVE_UP_AFTER: Duration = Duration::from_secs(30);
+const OFFLINE_MEMBER_SEARCH_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl OfflineMemberSearches {
     /// Has the next tick search this group's offline members for waiting messages.
@@ -58,8 +58,11 @@ impl OfflineMemberSearches {
     }
 
     fn look_again(&self, share: SubscriptionFilter, since: Instant, now: Instant) {
-        if now.saturating_duration_since(since) < SEARCH_GIVE_UP_AFTER {
-            self.0.lock().entry(share).or_insert(OfflineMemberSearch { since, next: now + SEARCH_INTERVAL });
+        if now.saturating_duration_since(since) < OFFLINE_MEMBER_SEARCH_TIMEOUT {
+            self.0
+                .lock()
+                .entry(share)
+                .or_insert(OfflineMemberSearch { since, next: now + OFFLINE_MEMBER_SEARCH_EVERY });
         }
     }
 }

@@ -10,9 +10,9 @@ use crate::router::{PeerGroupMembers, PeerIndex, ShareGroup, ShareTarget};
 use crate::session::Session;
 
 /// The bytes that a group's members may have queued together, in multiples of `run_bytes` (a backlog's paging unit).
-const GROUP_RUNS: usize = 8;
+const GROUP_QUEUE_PAGING_UNITS_MAX: usize = 8;
 /// However large a group is, each member may queue `run_bytes` (a backlog's paging unit) divided by this number.
-const MEMBER_MIN_DIVISOR: usize = 16;
+const GROUP_MEMBER_QUEUE_MIN_DIVISOR: usize = 16;
 
 /// The limits that decide whether a group's members, here and on other nodes, may be given another message.
 #[derive(Debug)]
@@ -48,7 +48,8 @@ impl ShareGroups {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let members = group.peers().iter().map(|peer| peer.members.connected as usize).sum::<usize>();
         let (run_bytes, members) = (blocks.budget().run_bytes(), members + group.connected.len());
-        let (whole, least) = (GROUP_RUNS * run_bytes, run_bytes / MEMBER_MIN_DIVISOR);
+        let (whole, least) =
+            (GROUP_QUEUE_PAGING_UNITS_MAX * run_bytes, run_bytes / GROUP_MEMBER_QUEUE_MIN_DIVISOR);
         let is_short = blocks.loose_bytes() + cluster.map_or(0, |it| it.shared.held_bytes())
             > blocks.budget().loose_max();
         let offline = if is_short { least } else { whole };

@@ -8,7 +8,7 @@ use super::SubscriptionManager;
 use super::subscription::{RequestedFilter, SubscribeProgress};
 use crate::broker::client::Client;
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::broker::naming::JOBS;
+use crate::broker::naming::JOBS_TOPIC_PREFIX;
 use crate::codec::packet::{RetainHandling, SubscriptionOptions};
 use crate::router::MatchOptions;
 use crate::topic::SubscriptionFilter;
@@ -77,5 +77,5 @@ pub(super) fn reads_in_other_form(client: &Client, filter: &SubscriptionFilter, 
             .record
             .subscriptions
             .get(filter)
-            .is_some_and(|it| it.is_prefixed != text.starts_with(JOBS))
+            .is_some_and(|it| it.is_prefixed != text.starts_with(JOBS_TOPIC_PREFIX))
 }

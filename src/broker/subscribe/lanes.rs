@@ -1,7 +1,7 @@
 //! Divides topics between the ordinary and the urgent session of a bridge or an edge.
 //!
 //! No filter can leave out topics. So the ordinary session also subscribes to the urgent filters, with the identifier
-//! [`DIVERTED`], and gets no message that matches such a subscription. Callers keep one invariant: a filter is diverted only
+//! [`SKIP_URGENT_SUBSCRIPTION_ID`], and gets no message that matches such a subscription. Callers keep one invariant: a filter is diverted only
 //! while the urgent session is subscribed to it.
 
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use super::SubscriptionManager;
 use super::subscription::{RequestedFilter, SubscribeProgress};
 use crate::broker::client::Client;
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::broker::naming::DIVERTED;
+use crate::broker::naming::SKIP_URGENT_SUBSCRIPTION_ID;
 use crate::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
 use crate::machine::clock;
 use crate::router::MatchOptions;
@@ -29,12 +29,13 @@ impl SubscriptionManager {
         let state = client.lock();
         let (epoch, present) = (state.epoch, state.record.subscriptions.clone());
         if state.session.positions().is_some() {
-            wanted
-                .retain(|(filter, _)| present.get(filter).is_some_and(|it| it.identifier == Some(DIVERTED)));
+            wanted.retain(|(filter, _)| {
+                present.get(filter).is_some_and(|it| it.identifier == Some(SKIP_URGENT_SUBSCRIPTION_ID))
+            });
         }
         drop(state);
         let changed = present.iter().filter_map(|(filter, options)| {
-            let identifier = wanted.iter().any(|it| it.0 == *filter).then_some(DIVERTED);
+            let identifier = wanted.iter().any(|it| it.0 == *filter).then_some(SKIP_URGENT_SUBSCRIPTION_ID);
             (identifier != options.identifier)
                 .then(|| (filter.clone(), MatchOptions { identifier, ..*options }))
         });
@@ -47,7 +48,7 @@ impl SubscriptionManager {
             new.map(|(_, text)| RequestedFilter { text, options, is_forbidden: false }).collect();
         if !new.is_empty() {
             let subscribed = SubscribeProgress {
-                identifier: Some(DIVERTED),
+                identifier: Some(SKIP_URGENT_SUBSCRIPTION_ID),
                 ..SubscribeProgress::new(client, epoch, None)
             };
             self.add_subscriptions(subscribed, &mut new.into_iter(), usize::MAX, &mut batch);

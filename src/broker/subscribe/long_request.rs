@@ -10,7 +10,7 @@ use super::SubscriptionManager;
 use super::subscription::{RequestedFilter, SubscribeProgress};
 use super::unsubscription::UnsubscribeProgress;
 use crate::broker::client::Client;
-use crate::broker::context::{CHANGES_A_TURN, FlushAndMetricsBatch};
+use crate::broker::context::{FlushAndMetricsBatch, STATE_CHANGES_BEFORE_YIELD};
 use crate::codec::packet::{Subscribe, Unsubscribe};
 use crate::history::ReplayRequest;
 
@@ -42,7 +42,8 @@ impl SubscriptionManager {
             surplus: subscribe.filters.len() - filters.len(),
             ..SubscribeProgress::new(client, epoch, Some(subscribe.packet_id))
         };
-        let subscribed = self.add_subscriptions(subscribed, &mut filters, CHANGES_A_TURN, batch)?;
+        let subscribed =
+            self.add_subscriptions(subscribed, &mut filters, STATE_CHANGES_BEFORE_YIELD, batch)?;
         let rest = filters.map(|RequestedFilter { text, options, is_forbidden }| RequestedFilter {
             text: text.into(),
             options,
@@ -81,7 +82,12 @@ impl PartialSubscriptionRequest {
     ) -> Option<PartialSubscriptionRequest> {
         Some(match self {
             PartialSubscriptionRequest::Subscribe(answer, mut filters) => {
-                let answer = subscriptions.add_subscriptions(answer, &mut filters, CHANGES_A_TURN, batch)?;
+                let answer = subscriptions.add_subscriptions(
+                    answer,
+                    &mut filters,
+                    STATE_CHANGES_BEFORE_YIELD,
+                    batch,
+                )?;
                 PartialSubscriptionRequest::Subscribe(answer, filters)
             }
             PartialSubscriptionRequest::Unsubscribe(answer, mut filters) => {

@@ -12,7 +12,7 @@ use crate::access::lane::EdgePriorityLane;
 use crate::broker::client::{BrokerCloseReason, Client, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::context::IncidentKind;
-use crate::broker::naming::JOBS;
+use crate::broker::naming::JOBS_TOPIC_PREFIX;
 use crate::broker::naming::{is_system, lane_of};
 use crate::broker::record::ReplayProgress;
 use crate::broker::routing::{EDGE_OPTIONS, ExclusiveSubscriptionTaken};
@@ -193,7 +193,7 @@ impl SubscriptionManager {
         let (filter, exclusive) =
             self.routing.requested_filter(&subscribed.client, text).inspect_err(|_| {
                 let problem = match () {
-                    () if text.starts_with(JOBS) => {
+                    () if text.starts_with(JOBS_TOPIC_PREFIX) => {
                         "a worker takes all jobs of its queue: write $jobs/NAME/#"
                     }
                     () if text.contains("/$jobs/") || text.contains("/$replay/") => {
@@ -205,7 +205,7 @@ impl SubscriptionManager {
             })?;
         // Refuse a switch from `$jobs/NAME/#` to `$queue/NAME`. Jobs would lose their topic prefix, so the client would
         // acknowledge them without calling its handler for `$jobs/NAME/#`.
-        if !text.starts_with(JOBS) && reads_in_other_form(&subscribed.client, &filter, text) {
+        if !text.starts_with(JOBS_TOPIC_PREFIX) && reads_in_other_form(&subscribed.client, &filter, text) {
             self.explain_refusal(
                 subscribed,
                 text,
@@ -275,7 +275,7 @@ impl SubscriptionManager {
             retain_as_published: options.retain_as_published,
             identifier: subscribed.identifier,
             restricted: restriction.is_some(),
-            is_prefixed: filter.queue().is_some() && text.starts_with(JOBS),
+            is_prefixed: filter.queue().is_some() && text.starts_with(JOBS_TOPIC_PREFIX),
             // A client that wants no retained messages gets no corrections (retained values sent after a missed
             // publish). Bridges and edges do: they compare retained messages themselves, and pass corrections on.
             corrected_after: match options.retain_handling {
@@ -426,7 +426,7 @@ mod tests {
     use super::*;
     use crate::broker::Broker;
     use crate::broker::connection::ClientConnection;
-    use crate::broker::context::CHANGES_A_TURN;
+    use crate::broker::context::STATE_CHANGES_BEFORE_YIELD;
     use crate::broker::settings::Limits;
     use crate::broker::tests::connect_with;
     use crate::codec;
@@ -484,7 +484,7 @@ mod tests {
         };
         let subscribe = Subscribe {
             packet_id: PacketId::MIN,
-            filters: vec![("#", options); CHANGES_A_TURN],
+            filters: vec![("#", options); STATE_CHANGES_BEFORE_YIELD],
             properties: Properties::NONE,
         };
         assert!(

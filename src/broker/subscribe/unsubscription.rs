@@ -11,7 +11,7 @@ use super::declared::reads_in_other_form;
 use crate::access::edge::edge_name;
 use crate::access::lane::EdgePriorityLane;
 use crate::broker::client::{BrokerCloseReason, Client};
-use crate::broker::context::{CHANGES_A_TURN, FlushAndMetricsBatch};
+use crate::broker::context::{FlushAndMetricsBatch, STATE_CHANGES_BEFORE_YIELD};
 use crate::broker::naming::lane_of;
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
@@ -38,7 +38,7 @@ impl SubscriptionManager {
             return None;
         }
         let mut removed = Vec::new();
-        for text in filters.take(CHANGES_A_TURN) {
+        for text in filters.take(STATE_CHANGES_BEFORE_YIELD) {
             batch.count_change();
             let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
                 match edge_name(client.id()).and(lane_of(client.id())) {

@@ -7,7 +7,7 @@ use super::counts::SystemCounts;
 type CounterGetter = fn(&SystemCounts) -> u64;
 
 /// The averaged counters, by their name below `$SYS/broker/load/`.
-const AVERAGED: [(&str, CounterGetter); 9] = [
+const SYS_LOAD_COUNTERS: [(&str, CounterGetter); 9] = [
     ("messages/received", |counts| counts.packets_received),
     ("messages/sent", |counts| counts.publishes_sent),
     ("publish/received", |counts| counts.publishes_received),
@@ -20,19 +20,19 @@ const AVERAGED: [(&str, CounterGetter); 9] = [
 ];
 
 /// The names of the averages, with their time spans in seconds.
-const SPANS: [(&str, f64); 3] = [("1min", 60.0), ("5min", 300.0), ("15min", 900.0)];
+const SYS_LOAD_AVERAGE_WINDOWS: [(&str, f64); 3] = [("1min", 60.0), ("5min", 300.0), ("15min", 900.0)];
 
 /// Averages per minute, exponentially weighted.
 #[derive(Default)]
 pub struct SysLoadAverages {
-    last: Option<(Instant, [u64; AVERAGED.len()])>,
-    averages: [[f64; SPANS.len()]; AVERAGED.len()],
+    last: Option<(Instant, [u64; SYS_LOAD_COUNTERS.len()])>,
+    averages: [[f64; SYS_LOAD_AVERAGE_WINDOWS.len()]; SYS_LOAD_COUNTERS.len()],
 }
 
 impl SysLoadAverages {
     /// Updates the averages with the current counters.
     pub fn handle_counts(&mut self, counts: &SystemCounts, now: Instant) {
-        let current = AVERAGED.map(|(_, count)| count(counts));
+        let current = SYS_LOAD_COUNTERS.map(|(_, count)| count(counts));
         let Some((at, last)) = self.last.replace((now, current)) else { return };
         let secs = now.saturating_duration_since(at).as_secs_f64();
         if secs == 0.0 {
@@ -40,7 +40,7 @@ impl SysLoadAverages {
         }
         for ((averages, current), last) in self.averages.iter_mut().zip(current).zip(last) {
             let a_minute = current.saturating_sub(last) as f64 * 60.0 / secs;
-            for (average, (_, span)) in averages.iter_mut().zip(SPANS) {
+            for (average, (_, span)) in averages.iter_mut().zip(SYS_LOAD_AVERAGE_WINDOWS) {
                 *average = a_minute + (-secs / span).exp() * (*average - a_minute);
             }
         }
@@ -48,8 +48,11 @@ impl SysLoadAverages {
 
     /// Returns each average with its name below `$SYS/broker/load/`.
     pub fn averages(&self) -> impl Iterator<Item = (String, f64)> {
-        self.averages.iter().zip(AVERAGED).flat_map(|(averages, (name, _))| {
-            averages.iter().zip(SPANS).map(move |(average, (span, _))| (format!("{name}/{span}"), *average))
+        self.averages.iter().zip(SYS_LOAD_COUNTERS).flat_map(|(averages, (name, _))| {
+            averages
+                .iter()
+                .zip(SYS_LOAD_AVERAGE_WINDOWS)
+                .map(move |(average, (span, _))| (format!("{name}/{span}"), *average))
         })
     }
 }

@@ -3,10 +3,10 @@
 use rumormq_gossip::Stamp;
 
 use super::catalog::{ClusterTableRow, ClusterTableSpec, ConflictRule, Imported};
-use super::revisions::REVISION;
-use super::users::USER;
+use super::revisions::CONFIG_REVISION_KEY_PREFIX;
+use super::users::USER_KEY_PREFIX;
 use super::{BansFull, ClusterTables, UserRefused};
-use crate::team::{OPERATOR, OperatorChangeError, REMOVAL};
+use crate::team::{OPERATOR_KEY_PREFIX, OPERATOR_REMOVAL_KEY_PREFIX, OperatorChangeError};
 
 /// The kind of a key in a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,9 +45,11 @@ impl BackupKeyKind {
     /// Returns the kind of a key with this value.
     pub fn of(key: &str, value: &str) -> BackupKeyKind {
         match key {
-            _ if value.is_empty() || key.starts_with(REMOVAL) => BackupKeyKind::Withdrawal,
-            _ if key.starts_with(REVISION) => BackupKeyKind::Revision,
-            _ if key.starts_with(USER) => BackupKeyKind::User,
+            _ if value.is_empty() || key.starts_with(OPERATOR_REMOVAL_KEY_PREFIX) => {
+                BackupKeyKind::Withdrawal
+            }
+            _ if key.starts_with(CONFIG_REVISION_KEY_PREFIX) => BackupKeyKind::Revision,
+            _ if key.starts_with(USER_KEY_PREFIX) => BackupKeyKind::User,
             _ => BackupKeyKind::Other,
         }
     }
@@ -121,6 +123,6 @@ impl ClusterTables {
     /// Imports the removal of an operator, unless this cluster has written its own operator of the same name.
     pub(super) fn import_operator_removal(&self, row: ClusterTableRow<'_>) -> Imported {
         let (name, _) = row.name.split_once('/').ok_or(UserOrBanRestoreError::Unknown)?;
-        row.imported_if(!self.is_changed_here(&format!("{OPERATOR}{name}")))
+        row.imported_if(!self.is_changed_here(&format!("{OPERATOR_KEY_PREFIX}{name}")))
     }
 }

@@ -5,7 +5,7 @@ use super::{ClusterTables, UserOrBanRestoreError, to_json};
 use crate::access::bans::{Ban, BanTarget};
 use crate::machine::clock;
 
-pub(super) const BAN: &str = "ban/";
+pub(super) const BAN_KEY_PREFIX: &str = "ban/";
 
 /// The error when the table of bans is full. The number is the limit `max_bans`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -20,7 +20,7 @@ impl ClusterTables {
     /// There are as many bans as there may be.
     pub fn ban(&self, target: &BanTarget, ban: &Ban) -> Result<(), BansFull> {
         self.check_room_for_ban(target)?;
-        self.write(&format!("{BAN}{target}"), Some(ban));
+        self.write(&format!("{BAN_KEY_PREFIX}{target}"), Some(ban));
         tracing::info!(%target, reason = ban.reason, until_ms = ban.until_ms, "clients are banned");
         Ok(())
     }
@@ -30,7 +30,7 @@ impl ClusterTables {
         if self.bans.get(target).is_none() {
             return false;
         }
-        self.write(&format!("{BAN}{target}"), None::<&Ban>);
+        self.write(&format!("{BAN_KEY_PREFIX}{target}"), None::<&Ban>);
         tracing::info!(%target, "a ban is lifted");
         true
     }
@@ -68,7 +68,7 @@ impl ClusterTables {
             .is_none_or(|former| former.until_ms.is_some() && former.until_ms < ban.until_ms)
         {
             self.check_room_for_ban(target)?;
-            self.write_weakly(&format!("{BAN}{target}"), &to_json(ban));
+            self.write_weakly(&format!("{BAN_KEY_PREFIX}{target}"), &to_json(ban));
             tracing::info!(%target, reason = ban.reason, until_ms = ban.until_ms, "clients are banned");
         }
         Ok(())
@@ -92,7 +92,7 @@ impl ClusterTables {
 
     /// Drops an expired ban from this node's table. Its replicated key stays until the node that wrote it removes it.
     pub(super) fn drop_ended_ban(&self, key: &str) {
-        if let Some(target) = key.strip_prefix(BAN).and_then(BanTarget::parse)
+        if let Some(target) = key.strip_prefix(BAN_KEY_PREFIX).and_then(BanTarget::parse)
             && self.bans.get(&target).is_some_and(|ban| ban.has_ended(clock::cluster_ms()))
         {
             self.bans.remove(&target);

@@ -6,11 +6,11 @@ use super::{
     ClusterTables, UserOrBanRestoreError, bans, edges, invitations, queues, revisions, user_rights, users,
 };
 use crate::backlog::LossReport;
-use crate::cluster::sets::TAKEN;
+use crate::cluster::sets::TAKEOVER_RECORD_KEY_PREFIX;
 use crate::team::{self, TeamEntry};
 
 /// The time for which [`TombstoneRetention::Month`] keeps a key, in milliseconds.
-pub(super) const MONTH_MS: u64 = 30 * 24 * 3600 * 1000;
+pub(super) const TOMBSTONE_MONTH_TTL_MS: u64 = 30 * 24 * 3600 * 1000;
 
 /// The declaration of one replicated table.
 pub(super) struct ClusterTableSpec {
@@ -68,39 +68,39 @@ pub(super) struct TableBackupHandlers {
     pub import: fn(&ClusterTables, ClusterTableRow<'_>) -> Imported,
 }
 
-const VERBATIM: TableBackupHandlers =
+const VERBATIM_ROW_BACKUP: TableBackupHandlers =
     TableBackupHandlers { export: |_, row| row.text(), import: |_, row| row.imported_if(true) };
-const OF_RIGHTS: TableBackupHandlers =
-    TableBackupHandlers { import: ClusterTables::import_rights, ..VERBATIM };
+const USER_RIGHTS_BACKUP: TableBackupHandlers =
+    TableBackupHandlers { import: ClusterTables::import_rights, ..VERBATIM_ROW_BACKUP };
 
 /// All replicated tables. A key belongs to the first table whose prefix it has.
 #[rustfmt::skip]
-const TABLES: &[ClusterTableSpec] = {
+const CLUSTER_TABLE_SPECS: &[ClusterTableSpec] = {
     use {ClusterTables as T, ConflictRule::*, TombstoneRetention::*};
     &[
-        table(users::USER, LaterChangeOrWithdrawal, Forever, T::apply_user)
-            .in_backups(TableBackupHandlers { import: T::import_user, ..VERBATIM }),
-        table(user_rights::ROLES_OF, LaterChangeOrWithdrawal, Forever, T::apply_rights).in_backups(OF_RIGHTS),
-        table(user_rights::RIGHTS, LaterChange, Forever, T::apply_rights).in_backups(OF_RIGHTS),
-        table(bans::BAN, LaterChange, Forever, T::apply_ban).in_backups(TableBackupHandlers { import: T::import_ban, ..VERBATIM }),
-        table(edges::EDGE, LaterChangeOrWithdrawal, Forever, T::apply_edge)
-            .in_backups(TableBackupHandlers { export: T::export_edge, ..VERBATIM }),
-        table(team::OPERATOR, LaterChange, Forever, apply_to_team)
+        table(users::USER_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_user)
+            .in_backups(TableBackupHandlers { import: T::import_user, ..VERBATIM_ROW_BACKUP }),
+        table(user_rights::USER_ROLES_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_rights).in_backups(USER_RIGHTS_BACKUP),
+        table(user_rights::USER_RIGHTS_KEY_PREFIX, LaterChange, Forever, T::apply_rights).in_backups(USER_RIGHTS_BACKUP),
+        table(bans::BAN_KEY_PREFIX, LaterChange, Forever, T::apply_ban).in_backups(TableBackupHandlers { import: T::import_ban, ..VERBATIM_ROW_BACKUP }),
+        table(edges::EDGE_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_edge)
+            .in_backups(TableBackupHandlers { export: T::export_edge, ..VERBATIM_ROW_BACKUP }),
+        table(team::OPERATOR_KEY_PREFIX, LaterChange, Forever, apply_to_team)
             .in_backups(TableBackupHandlers { export: |it, row| it.team.operators.back_up(row.key), import: T::import_operator }),
-        table(team::REMOVAL, LaterChange, Forever, apply_to_team)
-            .in_backups(TableBackupHandlers { import: T::import_operator_removal, ..VERBATIM }),
-        table(team::PASSWORD, LaterChange, Month, apply_to_team),
-        table(team::LOGOUT, AnyLaterWrite, Month, apply_to_team),
-        table(team::AUDIT, AnyLaterWrite, Month, apply_to_team),
-        table(revisions::REVISION, LaterChange, Forever, T::apply_revision)
+        table(team::OPERATOR_REMOVAL_KEY_PREFIX, LaterChange, Forever, apply_to_team)
+            .in_backups(TableBackupHandlers { import: T::import_operator_removal, ..VERBATIM_ROW_BACKUP }),
+        table(team::OPERATOR_PASSWORD_KEY_PREFIX, LaterChange, Month, apply_to_team),
+        table(team::OPERATOR_LOGOUT_KEY_PREFIX, AnyLaterWrite, Month, apply_to_team),
+        table(team::AUDIT_KEY_PREFIX, AnyLaterWrite, Month, apply_to_team),
+        table(revisions::CONFIG_REVISION_KEY_PREFIX, LaterChange, Forever, T::apply_revision)
             .in_backups(TableBackupHandlers { export: T::export_revision, import: T::import_revision }),
-        table(revisions::REPLACED, AnyLaterWrite, Month, T::apply_revision),
+        table(revisions::REPLACED_REVISION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_revision),
         // An import may bring a purged queue back, because the imported jobs need it.
-        table(queues::QUEUE, AnyLaterWrite, Month, T::apply_queue).in_backups(VERBATIM),
-        table(invitations::INVITATION, AnyLaterWrite, Month, T::apply_invitation),
-        table(invitations::UNINFORMED, AnyLaterWrite, Month, T::apply_uninformed),
+        table(queues::QUEUE_KEY_PREFIX, AnyLaterWrite, Month, T::apply_queue).in_backups(VERBATIM_ROW_BACKUP),
+        table(invitations::INVITATION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_invitation),
+        table(invitations::MISSED_INVITATION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_uninformed),
         table(LossReport::PREFIX, AnyLaterWrite, Month, apply_loss_report),
-        table(TAKEN, AnyLaterWrite, Month, |_, row| Some(row.stamp.ms().saturating_add(MONTH_MS))),
+        table(TAKEOVER_RECORD_KEY_PREFIX, AnyLaterWrite, Month, |_, row| Some(row.stamp.ms().saturating_add(TOMBSTONE_MONTH_TTL_MS))),
     ]
 };
 
@@ -116,7 +116,7 @@ const fn table(
 impl ClusterTableSpec {
     /// Returns the table of a key, and the key without its prefix.
     pub fn of(key: &str) -> Option<(&'static ClusterTableSpec, &str)> {
-        TABLES.iter().find_map(|table| Some((table, key.strip_prefix(table.prefix)?)))
+        CLUSTER_TABLE_SPECS.iter().find_map(|table| Some((table, key.strip_prefix(table.prefix)?)))
     }
 
     const fn in_backups(self, backup: TableBackupHandlers) -> ClusterTableSpec {

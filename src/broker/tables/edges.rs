@@ -13,18 +13,18 @@ use subtle::ConstantTimeEq;
 
 use super::ClusterTables;
 use super::catalog::ClusterTableRow;
-use crate::access::edge::{EDGE_CLIENTS, EdgeTopics, GrantConfig, edge_name};
+use crate::access::edge::{EDGE_CLIENT_ID_PREFIX, EdgeTopics, GrantConfig, edge_name};
 use crate::access::token_text::digest;
 use crate::codec::packet::Connect;
 use crate::machine::clock;
 use crate::topic::check_name;
 
 /// The prefix of the keys of edges.
-pub(super) const EDGE: &str = "edge/";
+pub(super) const EDGE_KEY_PREFIX: &str = "edge/";
 /// The most edges that are not revoked.
 const EDGES_MAX: usize = 10_000;
 /// The fewest bytes of the secret that an edge node generates for itself.
-const SECRET_MIN: usize = 32;
+const EDGE_SECRET_BYTES_MIN: usize = 32;
 
 /// The replicated record that an operator writes by adding, replacing or revoking an edge.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -226,9 +226,9 @@ impl ClusterTables {
     fn replace_edge(&self, name: &str, record: &EdgeRecord) {
         let secrets = |entry: &RegisteredEdge| entry.enrolments.keys().cloned().collect::<Vec<_>>();
         let former = self.edges.edges.read().get(name).map(secrets);
-        self.write(&format!("{EDGE}{name}"), Some(record));
+        self.write(&format!("{EDGE_KEY_PREFIX}{name}"), Some(record));
         for secret in former.into_iter().flatten() {
-            self.write(&format!("{EDGE}{name}/{secret}"), None::<&EdgeEnrolmentRecord>);
+            self.write(&format!("{EDGE_KEY_PREFIX}{name}/{secret}"), None::<&EdgeEnrolmentRecord>);
         }
     }
 
@@ -240,7 +240,7 @@ impl ClusterTables {
             edges.get(name).and_then(|entry| Some((entry.secret()?.clone(), entry.record.clone())))?
         };
         let grant = register.grant(&grant)?;
-        let user = format!("{EDGE_CLIENTS}{name}/{generation:08x}");
+        let user = format!("{EDGE_CLIENT_ID_PREFIX}{name}/{generation:08x}");
         Some(EdgeRights { name: name.to_owned(), user, secret, topics: grant.topics_of(name), grant })
     }
 
@@ -250,7 +250,7 @@ impl ClusterTables {
         let (name, register) = (edge_name(connect.client_id)?, &self.edges);
         let password = std::str::from_utf8(connect.password?).ok()?;
         let (secret, token) = password.split_once('.').unwrap_or((password, ""));
-        if connect.username != Some(connect.client_id) || secret.len() < SECRET_MIN {
+        if connect.username != Some(connect.client_id) || secret.len() < EDGE_SECRET_BYTES_MIN {
             return None;
         }
         let (secret, token) = (digest(secret.as_bytes()), digest(token.as_bytes()));
@@ -260,7 +260,7 @@ impl ClusterTables {
             |entry: &RegisteredEdge| entry.secret().is_none() && is_equal(&entry.record.token, &token);
         if register.edges.read().get(name).is_some_and(is_unused) {
             let enrolment = EdgeEnrolmentRecord { token, at_ms: clock::cluster_ms(), is_cloned: false };
-            self.write(&format!("{EDGE}{name}/{secret}"), Some(&enrolment));
+            self.write(&format!("{EDGE_KEY_PREFIX}{name}/{secret}"), Some(&enrolment));
             tracing::info!(edge = name, "an edge node has enrolled");
         }
         drop(deciding);
@@ -272,7 +272,7 @@ impl ClusterTables {
         let enrolment = self.edges.edges.read().get(name).and_then(|it| it.enrolments.get(secret).cloned());
         if let Some(enrolment) = enrolment.filter(|it| !it.is_cloned) {
             self.write(
-                &format!("{EDGE}{name}/{secret}"),
+                &format!("{EDGE_KEY_PREFIX}{name}/{secret}"),
                 Some(&EdgeEnrolmentRecord { is_cloned: true, ..enrolment }),
             );
             tracing::error!(

@@ -14,10 +14,10 @@ use super::ClusterTables;
 use super::catalog::ClusterTableRow;
 use crate::thin::CollectBTree;
 
-pub(super) const INVITATION: &str = "invitation/";
-pub(super) const UNINFORMED: &str = "invitation-unknown-to/";
+pub(super) const INVITATION_KEY_PREFIX: &str = "invitation/";
+pub(super) const MISSED_INVITATION_KEY_PREFIX: &str = "invitation-unknown-to/";
 /// How long an invitation is remembered after it has expired, so that a refusal can name the reason.
-const EXPIRED_KEPT_MS: u64 = 24 * 3600 * 1000;
+const EXPIRED_INVITATION_TTL_MS: u64 = 24 * 3600 * 1000;
 
 /// An invitation, with which an operator lets new nodes join the cluster.
 #[derive(Clone, Serialize, Deserialize)]
@@ -71,7 +71,7 @@ impl ClusterTables {
             true => replace(&mut self.invitations.uses.write(), name, value)?.expires_ms,
             false => replace(&mut self.invitations.records.write(), name, value)?.expires_ms,
         };
-        Some(expires_ms.saturating_add(EXPIRED_KEPT_MS))
+        Some(expires_ms.saturating_add(EXPIRED_INVITATION_TTL_MS))
     }
 
     pub(super) fn apply_uninformed(&self, row: ClusterTableRow<'_>) -> Option<u64> {
@@ -80,7 +80,10 @@ impl ClusterTables {
 
     /// Notes on all nodes which members do not know an invitation.
     pub fn write_uninformed(&self, id: &str, names: BTreeSet<String>, expires_ms: u64) {
-        self.write(&format!("{UNINFORMED}{id}"), Some(&MembersUnawareOfInvitation { names, expires_ms }));
+        self.write(
+            &format!("{MISSED_INVITATION_KEY_PREFIX}{id}"),
+            Some(&MembersUnawareOfInvitation { names, expires_ms }),
+        );
     }
 
     /// Returns whether a member may know an invitation, and so may have revoked it.
@@ -120,12 +123,15 @@ impl ClusterTables {
 
     /// Adds or replaces an invitation on all nodes.
     pub fn write_invitation(&self, id: &str, record: &InvitationRecord) {
-        self.write(&format!("{INVITATION}{id}"), Some(record));
+        self.write(&format!("{INVITATION_KEY_PREFIX}{id}"), Some(record));
     }
 
     /// Notes on all nodes that a node has used an invitation, which expires at `expires_ms`.
     pub fn use_invitation(&self, id: &str, claim: &str, node: String, expires_ms: u64) {
-        self.write(&format!("{INVITATION}{id}/{claim}"), Some(&InvitationUse { node, expires_ms }));
+        self.write(
+            &format!("{INVITATION_KEY_PREFIX}{id}/{claim}"),
+            Some(&InvitationUse { node, expires_ms }),
+        );
     }
 }
 

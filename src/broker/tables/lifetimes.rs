@@ -5,14 +5,14 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 
-use super::catalog::{ClusterTableRow, ClusterTableSpec, MONTH_MS, TombstoneRetention};
+use super::catalog::{ClusterTableRow, ClusterTableSpec, TOMBSTONE_MONTH_TTL_MS, TombstoneRetention};
 
 /// The most tombstones of deleted keys that are kept without expiry. Beyond this number, the oldest are forgotten.
-const WITHDRAWALS_MAX: usize = 1_000_000;
+const PERMANENT_TOMBSTONES_MAX: usize = 1_000_000;
 /// The time between two searches for expired entries.
-const TIDY_EVERY: Duration = Duration::from_secs(1);
+const EXPIRED_TABLE_ENTRY_SWEEP_EVERY: Duration = Duration::from_secs(1);
 /// The time until the removal of an expired entry is tried again. Only its writer removes it, and may be down.
-const AGAIN_MS: u64 = 60_000;
+const EXPIRED_ENTRY_REMOVAL_RETRY_MS: u64 = 60_000;
 
 #[derive(Debug, Default)]
 pub(super) struct ClusterTableKeyLifetimes {
@@ -34,7 +34,9 @@ impl ClusterTableKeyLifetimes {
     ) {
         match (value, table.withdrawal) {
             ([], TombstoneRetention::Forever) => _ = self.withdrawals.insert(key.into(), stamp),
-            ([], TombstoneRetention::Month) => expires_ms = Some(stamp.ms().saturating_add(MONTH_MS)),
+            ([], TombstoneRetention::Month) => {
+                expires_ms = Some(stamp.ms().saturating_add(TOMBSTONE_MONTH_TTL_MS))
+            }
             _ => self.backed_up.extend(table.backup.map(|_| key.into())),
         }
         self.expiring.extend(expires_ms.map(|at| (key.into(), (stamp, at))));
@@ -53,14 +55,14 @@ impl ClusterTableKeyLifetimes {
 
     /// Returns the expired entries, or `None` if the last search was a moment ago.
     pub fn poll_expired(&mut self, now: Instant, now_ms: u64) -> Option<Vec<(String, Stamp)>> {
-        if self.tidied.is_some_and(|at| now < at + TIDY_EVERY) {
+        if self.tidied.is_some_and(|at| now < at + EXPIRED_TABLE_ENTRY_SWEEP_EVERY) {
             return None;
         }
         self.tidied = Some(now);
-        self.limit_withdrawals(WITHDRAWALS_MAX);
+        self.limit_withdrawals(PERMANENT_TOMBSTONES_MAX);
         let expired =
             self.expiring.iter_mut().filter(|(_, (_, at))| *at <= now_ms).map(|(key, (stamp, at))| {
-                *at = now_ms + AGAIN_MS;
+                *at = now_ms + EXPIRED_ENTRY_REMOVAL_RETRY_MS;
                 (key.to_string(), *stamp)
             });
         Some(expired.collect())
@@ -111,10 +113,10 @@ mod tests {
         assert_eq!(expired(all, 4000), [""; 0]);
         assert_eq!(expired(all, 5000), ["ban/client/a"]);
         assert_eq!(expired(all, 6000), [""; 0], "another node may remove it first");
-        assert_eq!(expired(all, 5000 + AGAIN_MS), ["ban/client/a"]);
+        assert_eq!(expired(all, 5000 + EXPIRED_ENTRY_REMOVAL_RETRY_MS), ["ban/client/a"]);
         all.remove("ban/client/a");
-        assert_eq!(expired(all, MONTH_MS), [""; 0]);
-        assert_eq!(expired(all, 1200 * MONTH_MS), ["queue/q"]);
+        assert_eq!(expired(all, TOMBSTONE_MONTH_TTL_MS), [""; 0]);
+        assert_eq!(expired(all, 1200 * TOMBSTONE_MONTH_TTL_MS), ["queue/q"]);
     }
 
     #[test]

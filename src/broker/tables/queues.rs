@@ -13,7 +13,7 @@ use crate::broker::settings::{QueueConfig, QueueFilterAndLimits};
 use crate::thin::CollectBTree;
 
 /// The prefix of the keys of queues.
-pub(super) const QUEUE: &str = "queue/";
+pub(super) const QUEUE_KEY_PREFIX: &str = "queue/";
 
 #[derive(Debug, Default)]
 pub(super) struct KnownQueues {
@@ -56,13 +56,13 @@ impl ClusterTables {
         let declared = declared.read().clone();
         for (name, terms) in declared {
             if remembered.read().get(&name) != Some(&terms) {
-                self.write(&format!("{QUEUE}{name}"), Some(&terms));
+                self.write(&format!("{QUEUE_KEY_PREFIX}{name}"), Some(&terms));
             }
         }
     }
 
     /// Has all nodes forget a queue that is no longer declared.
     pub fn forget_queue(&self, name: &str) {
-        self.write(&format!("{QUEUE}{name}"), None::<&QueueFilterAndLimits>);
+        self.write(&format!("{QUEUE_KEY_PREFIX}{name}"), None::<&QueueFilterAndLimits>);
     }
 }

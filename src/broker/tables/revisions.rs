@@ -19,9 +19,9 @@ use super::catalog::{ClusterTableRow, Imported};
 use crate::machine::clock;
 
 /// The prefix of the keys of revisions.
-pub(super) const REVISION: &str = "config/";
+pub(super) const CONFIG_REVISION_KEY_PREFIX: &str = "config/";
 /// The prefix of the keys of replaced revisions.
-pub(super) const REPLACED: &str = "revision/";
+pub(super) const REPLACED_REVISION_KEY_PREFIX: &str = "revision/";
 
 /// One version of the cluster's configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,7 +75,10 @@ impl ConfigRevisionTable {
     /// Stores the revision in an entry of the replicated set. An empty value removes the revision.
     pub fn show(&self, key: &[u8], value: &[u8]) {
         let Ok(key) = std::str::from_utf8(key) else { return };
-        let (id, table) = match (key.strip_prefix(REVISION), key.strip_prefix(REPLACED)) {
+        let (id, table) = match (
+            key.strip_prefix(CONFIG_REVISION_KEY_PREFIX),
+            key.strip_prefix(REPLACED_REVISION_KEY_PREFIX),
+        ) {
             (Some(id), _) => (id, &self.all),
             (_, Some(id)) => (id, &self.replaced),
             _ => return,
@@ -116,7 +119,7 @@ impl ClusterTables {
             changes: "imported from a backup".to_owned(),
             ..ClusterConfigRevision::default()
         };
-        let key = &format!("{REVISION}{}", revision.id());
+        let key = &format!("{CONFIG_REVISION_KEY_PREFIX}{}", revision.id());
         ClusterTableRow { key, value: &super::to_json(&revision), ..row }
             .imported_if(self.revisions().is_empty())
     }
@@ -155,10 +158,10 @@ impl ClusterTables {
     pub fn write_revision(&self, revision: &ClusterConfigRevision) {
         let mut known = self.revisions.all.lock().clone();
         known.retain(|id, _| revision.replaces.contains(id));
-        self.write(&format!("{REVISION}{}", revision.id()), Some(&revision));
+        self.write(&format!("{CONFIG_REVISION_KEY_PREFIX}{}", revision.id()), Some(&revision));
         for (id, former) in known {
-            self.write(&format!("{REPLACED}{id}"), Some(&former));
-            self.write(&format!("{REVISION}{id}"), None::<&()>);
+            self.write(&format!("{REPLACED_REVISION_KEY_PREFIX}{id}"), Some(&former));
+            self.write(&format!("{CONFIG_REVISION_KEY_PREFIX}{id}"), None::<&()>);
         }
         let oldest: Vec<_> = self
             .revisions
@@ -169,7 +172,7 @@ impl ClusterTables {
             .skip(ClusterConfigRevision::KEPT - 1)
             .cloned()
             .collect();
-        oldest.iter().for_each(|id| self.write(&format!("{REPLACED}{id}"), None::<&()>));
+        oldest.iter().for_each(|id| self.write(&format!("{REPLACED_REVISION_KEY_PREFIX}{id}"), None::<&()>));
     }
 }
 
@@ -194,7 +197,7 @@ mod tests {
             let revisions = ConfigRevisionTable::default();
             for revision in order {
                 let value = serde_json::to_vec(revision).expect("JSON");
-                revisions.show(format!("{REVISION}{}", revision.id()).as_bytes(), &value);
+                revisions.show(format!("{CONFIG_REVISION_KEY_PREFIX}{}", revision.id()).as_bytes(), &value);
             }
             assert_eq!(revisions.current(), [Arc::new(other.clone()), Arc::new(one.clone())]);
         }

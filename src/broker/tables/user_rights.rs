@@ -12,20 +12,20 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use parking_lot::{Mutex, RwLock};
 
 use super::catalog::{ClusterTableRow, Imported};
-use super::users::USER;
+use super::users::USER_KEY_PREFIX;
 use super::{ClusterTables, UserRefused};
 use crate::access::Roles;
 use crate::access::acl::{denials_of_role, is_role_name};
 use serde::{Deserialize, Serialize};
 
-pub(super) const RIGHTS: &str = "rights/";
-pub(super) const ROLES_OF: &str = "rights/roles/";
-const REMOVED: &str = "removed";
-const ROLES: &str = "roles";
-const DISABLED: &str = "disabled";
-const MAX_CONNECTIONS: &str = "max_connections";
+pub(super) const USER_RIGHTS_KEY_PREFIX: &str = "rights/";
+pub(super) const USER_ROLES_KEY_PREFIX: &str = "rights/roles/";
+const USER_REMOVED_KEY_SEGMENT: &str = "removed";
+const USER_ROLES_KEY_SEGMENT: &str = "roles";
+const USER_DISABLED_KEY_SEGMENT: &str = "disabled";
+const USER_MAX_CONNECTIONS_KEY_SEGMENT: &str = "max_connections";
 /// The most roles of a user.
-const ROLES_MAX: usize = 32;
+const ROLES_PER_USER_MAX: usize = 32;
 
 /// The roles, limits and disabled flags of all users that have any. No other lock is taken under its locks.
 #[derive(Debug, Default)]
@@ -131,7 +131,7 @@ impl ClusterTables {
     pub(super) fn write_rights(&self, edit: &UserEdit) {
         for (key, value) in edit.entries() {
             // Write a removal of roles even if this node knows none: they may have been given across a partition.
-            let withdraws_roles = key.starts_with(ROLES_OF) && edit.verifiers.is_empty();
+            let withdraws_roles = key.starts_with(USER_ROLES_KEY_PREFIX) && edit.verifiers.is_empty();
             if value.is_some() || withdraws_roles || self.stored(&key).is_some() {
                 self.write(&key, value.as_ref());
             }
@@ -139,7 +139,7 @@ impl ClusterTables {
         let is_granted =
             !edit.verifiers.is_empty() || edit.roles.as_ref().is_some_and(|roles| !roles.is_empty());
         if is_granted && self.rights.restrictions(&edit.name).is_some() {
-            self.write(&key(REMOVED, &edit.name), None::<&()>);
+            self.write(&key(USER_REMOVED_KEY_SEGMENT, &edit.name), None::<&()>);
         }
     }
 
@@ -149,7 +149,7 @@ impl ClusterTables {
         let roles = roles.or_else(|| Some(self.rights.restrictions(name)?.roles)).unwrap_or_default();
         let restrictions = RemovedUserRestrictions { roles, max_connections: self.max_connections_of(name) };
         if restrictions != RemovedUserRestrictions::default() {
-            self.write(&key(REMOVED, name), Some(&restrictions));
+            self.write(&key(USER_REMOVED_KEY_SEGMENT, name), Some(&restrictions));
         }
         self.write_rights(&UserEdit {
             name: name.to_owned(),
@@ -174,7 +174,8 @@ impl ClusterTables {
     pub(super) fn import_rights(&self, row: ClusterTableRow<'_>) -> Imported {
         row.imported_if(split(row.key).is_some_and(|(aspect, name)| {
             self.added_user(name).is_none()
-                || aspect != ROLES && !self.is_changed_here(&format!("{USER}{name}"))
+                || aspect != USER_ROLES_KEY_SEGMENT
+                    && !self.is_changed_here(&format!("{USER_KEY_PREFIX}{name}"))
         }))
     }
 }
@@ -182,7 +183,7 @@ impl ClusterTables {
 impl UserRightsTable {
     /// Sets one aspect of a user's rights. An empty value removes it. Returns whether the rights have changed.
     fn apply(&self, aspect: &str, name: &str, value: &[u8]) -> bool {
-        if aspect == REMOVED {
+        if aspect == USER_REMOVED_KEY_SEGMENT {
             let Ok(next) = serde_json::from_slice::<RemovedUserRestrictions>(value) else {
                 return self.removed.write().remove(name).is_some();
             };
@@ -193,9 +194,9 @@ impl UserRightsTable {
         let former = users.get(name).cloned().unwrap_or_default();
         let mut rights = former.clone();
         match aspect {
-            ROLES => rights.roles = serde_json::from_slice(value).unwrap_or_default(),
-            DISABLED => rights.is_disabled = !value.is_empty(),
-            MAX_CONNECTIONS => rights.max_connections = serde_json::from_slice(value).ok(),
+            USER_ROLES_KEY_SEGMENT => rights.roles = serde_json::from_slice(value).unwrap_or_default(),
+            USER_DISABLED_KEY_SEGMENT => rights.is_disabled = !value.is_empty(),
+            USER_MAX_CONNECTIONS_KEY_SEGMENT => rights.max_connections = serde_json::from_slice(value).ok(),
             _ => {}
         }
         if rights == former {
@@ -267,7 +268,7 @@ impl UserEdit {
             () if self.verifiers.is_empty() && !self.changes_rights() => {
                 "give a password, roles, disabled or max_connections"
             }
-            () if roles.len() > ROLES_MAX => "a user has at most 32 roles",
+            () if roles.len() > ROLES_PER_USER_MAX => "a user has at most 32 roles",
             () if !roles.iter().all(|role| is_role_name(role)) => {
                 "a role's name has 1 to 64 letters, digits, and the characters . _ - : /"
             }
@@ -278,19 +279,24 @@ impl UserEdit {
 
     /// Returns the replicated keys that the edit changes, with their new values. `None` deletes a key.
     pub(super) fn entries(&self) -> impl Iterator<Item = (String, Option<serde_json::Value>)> {
-        let roles =
-            self.roles.as_ref().map(|roles| (ROLES, (!roles.is_empty()).then(|| roles.clone().into())));
-        let disabled = self.disabled.map(|is_disabled| (DISABLED, is_disabled.then(|| true.into())));
-        let limit = self.max_connections.map(|limit| (MAX_CONNECTIONS, (limit > 0).then(|| limit.into())));
+        let roles = self
+            .roles
+            .as_ref()
+            .map(|roles| (USER_ROLES_KEY_SEGMENT, (!roles.is_empty()).then(|| roles.clone().into())));
+        let disabled =
+            self.disabled.map(|is_disabled| (USER_DISABLED_KEY_SEGMENT, is_disabled.then(|| true.into())));
+        let limit = self
+            .max_connections
+            .map(|limit| (USER_MAX_CONNECTIONS_KEY_SEGMENT, (limit > 0).then(|| limit.into())));
         [roles, disabled, limit].into_iter().flatten().map(|(aspect, value)| (key(aspect, &self.name), value))
     }
 }
 
 fn key(aspect: &str, name: &str) -> String {
-    format!("{RIGHTS}{aspect}/{name}")
+    format!("{USER_RIGHTS_KEY_PREFIX}{aspect}/{name}")
 }
 
 /// Splits a key `rights/ASPECT/NAME` into the aspect, such as `roles`, and the user name.
 fn split(key: &str) -> Option<(&str, &str)> {
-    key.strip_prefix(RIGHTS)?.split_once('/')
+    key.strip_prefix(USER_RIGHTS_KEY_PREFIX)?.split_once('/')
 }

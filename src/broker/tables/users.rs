@@ -11,7 +11,7 @@ use super::user_rights::{UserEdit, UserEditError};
 use crate::access::RuntimeAddedUsers;
 use crate::access::password::file::{PasswordLineError, UserVerifiers};
 
-pub(super) const USER: &str = "user/";
+pub(super) const USER_KEY_PREFIX: &str = "user/";
 
 #[derive(Debug, Default)]
 pub(super) struct UserTable {
@@ -81,7 +81,10 @@ impl ClusterTables {
         // A new user must not be able to connect before it has its limits.
         self.write_rights(&edit);
         if !edit.verifiers.is_empty() {
-            self.write(&format!("{USER}{}", edit.name), Some(&SavedUser { verifiers: edit.verifiers }));
+            self.write(
+                &format!("{USER_KEY_PREFIX}{}", edit.name),
+                Some(&SavedUser { verifiers: edit.verifiers }),
+            );
         }
     }
 
@@ -108,7 +111,7 @@ impl ClusterTables {
             return false;
         }
         self.withdraw_rights(name, is_added && is_in_file);
-        self.write(&format!("{USER}{name}"), None::<&SavedUser>);
+        self.write(&format!("{USER_KEY_PREFIX}{name}"), None::<&SavedUser>);
         tracing::info!(name, "a user is removed on all nodes");
         true
     }

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::broker::persistence::CollectedSaveBatch;
-use crate::custody::id_reserve::RESERVED;
+use crate::custody::id_reserve::PACKET_IDS_RESERVED_PER_SAVE;
 use crate::store::StoreTable;
 
 /// Returns a broker with a disk, a subscriber with a persistent session, and a publisher.
@@ -88,7 +88,7 @@ fn a_message_that_is_not_acknowledged_in_time_is_saved_before_its_puback() {
 #[test]
 fn a_message_waits_for_a_save_when_the_reserved_identifiers_are_used() {
     let (broker, mut subscriber, mut publisher) = stand();
-    for id in 1..=RESERVED {
+    for id in 1..=PACKET_IDS_RESERVED_PER_SAVE {
         handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
         assert_eq!(written(&subscriber.client), ["PUBLISH"]);
         handle(&broker, &mut subscriber, puback(id));

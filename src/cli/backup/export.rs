@@ -8,8 +8,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+use super::file::{BACKUP_VERSION_BASE, BACKUP_VERSION_WITH_HISTORIES, BACKUP_VERSION_WITH_REVOCATIONS};
 use super::file::{BackupEntryCounts, BackupNodeCoverage, BackupWriter};
-use super::file::{FORMAT, FORMAT_WITH_HISTORIES, FORMAT_WITH_WITHDRAWALS};
 use super::sessions::BackupSessionWriter;
 use super::source::{BackupSourceNode, cluster};
 use crate::admin::next_page;
@@ -105,9 +105,9 @@ impl ExportBackupArgs {
         let mut keys =
             access.iter().flat_map(|page| &page.access).map(|it| BackupKeyKind::of(&it.key, &it.value));
         let format = match self.histories {
-            _ if keys.any(|it| it == BackupKeyKind::Withdrawal) => FORMAT_WITH_WITHDRAWALS,
-            true => FORMAT_WITH_HISTORIES,
-            false => FORMAT,
+            _ if keys.any(|it| it == BackupKeyKind::Withdrawal) => BACKUP_VERSION_WITH_REVOCATIONS,
+            true => BACKUP_VERSION_WITH_HISTORIES,
+            false => BACKUP_VERSION_BASE,
         };
         let mut writer =
             BackupWriter::begin(BufWriter::new(file), clock::cluster_ms(), format).map_err(failed)?;

@@ -23,13 +23,13 @@ use crate::broker::BackupKeyKind;
 use crate::text_file::{TextFileKind, TextLines};
 
 /// The version of the format that is written without histories.
-pub const FORMAT: u32 = 2;
+pub const BACKUP_VERSION_BASE: u32 = 2;
 /// The version that is written with them.
-pub const FORMAT_WITH_HISTORIES: u32 = 3;
+pub const BACKUP_VERSION_WITH_HISTORIES: u32 = 3;
 /// The version that is written if rights were withdrawn, with or without histories.
-pub const FORMAT_WITH_WITHDRAWALS: u32 = 4;
+pub const BACKUP_VERSION_WITH_REVOCATIONS: u32 = 4;
 /// Most empty lines in a row, so that an endless stream of them ends.
-const EMPTY_LINES_MAX: usize = 1000;
+const BACKUP_BLANK_LINES_IN_ROW_MAX: usize = 1000;
 
 /// The content of the first or the last line. A page has neither.
 #[derive(Deserialize)]
@@ -183,7 +183,7 @@ pub(super) enum BackupReadError {
     Pages { line: usize, written: u64, read: u64 },
     #[error("the backup is damaged: its content does not fit the checksum in line {0}")]
     Checksum(usize),
-    #[error("line {0} follows {EMPTY_LINES_MAX} empty lines, the limit for a backup")]
+    #[error("line {0} follows {BACKUP_BLANK_LINES_IN_ROW_MAX} empty lines, the limit for a backup")]
     EmptyLines(usize),
 }
 
@@ -267,7 +267,7 @@ impl<R: Read> BackupReader<R> {
         } else {
             TextFileKind::BACKUP_PAGE
         };
-        for _ in 0..=EMPTY_LINES_MAX {
+        for _ in 0..=BACKUP_BLANK_LINES_IN_ROW_MAX {
             match self.lines.next_line(kind) {
                 Ok(Some(text)) if text.trim().is_empty() => {}
                 Err(error)
@@ -293,7 +293,9 @@ impl<R: Read> BackupReader<R> {
     fn begin(&mut self, format: u32) -> Result<(), BackupReadError> {
         self.state = match format {
             ..=1 => BackupReadState::Unmarked,
-            FORMAT..=FORMAT_WITH_WITHDRAWALS => BackupReadState::Marked(Box::new(BackupChecksum::new())),
+            BACKUP_VERSION_BASE..=BACKUP_VERSION_WITH_REVOCATIONS => {
+                BackupReadState::Marked(Box::new(BackupChecksum::new()))
+            }
             _ => return Err(BackupReadError::Newer(self.line)),
         };
         self.summary.is_unchecked |= matches!(self.state, BackupReadState::Unmarked);

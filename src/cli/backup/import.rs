@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::PAGE_TIME;
+use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use super::file::{BackupEntryCounts, BackupReader, BackupSummary};
 use crate::admin::view::{ImportedView, RestoredView};
 use crate::cli::client::{NodeApiEndpoint, parse};
@@ -79,7 +79,7 @@ impl ImportBackupArgs {
         };
         let unread = |error, all| CommandFailure::Usage(format!("{path}: {error}. {}", so_far(all)));
         while let Some(page) = reader.next_page().map_err(|error| unread(error, all))? {
-            let answer = self.target.post_for("/api/v1/restore", &page, PAGE_TIME);
+            let answer = self.target.post_for("/api/v1/restore", &page, BACKUP_PAGE_EXTRA_TIMEOUT);
             let ImportedView { restored, sessions_replaced } =
                 answer.and_then(|answer| parse(&answer)).map_err(|failure| match failure {
                     CommandFailure::Answer(why) => CommandFailure::Answer(format!(

@@ -14,8 +14,8 @@ use std::time::Duration;
 pub(super) use export::ExportBackupArgs;
 #[cfg(any(test, fuzzing))]
 pub(crate) use file::fuzz;
-pub(super) use file::{FORMAT, FORMAT_WITH_WITHDRAWALS};
+pub(super) use file::{BACKUP_VERSION_BASE, BACKUP_VERSION_WITH_REVOCATIONS};
 pub(super) use import::ImportBackupArgs;
 
 /// Longest time for a page in addition to that of other answers.
-const PAGE_TIME: Duration = Duration::from_secs(60);
+const BACKUP_PAGE_EXTRA_TIMEOUT: Duration = Duration::from_secs(60);

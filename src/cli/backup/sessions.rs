@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
-use super::PAGE_TIME;
+use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use super::source::BackupSourceNode;
 use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{PageCursor, next_page};
@@ -13,7 +13,7 @@ use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::tell;
 
 /// The time without progress after which claimed sessions count as not to be found.
-const FOUND_WITHIN: Duration = Duration::from_secs(10);
+const BACKUP_SESSION_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Writes each session once.
 pub(super) struct BackupSessionWriter<W> {
@@ -54,8 +54,13 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
         target: &NodeApiEndpoint,
         nodes: impl Fn() -> Result<Vec<BackupSourceNode>, CommandFailure>,
     ) -> Result<(), CommandFailure> {
-        let claimed =
-            || parse::<HashSet<String>>(&target.ask_after(PAGE_TIME, "/api/v1/backup/clients", &[])?);
+        let claimed = || {
+            parse::<HashSet<String>>(&target.ask_after(
+                BACKUP_PAGE_EXTRA_TIMEOUT,
+                "/api/v1/backup/clients",
+                &[],
+            )?)
+        };
         let mut left = match claimed() {
             Err(CommandFailure::Answer(_)) => {
                 tell(
@@ -66,7 +71,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
             claimed => &claimed? - &self.saved,
         };
         let mut found_at = Instant::now();
-        while !left.is_empty() && found_at.elapsed() < FOUND_WITHIN {
+        while !left.is_empty() && found_at.elapsed() < BACKUP_SESSION_SEARCH_TIMEOUT {
             let before = self.saved.len();
             for node in nodes()? {
                 // A node that is drained may leave meanwhile. An error counts only if a part of a session is written.
@@ -78,7 +83,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
                 }
             }
             found_at = if self.saved.len() > before { Instant::now() } else { found_at };
-            std::thread::sleep(FOUND_WITHIN / 100);
+            std::thread::sleep(BACKUP_SESSION_SEARCH_TIMEOUT / 100);
             left = &(&left - &self.saved) & &claimed()?;
         }
         if let Some(first) = left.iter().min() {

@@ -1,6 +1,6 @@
 //! Asks a member for the pages of its backup, through the node that the command was given.
 
-use super::PAGE_TIME;
+use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView};
 use crate::cli::client::{NodeApiEndpoint, parse, percent_encoded, unparse};
 use crate::cli::failure::CommandFailure;
@@ -27,7 +27,7 @@ impl BackupSourceNode {
     /// Asks for a page.
     pub fn page(&self, list: BackupList, cursor: Option<String>) -> Result<BackupPage, CommandFailure> {
         let request = unparse(&BackupRequest { list, cursor })?;
-        parse(&self.through.post_for(&self.path, &request, PAGE_TIME)?)
+        parse(&self.through.post_for(&self.path, &request, BACKUP_PAGE_EXTRA_TIMEOUT)?)
     }
 }
 

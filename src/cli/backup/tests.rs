@@ -27,7 +27,7 @@ fn written(node: &str, missing: &str) -> String {
         },
     ];
     let mut file = Vec::new();
-    let mut writer = BackupWriter::begin(&mut file, 7, super::FORMAT).expect("written");
+    let mut writer = BackupWriter::begin(&mut file, 7, super::BACKUP_VERSION_BASE).expect("written");
     pages.iter().for_each(|page| writer.add(page).expect("written"));
     writer
         .finish(BackupNodeCoverage { nodes: [node.into()].into(), missing: [missing.into()].into() })

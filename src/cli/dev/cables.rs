@@ -26,11 +26,11 @@ use crate::emulation::NetworkProfile;
 use crate::machine::{spawn_blocking, spawn_in};
 
 /// How often to look for a port that is free for both TCP and UDP.
-const ATTEMPTS: usize = 100;
+const FREE_PORT_ATTEMPTS_MAX: usize = 100;
 /// Most bytes that are read from a connection at a time.
-const CHUNK: usize = 64 * 1024;
+const PROXY_READ_CHUNK_BYTES: usize = 64 * 1024;
 /// The receive buffer of a plug, for the bursts of QUIC from all nodes. The kernel may grant less.
-const DATAGRAM_BUFFER: usize = 4 << 20;
+const PROXY_UDP_RECEIVE_BUFFER_BYTES: usize = 4 << 20;
 
 /// All cables.
 pub(super) struct DevClusterLinkProxy {
@@ -72,7 +72,7 @@ impl DevClusterLinkProxy {
         let (mut plugs, mut listeners) = (Vec::new(), Vec::new());
         for node in nodes {
             let (listener, udp) = open().await?;
-            SockRef::from(&udp).set_recv_buffer_size(DATAGRAM_BUFFER)?;
+            SockRef::from(&udp).set_recv_buffer_size(PROXY_UDP_RECEIVE_BUFFER_BYTES)?;
             let address = udp.local_addr()?;
             plugs.push(NodeProxyEndpoint { address, node, udp, process: RwLock::default() });
             listeners.push(listener);
@@ -154,7 +154,7 @@ async fn open() -> io::Result<(TcpListener, UdpSocket)> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
         match UdpSocket::bind(listener.local_addr()?).await {
             Ok(udp) => return Ok((listener, udp)),
-            Err(error) if attempts == ATTEMPTS => return Err(error),
+            Err(error) if attempts == FREE_PORT_ATTEMPTS_MAX => return Err(error),
             Err(_) => {}
         }
     }
@@ -267,10 +267,10 @@ async fn carry_direction(
     cut: watch::Receiver<UnorderedNodePairs>,
     is_cut: impl Fn(&UnorderedNodePairs) -> bool,
 ) -> io::Result<()> {
-    let (crossing, crossed) = tokio::io::duplex(CHUNK);
+    let (crossing, crossed) = tokio::io::duplex(PROXY_READ_CHUNK_BYTES);
     let onward = async move {
         let Some(line) = line else { return pump(crossed, to, cut, is_cut).await };
-        let (delaying, delayed) = tokio::io::duplex(CHUNK);
+        let (delaying, delayed) = tokio::io::duplex(PROXY_READ_CHUNK_BYTES);
         tokio::select! {
             ended = line.delay(crossed, delaying) => ended,
             ended = pump(delayed, to, cut, is_cut) => ended,
@@ -290,7 +290,7 @@ async fn pump(
     mut cut: watch::Receiver<UnorderedNodePairs>,
     is_cut: impl Fn(&UnorderedNodePairs) -> bool,
 ) -> io::Result<()> {
-    let mut bytes = vec![0; CHUNK];
+    let mut bytes = vec![0; PROXY_READ_CHUNK_BYTES];
     loop {
         let len = from.read(&mut bytes).await?;
         cut.wait_for(|cut| !is_cut(cut)).await.map_err(io::Error::other)?;

@@ -7,7 +7,7 @@ use tokio::sync::mpsc;
 use crate::text_file::{TextFileKind, TextLines};
 
 /// The help text for these commands.
-pub(super) const HELP: &str = "cut N disconnects node N from all others, cut N M disconnects two nodes from each other; lose PERCENT drops packets; heal repairs all links; \
+pub(super) const DEV_CONSOLE_HELP: &str = "cut N disconnects node N from all others, cut N M disconnects two nodes from each other; lose PERCENT drops packets; heal repairs all links; \
      kill N stops a node like a power failure, start N starts it again; for the WAN link between sites: cut line disconnects it, slow MS sets its round trip, thin KBITS limits its rate";
 
 /// A command.
@@ -60,7 +60,7 @@ impl DevConsoleCommand {
             ["heal"] => Some(Ok(DevConsoleCommand::Heal)),
             ["kill", node] => Some(index(node).map(DevConsoleCommand::Kill)),
             ["start", node] => Some(index(node).map(DevConsoleCommand::Start)),
-            _ => Some(Err(HELP.to_owned())),
+            _ => Some(Err(DEV_CONSOLE_HELP.to_owned())),
         }
     }
 }

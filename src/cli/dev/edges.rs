@@ -6,10 +6,10 @@ use super::ports::DevClusterPorts;
 use crate::admin::view::{AddedEdgeView, EdgeRequest};
 use crate::cli::client::{NodeApiEndpoint, parse, unparse};
 use crate::cli::failure::CommandFailure;
-use crate::cli::remote::edges::EDGES;
+use crate::cli::remote::edges::EDGES_API_PATH;
 
 /// The configuration of the hub's nodes.
-pub(super) const HUB: &str = r#"
+pub(super) const DEV_HUB_CONFIG: &str = r#"
 [[grant]]
 name = "farm"
 prefix = "farms/${edge}/"
@@ -28,7 +28,7 @@ pub(super) fn add(name: &str, ports: DevClusterPorts, nodes: u16, file: &Path) -
     let request =
         EdgeRequest { name: name.to_owned(), grant: "farm".to_owned(), addresses, ..EdgeRequest::default() };
     let hub = NodeApiEndpoint { http: format!("http://{}", ports.http(0)), http_token_file: None };
-    let AddedEdgeView { token, .. } = parse(&hub.post(EDGES, &unparse(&request)?)?)?;
+    let AddedEdgeView { token, .. } = parse(&hub.post(EDGES_API_PATH, &unparse(&request)?)?)?;
     std::fs::write(file, token)
         .map_err(|error| CommandFailure::System("cannot write the enrolment token of an edge", error))
 }

@@ -9,8 +9,8 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 
 /// The bytes that are passed on at a time, and the most such pieces on their way.
-const PIECE: usize = 1400;
-const PIECES_MAX: usize = 4096;
+const EMULATED_WAN_CHUNK_BYTES: usize = 1400;
+const WAN_QUEUED_CHUNKS_MAX: usize = 4096;
 
 /// The quality of all WAN links.
 pub(super) struct WanLinkQuality {
@@ -38,9 +38,9 @@ impl WanLinkQuality {
         mut from: impl AsyncReadExt + Unpin,
         mut to: impl AsyncWriteExt + Unpin,
     ) -> io::Result<()> {
-        let (sent, mut under_way) = mpsc::channel::<(Instant, Vec<u8>)>(PIECES_MAX);
+        let (sent, mut under_way) = mpsc::channel::<(Instant, Vec<u8>)>(WAN_QUEUED_CHUNKS_MAX);
         let send = async move {
-            let mut piece = [0; PIECE];
+            let mut piece = [0; EMULATED_WAN_CHUNK_BYTES];
             while let Ok(length @ 1..) = from.read(&mut piece).await {
                 if let Some(micros) =
                     (8000 * length as u64).checked_div(self.rate.load(Ordering::Relaxed).into())

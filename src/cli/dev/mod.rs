@@ -66,11 +66,11 @@ pub(super) struct DevArgs {
 }
 
 /// Longest time for a node to start. It waits at most `join_grace` for its peers.
-const START_MAX: Duration = Duration::from_secs(30);
+const NODE_START_TIMEOUT: Duration = Duration::from_secs(30);
 /// The file with the configuration of all nodes that are not edges.
 const CONFIG_FILE: &str = "rumormq.toml";
 /// Longest time for the nodes to stop.
-const STOP_MAX: Duration = Duration::from_secs(15);
+const NODE_STOP_TIMEOUT: Duration = Duration::from_secs(15);
 
 impl DevArgs {
     pub(super) fn execute(mut self) -> Result<(), CommandFailure> {
@@ -95,11 +95,11 @@ impl DevArgs {
         let mut stop = StopSignals::new(false)?;
         let data = TempDataDirs::create()
             .map_err(|error| CommandFailure::System("cannot make a directory for the nodes' data", error))?;
-        let hub = if self.edges > 0 { edges::HUB } else { "" };
+        let hub = if self.edges > 0 { edges::DEV_HUB_CONFIG } else { "" };
         // A node changes to QUIC when its kernel counts lost segments, and the kernel sees no emulated loss.
         let transport =
             if self.network.loss_percent > 0.0 { "[cluster]\ncluster_transport = \"quic\"\n" } else { "" };
-        let config = [transport, hub, if self.traffic { traffic::HISTORY } else { "" }].concat();
+        let config = [transport, hub, if self.traffic { traffic::DEMO_HISTORY_CONFIG } else { "" }].concat();
         if !config.is_empty() {
             std::fs::write(data.file(CONFIG_FILE), &config).map_err(|error| {
                 CommandFailure::System("cannot write the configuration of the nodes", error)
@@ -317,14 +317,14 @@ impl NodeProcesses {
         self.running.insert(index, RunningProcess { id: child.id(), _input: child.stdin.take() });
         let ready = prefix_lines(&name, &mut child);
         let exit = spawn_in(&mut self.processes, async move { (index, child.wait().await) });
-        match tokio::time::timeout(START_MAX, ready).await {
+        match tokio::time::timeout(NODE_START_TIMEOUT, ready).await {
             Ok(Ok(())) => Ok(()),
             Ok(Err(_)) => Err(CommandFailure::Children(format!("{name} did not start; its output is above"))),
             Err(_) => {
                 exit.abort();
                 Err(CommandFailure::Children(format!(
                     "{name} was not ready within {} s",
-                    START_MAX.as_secs()
+                    NODE_START_TIMEOUT.as_secs()
                 )))
             }
         }
@@ -350,7 +350,7 @@ impl NodeProcesses {
     async fn stop(mut self) {
         self.running.clear();
         let all = async { while self.processes.join_next().await.is_some() {} };
-        if tokio::time::timeout(STOP_MAX, all).await.is_err() {
+        if tokio::time::timeout(NODE_STOP_TIMEOUT, all).await.is_err() {
             print("some nodes did not stop in time and are killed\n");
         }
     }

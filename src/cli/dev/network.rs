@@ -13,7 +13,7 @@ use tokio::sync::{Notify, Semaphore, mpsc};
 use tokio::time::{Instant, timeout_at};
 
 use crate::emulation::{
-    EmulatorOutput, EndId, NetworkEmulator, NetworkProfile, NodePair, StreamEvent, WINDOW,
+    EmulatorOutput, EndId, NetworkEmulator, NetworkProfile, NodePair, STREAM_UNREAD_BYTES_MAX, StreamEvent,
 };
 
 /// The network that all cables belong to.
@@ -123,10 +123,11 @@ impl StreamDirection<'_> {
         mut from: impl AsyncReadExt + Unpin,
         mut to: impl AsyncWriteExt + Unpin,
     ) -> io::Result<()> {
-        let (network, sender, window) = (self.network, self.receiver ^ 1, Semaphore::new(WINDOW));
+        let (network, sender, window) =
+            (self.network, self.receiver ^ 1, Semaphore::new(STREAM_UNREAD_BYTES_MAX));
         let write = |bytes: &[u8]| network.change(|traffic, now| traffic.emulator.write(now, sender, bytes));
         let send = async {
-            let mut bytes = vec![0; WINDOW / 4];
+            let mut bytes = vec![0; STREAM_UNREAD_BYTES_MAX / 4];
             while let Ok(len @ 1..) = from.read(&mut bytes).await {
                 window.acquire_many(len as u32).await.map_err(io::Error::other)?.forget();
                 write(&bytes[..len]);

@@ -8,11 +8,11 @@ use std::net::SocketAddr;
 pub(super) struct SocketInode(String);
 
 /// Number of attempts. If the list of sockets changes while it is read, unrelated sockets may be missing.
-const LOOKS: usize = 10;
+const SOCKET_LOOKUP_ATTEMPTS: usize = 10;
 
 /// Returns the IPv4 TCP socket on this machine that connects one address to another.
 pub(super) fn socket_of(local: SocketAddr, remote: SocketAddr) -> Option<SocketInode> {
-    (0..LOOKS).find_map(|_| find(&fs::read_to_string("/proc/net/tcp").ok()?, local, remote))
+    (0..SOCKET_LOOKUP_ATTEMPTS).find_map(|_| find(&fs::read_to_string("/proc/net/tcp").ok()?, local, remote))
 }
 
 /// Returns whether a process has the socket open.

@@ -20,14 +20,14 @@ use crate::net::packet_stream::PacketStream;
 use crate::topic::Topic;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V311;
-const ROOMS: [&str; 4] = ["barn", "dairy", "greenhouse", "silo"];
+const DEMO_SENSOR_ROOMS: [&str; 4] = ["barn", "dairy", "greenhouse", "silo"];
 /// The least time between two readings of a sensor, and the time between two attempts to connect.
-const PAUSE: Duration = Duration::from_millis(500);
+const DEMO_CLIENT_PAUSE: Duration = Duration::from_millis(500);
 /// The bytes of a thin network that are allowed for one reading to one node. Most of them stay free.
-const READING_ALLOWANCE: usize = 1500;
+const BYTES_PER_SENSOR_READING: usize = 1500;
 
 /// The configuration of the nodes: a history of the readings.
-pub(super) const HISTORY: &str = r#"
+pub(super) const DEMO_HISTORY_CONFIG: &str = r#"
 [[history]]
 name = "farm"
 filter = "farm/#"
@@ -36,15 +36,17 @@ max_bytes = "16MiB"
 
 /// Starts the clients. They end when the result is dropped.
 pub(super) fn start(ports: DevClusterPorts, nodes: u16, network: NetworkProfile) -> JoinSet<Infallible> {
-    let pause =
-        PAUSE.max(network.time_for(READING_ALLOWANCE * ROOMS.len() * usize::from(nodes * (nodes - 1))));
+    let pause = DEMO_CLIENT_PAUSE.max(
+        network
+            .time_for(BYTES_PER_SENSOR_READING * DEMO_SENSOR_ROOMS.len() * usize::from(nodes * (nodes - 1))),
+    );
     let mut clients = JoinSet::new();
     for node in 1..=nodes {
         let address = ports.mqtt(node - 1);
-        for (index, room) in (0..).zip(ROOMS) {
+        for (index, room) in (0..).zip(DEMO_SENSOR_ROOMS) {
             // The sensors take turns, because a thin network drops a burst.
-            let phase = (pause - PAUSE) * u32::from(index * nodes + node - 1)
-                / (u32::from(nodes) * ROOMS.len() as u32);
+            let phase = (pause - DEMO_CLIENT_PAUSE) * u32::from(index * nodes + node - 1)
+                / (u32::from(nodes) * DEMO_SENSOR_ROOMS.len() as u32);
             spawn_in(&mut clients, async move {
                 tokio::time::sleep(phase).await;
                 again(move || sensor(address, node, room, pause)).await
@@ -58,7 +60,7 @@ pub(super) fn start(ports: DevClusterPorts, nodes: u16, network: NetworkProfile)
 async fn again<F: Future<Output = io::Result<Infallible>>>(client: impl Fn() -> F) -> Infallible {
     loop {
         let _ = client().await;
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(DEMO_CLIENT_PAUSE).await;
     }
 }
 
@@ -166,7 +168,7 @@ mod tests {
 
     #[test]
     fn the_statements_of_the_manual_make_whole_rows_of_a_reading() {
-        let (topic, payload) = reading(1, ROOMS[0], 0.0);
+        let (topic, payload) = reading(1, DEMO_SENSOR_ROOMS[0], 0.0);
         let message = TrialMessage { topic, client: Some("sensor".to_owned()), ..TrialMessage::default() };
         let patterns = ["(?s)sql = '''(.*?)'''", "--sql '([^']*)'", "(?:FIRST|EXAMPLE) = `(SELECT[^`]*)`"];
         for (page, sql) in patterns.into_iter().flat_map(examples) {
@@ -182,7 +184,7 @@ mod tests {
 
     #[test]
     fn the_filters_of_the_manual_match_a_reading() {
-        let (topic, _) = reading(1, ROOMS[0], 0.0);
+        let (topic, _) = reading(1, DEMO_SENSOR_ROOMS[0], 0.0);
         let patterns = [r#"topics = \["([^"]*)""#, r"--topic ([^ `]+)", r"(?:pattern|topic) readwrite (\S+)"];
         // The console's example of access rules must not lock the sensors out. Those of the manual are for other clients.
         let is_meant = |page: &str, pattern: &str| !pattern.contains("readwrite") || page.starts_with("src");

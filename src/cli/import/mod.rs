@@ -80,7 +80,7 @@ impl ImportArgs {
 }
 
 /// Bytes of notes after which further notes about users are only counted.
-const USER_NOTES_MAX: usize = 64 << 20;
+const USER_IMPORT_NOTE_BYTES_MAX: usize = 64 << 20;
 
 /// The contents of the files.
 #[derive(Default)]
@@ -183,7 +183,7 @@ impl ImportedContent {
             }
             Ok(()) => return Ok(()),
         };
-        if self.notes.len() < USER_NOTES_MAX {
+        if self.notes.len() < USER_IMPORT_NOTE_BYTES_MAX {
             let _ = writeln!(self.notes, "{path}: {place}: user {name:?} {note}");
         } else {
             self.unlisted += 1;

@@ -23,10 +23,10 @@ use notes::{AclImportDifference, AclImportNotes};
 pub(super) use emqx::EmqxSecurityProfile;
 
 /// Most bytes of rules that are written or left out. A rule for many clients and many topics needs a line for each pair.
-const BYTES_MAX: usize = 128 << 20;
+const IMPORTED_ACL_BYTES_MAX: usize = 128 << 20;
 
 /// Most allowing rules that are compared with a denial. With more, the denial gets its note in any case.
-const COMPARED_MAX: usize = 1000;
+const ALLOW_RULES_COMPARED_MAX: usize = 1000;
 
 /// The result of the conversion.
 #[derive(Debug, Default)]
@@ -65,7 +65,7 @@ pub(super) fn translate(
 #[derive(Default)]
 struct AclWriter<'a> {
     result: EmqxAclTranslation,
-    /// Number of bytes that count for [`BYTES_MAX`].
+    /// Number of bytes that count for [`IMPORTED_ACL_BYTES_MAX`].
     bytes: usize,
     /// The rules that deny reading, and those that allow it for a filter with wildcards, in their order.
     reading: Vec<ReadAccessRule<'a>>,
@@ -93,7 +93,7 @@ impl<'a> AclWriter<'a> {
             let before = lines.len();
             for clients in &rule.clients {
                 self.bytes += 32 + topic.text.len() + clients.who.name().map_or(0, str::len);
-                if self.bytes > BYTES_MAX {
+                if self.bytes > IMPORTED_ACL_BYTES_MAX {
                     return Err(ErlangTermError::new(
                         rule.line,
                         "the rules need more than the 128 MiB of an ACL file",
@@ -190,7 +190,7 @@ impl<'a> AclWriter<'a> {
                 let is_within = !rule.has_placeholders && denied.covers(&allow.reach);
                 !rule.who.excludes(allow.who) && denied.overlaps(&allow.reach) && !is_within
             };
-            if later.len() > COMPARED_MAX || later.iter().any(is_wider) {
+            if later.len() > ALLOW_RULES_COMPARED_MAX || later.iter().any(is_wider) {
                 self.result.notes.add(rule.line, AclImportDifference::Withheld);
             }
         }

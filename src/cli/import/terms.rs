@@ -31,7 +31,7 @@ impl ErlangTermError {
 }
 
 /// Greatest depth of terms. Rules have four levels.
-const DEPTH_MAX: usize = 16;
+const ERLANG_TERM_DEPTH_MAX: usize = 16;
 
 /// Parses terms that each end with a full stop.
 pub(super) fn parse(text: &str) -> Result<Vec<LocatedTerm>, ErlangTermError> {
@@ -39,7 +39,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<LocatedTerm>, ErlangTermError> {
     let mut statements = Vec::new();
     while reader.peek().is_some() {
         let line = reader.line();
-        let term = reader.term(DEPTH_MAX)?;
+        let term = reader.term(ERLANG_TERM_DEPTH_MAX)?;
         reader.expect(".", "a rule ends with a full stop")?;
         statements.push((line, term));
     }

@@ -16,7 +16,7 @@ use crate::access::password::hash::{PasswordHash, Sha};
 use crate::text_file::TextFileKind;
 
 /// Most bytes of one user in a file.
-const RECORD_MAX: usize = 1 << 20;
+const USER_RECORD_BYTES_MAX: usize = 1 << 20;
 
 /// A user in such a file.
 #[derive(Debug, Default)]
@@ -86,7 +86,7 @@ pub(super) fn read_csv(
     let mut record = csv::StringRecord::new();
     while reader.read_record(&mut record).map_err(|error| error.to_string())? {
         let line = record.position().map_or(0, |position| line_of(text, position));
-        if record.as_slice().len() + record.len() > RECORD_MAX {
+        if record.as_slice().len() + record.len() > USER_RECORD_BYTES_MAX {
             return Err(format!("line {line}: the row has more than 1 MiB: is a closing quote missing?"));
         }
         record.trim();
@@ -159,7 +159,7 @@ impl<'de, F: FnMut(ImportedUser) -> Result<(), String>> Visitor<'de> for UserLis
         let mut number = 0;
         while let Some(text) = users.next_element::<&RawValue>()? {
             number += 1;
-            if text.get().len() > RECORD_MAX {
+            if text.get().len() > USER_RECORD_BYTES_MAX {
                 return Err(A::Error::custom(format!("user {number} has more than 1 MiB")));
             }
             let user = serde_json::from_str(text.get())

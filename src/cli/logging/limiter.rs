@@ -1,7 +1,7 @@
 //! Limits the log, so that one cause cannot fill the disk or hide the others.
 //!
 //! A cause is a line of the source code, with its field `cause` if it has one, and the subject of the event. Each cause
-//! may log [`BURST`] lines within [`WINDOW`]. A line of the source code may log [`LINE_BURST`] lines for all subjects
+//! may log [`LOG_BURST_PER_CAUSE`] lines within [`LOG_RATE_LIMIT_WINDOW`]. A line of the source code may log [`LOG_BURST_PER_CALLSITE`] lines for all subjects
 //! together, because there may be many subjects, and some may be malicious. Further lines are counted, and their number
 //! is logged when the window ends. Debug messages and the audit log are not limited.
 
@@ -19,15 +19,15 @@ use tracing_subscriber::Layer;
 use tracing_subscriber::layer::Context;
 
 /// The time for which lines are counted together.
-pub(super) const WINDOW: Duration = Duration::from_secs(10);
+pub(super) const LOG_RATE_LIMIT_WINDOW: Duration = Duration::from_secs(10);
 /// Most lines of a cause in that time.
-const BURST: u32 = 10;
+const LOG_BURST_PER_CAUSE: u32 = 10;
 /// Most lines in that time from one line of the source code.
-const LINE_BURST: u32 = 200;
+const LOG_BURST_PER_CALLSITE: u32 = 200;
 /// Most causes that are remembered. Further ones count together by their line of the source code.
-const MAX: usize = 1024;
+const TRACKED_LOG_CAUSES_MAX: usize = 1024;
 /// The fields with the subject of an event.
-const SUBJECTS: [&str; 9] =
+const LOG_SUBJECT_FIELDS: [&str; 9] =
     ["bridge", "client", "listener", "member", "peer", "reason", "replica", "set", "address"];
 
 /// A layer that drops events above the limit.
@@ -69,7 +69,7 @@ impl LogRateLimiter {
     pub(super) fn poll(&self, now: Instant) -> Vec<SuppressedLogLines> {
         let mut suppressed = Vec::new();
         self.0.lock().retain(|_, count| {
-            let is_over = now.duration_since(count.since) >= WINDOW;
+            let is_over = now.duration_since(count.since) >= LOG_RATE_LIMIT_WINDOW;
             if is_over && count.suppressed > 0 {
                 let message = std::mem::take(&mut count.message);
                 suppressed.push(SuppressedLogLines { lines: count.suppressed, level: count.level, message });
@@ -92,7 +92,7 @@ impl LogRateLimiter {
         };
         let one = LogRateLimitKey { about: Some(seen.about.finish()), ..all };
         let mut causes = self.0.lock();
-        let one = if causes.len() < MAX || causes.contains_key(&one) { one } else { all };
+        let one = if causes.len() < TRACKED_LOG_CAUSES_MAX || causes.contains_key(&one) { one } else { all };
         let mut may_pass = |cause, burst| {
             let count = match causes.entry(cause) {
                 Entry::Occupied(entry) => entry.into_mut(),
@@ -110,7 +110,8 @@ impl LogRateLimiter {
             count.lines += 1;
             count.lines <= burst
         };
-        let passes = may_pass(one, BURST) && (one == all || may_pass(all, LINE_BURST));
+        let passes =
+            may_pass(one, LOG_BURST_PER_CAUSE) && (one == all || may_pass(all, LOG_BURST_PER_CALLSITE));
         if !passes && let Some(count) = causes.get_mut(&one) {
             if count.suppressed == 0 {
                 count.message = seen.message;
@@ -125,7 +126,7 @@ impl<S: Subscriber> Layer<S> for LogRateLimiter {
     fn event_enabled(&self, event: &Event<'_>, _: Context<'_, S>) -> bool {
         let metadata = event.metadata();
         *metadata.level() > Level::INFO
-            || metadata.target() == crate::node::AUDIT_TARGET
+            || metadata.target() == crate::node::AUDIT_LOG_TARGET
             || self.handle_event(event, Instant::now())
     }
 }
@@ -145,7 +146,7 @@ impl Visit for LogEventFields {
             let _ = write!(self.message, "{value:?}");
         } else if field.name() == "cause" {
             self.cause.write(format!("{value:?}").as_bytes());
-        } else if SUBJECTS.contains(&field.name()) {
+        } else if LOG_SUBJECT_FIELDS.contains(&field.name()) {
             self.about.write(format!("{value:?}").as_bytes());
         }
     }
@@ -183,10 +184,10 @@ mod tests {
             }
             tracing::warn!("something else");
         });
-        assert_eq!(lines, BURST + 1);
+        assert_eq!(lines, LOG_BURST_PER_CAUSE + 1);
         assert_eq!(limiter.poll(Instant::now()), []);
         let told = SuppressedLogLines { lines: 90, level: Level::WARN, message: "too much".to_owned() };
-        let later = Instant::now() + WINDOW;
+        let later = Instant::now() + LOG_RATE_LIMIT_WINDOW;
         assert_eq!(limiter.poll(later), [told]);
         assert_eq!(limiter.poll(later), []);
     }
@@ -202,10 +203,11 @@ mod tests {
         };
         assert_eq!(about(0..50).0, 50);
         let (lines, limiter) = about(0..100_000);
-        assert_eq!(lines, LINE_BURST);
-        assert!(limiter.0.lock().len() <= MAX + 1);
-        let told: u64 = limiter.poll(Instant::now() + WINDOW).iter().map(|each| each.lines).sum();
-        assert_eq!(told, 100_000 - u64::from(LINE_BURST));
+        assert_eq!(lines, LOG_BURST_PER_CALLSITE);
+        assert!(limiter.0.lock().len() <= TRACKED_LOG_CAUSES_MAX + 1);
+        let told: u64 =
+            limiter.poll(Instant::now() + LOG_RATE_LIMIT_WINDOW).iter().map(|each| each.lines).sum();
+        assert_eq!(told, 100_000 - u64::from(LOG_BURST_PER_CALLSITE));
     }
 
     #[test]
@@ -217,7 +219,7 @@ mod tests {
                 }
             }
         });
-        assert_eq!(lines, LINE_BURST + 5);
+        assert_eq!(lines, LOG_BURST_PER_CALLSITE + 5);
     }
 
     #[test]

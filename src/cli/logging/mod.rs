@@ -20,7 +20,7 @@ use crate::config::{LogFilter, LogFormat};
 use limiter::{LogRateLimiter, SuppressedLogLines};
 
 /// Most lines that wait to be written.
-const WAITING_MAX: usize = 10_000;
+const QUEUED_LOG_LINES_MAX: usize = 10_000;
 
 /// The log of this process. When it is dropped, the lines that wait are written, unless that takes more than a second.
 #[must_use = "dropped, it logs nothing more"]
@@ -40,7 +40,7 @@ impl ProcessLog {
 
     /// Regularly logs how many lines were dropped or lost. Never returns.
     pub(super) async fn tell_missing(&self) -> Infallible {
-        let mut ticks = tokio::time::interval(limiter::WINDOW);
+        let mut ticks = tokio::time::interval(limiter::LOG_RATE_LIMIT_WINDOW);
         let mut reported = 0;
         loop {
             ticks.tick().await;
@@ -74,7 +74,7 @@ impl ProcessLog {
 pub(super) fn init(filter: &LogFilter, format: LogFormat) -> ProcessLog {
     let (targets, handle) = reload::Layer::new(targets(filter));
     let limiter = LogRateLimiter::default();
-    let writer = NonBlockingBuilder::default().buffered_lines_limit(WAITING_MAX).thread_name("log");
+    let writer = NonBlockingBuilder::default().buffered_lines_limit(QUEUED_LOG_LINES_MAX).thread_name("log");
     let (writer, guard) = writer.finish(io::stderr());
     let lost = writer.error_counter();
     let lines = tracing_subscriber::fmt::layer().with_writer(writer).with_ansi(false);

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 
 use clap::Args;
 
-use super::backlogs::{BACKLOGS, losses};
+use super::backlogs::{BACKLOGS_API_PATH, losses};
 use super::{mesh, sites};
 use crate::admin::view::NodeOverview;
 use crate::admin::view::SitesView;
@@ -16,7 +16,7 @@ use crate::cli::failure::CommandFailure;
 use crate::cli::table::for_stdout;
 use crate::cli::table::{TextTable, terminal_width};
 
-const CLUSTER: &str = "/api/v1/cluster";
+const CLUSTER_API_PATH: &str = "/api/v1/cluster";
 
 /// Arguments of `rumormq status`.
 #[derive(Debug, Args)]
@@ -27,12 +27,13 @@ pub(in crate::cli) struct StatusArgs {
 
 impl StatusArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let body = self.client.ask(CLUSTER, &[])?;
+        let body = self.client.ask(CLUSTER_API_PATH, &[])?;
         if self.client.json {
             return print(&body);
         }
         // A node of release a0e3e2a has no such paths.
-        let backlogs = self.client.ask(BACKLOGS, &[("limit", "0")]).ok().and_then(|body| parse(&body).ok());
+        let backlogs =
+            self.client.ask(BACKLOGS_API_PATH, &[("limit", "0")]).ok().and_then(|body| parse(&body).ok());
         let overview: OverviewView = self
             .client
             .ask("/api/v1/overview", &[])
@@ -80,7 +81,7 @@ pub(in crate::cli) struct NodesArgs {
 
 impl NodesArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let body = self.client.ask(CLUSTER, &[])?;
+        let body = self.client.ask(CLUSTER_API_PATH, &[])?;
         // The members are shown even if their links cannot be gathered.
         let mesh: Option<MeshView> =
             self.client.ask("/api/v1/mesh", &[]).ok().and_then(|body| parse(&body).ok());
@@ -147,7 +148,7 @@ fn summary(
         format!("{}\n", sites::table(sites).within(width))
     };
     format!(
-        "{}\n{lines}{}\n{LEGEND}",
+        "{}\n{lines}{}\n{MEMBER_TABLE_LEGEND}",
         table.within(width),
         members(&cluster.members, sites, None).within(width)
     )
@@ -165,7 +166,7 @@ fn address_table(nodes: impl Iterator<Item = (String, String)>, width: Option<us
 }
 
 /// The meaning of the columns in the table of members.
-const LEGEND: &str = "\
+const MEMBER_TABLE_LEGEND: &str = "\
 LINK     how this node reaches it: direct, via another node, or none
 ROUTES   topic filters that its clients subscribe to
 APPLIED  the last change of its routes that this node has; HEAD is the newest
@@ -245,9 +246,9 @@ mod tests {
              node4@h  dead     none         -       0       -        -     -\n"
                 .to_owned()
                 + "\n"
-                + LEGEND
+                + MEMBER_TABLE_LEGEND
         );
-        assert!(LEGEND.lines().all(|line| line.len() <= 80), "it fits the usual terminal");
+        assert!(MEMBER_TABLE_LEGEND.lines().all(|line| line.len() <= 80), "it fits the usual terminal");
     }
 
     #[test]

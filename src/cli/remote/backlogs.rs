@@ -12,9 +12,9 @@ use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
 
 /// The path of a node's backlogs.
-pub(super) const BACKLOGS: &str = "/api/v1/backlogs";
+pub(super) const BACKLOGS_API_PATH: &str = "/api/v1/backlogs";
 /// The time between the two requests by which the rates are measured.
-const MEASURED_FOR: Duration = Duration::from_secs(1);
+const BACKLOG_RATE_SAMPLE_TIME: Duration = Duration::from_secs(1);
 
 /// Arguments of `rumormq backlogs`.
 #[derive(Debug, Args)]
@@ -29,7 +29,8 @@ pub(in crate::cli) struct BacklogsArgs {
 impl BacklogsArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         if self.seen {
-            let body = self.client.target.delete(&format!("{BACKLOGS}/losses"), &[("scope", "cluster")])?;
+            let body =
+                self.client.target.delete(&format!("{BACKLOGS_API_PATH}/losses"), &[("scope", "cluster")])?;
             let ClearedLossesView { seen_losses, missing } = parse(&body)?;
             super::lists::name_missing(&missing);
             return print(&if self.client.json {
@@ -38,7 +39,7 @@ impl BacklogsArgs {
                 format!("lost messages that are now marked as seen: {seen_losses}")
             });
         }
-        let (body, began) = (self.client.ask(BACKLOGS, &[])?, Instant::now());
+        let (body, began) = (self.client.ask(BACKLOGS_API_PATH, &[])?, Instant::now());
         if self.client.json {
             return print(&body);
         }
@@ -46,8 +47,8 @@ impl BacklogsArgs {
         if before.backlogs.is_empty() {
             return print(&budgets(&before).to_string());
         }
-        std::thread::sleep(MEASURED_FOR);
-        let after = parse(&self.client.ask(BACKLOGS, &[])?)?;
+        std::thread::sleep(BACKLOG_RATE_SAMPLE_TIME);
+        let after = parse(&self.client.ask(BACKLOGS_API_PATH, &[])?)?;
         print(&format!("{}\n{}", budgets(&after), table(&before.backlogs, &after.backlogs, began.elapsed())))
     }
 }

@@ -57,7 +57,7 @@ pub(in crate::cli) struct BansArgs {
     client: ApiClient,
 }
 
-const BANS: &str = "/api/v1/bans";
+const BANS_API_PATH: &str = "/api/v1/bans";
 
 pub(super) fn some_time(text: &str) -> Result<Duration, String> {
     let time = duration(text).filter(|time| *time >= Duration::from_secs(1));
@@ -69,7 +69,7 @@ impl BanArgs {
         let BanTargetArgs { of, user, address } = self.banned;
         let seconds = self.lasts.map(|lasts| lasts.as_secs());
         let request = BanRequest { client: of, user, address, seconds, reason: self.reason };
-        let body = self.client.target.post(BANS, &unparse(&request)?)?;
+        let body = self.client.target.post(BANS_API_PATH, &unparse(&request)?)?;
         self.client.report(&body, |ban: BanView| {
             let (kind, name) = named(&ban);
             format!("{kind} {} is banned", name.escape_debug())
@@ -83,7 +83,7 @@ impl UnbanArgs {
         let all = [("client", of), ("user", user), ("address", address)];
         let parameters: Vec<(&str, &str)> =
             all.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?))).collect();
-        let body = self.client.target.delete(BANS, &parameters)?;
+        let body = self.client.target.delete(BANS_API_PATH, &parameters)?;
         self.client.report(&body, |UnbannedView { unbanned }| {
             format!("{} may connect again", unbanned.replacen('/', " ", 1).escape_debug())
         })
@@ -92,7 +92,7 @@ impl UnbanArgs {
 
 impl BansArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        self.client.print_list::<BansPage>(BANS, &[], |all| bans(all, clock::cluster_ms()))
+        self.client.print_list::<BansPage>(BANS_API_PATH, &[], |all| bans(all, clock::cluster_ms()))
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::Args;
 
 use super::ask::{print, tell};
-use super::revisions::REVISIONS;
+use super::revisions::REVISIONS_API_PATH;
 use super::slow::shown;
 use crate::admin::view::{
     AppliedView, ApplyRequest, ComparedRevisionView, ConfigView, Missing, RevisionView,
@@ -19,7 +19,7 @@ use crate::config::CommonConfig;
 use crate::machine::clock;
 use crate::text_file::{self, TextFileKind};
 
-const CONFIG: &str = "/api/v1/config";
+const CONFIG_API_PATH: &str = "/api/v1/config";
 
 /// Arguments of `rumormq apply`.
 #[derive(Debug, Args)]
@@ -70,7 +70,7 @@ impl ApplyConfigArgs {
         if !mistakes.is_empty() {
             return Err(CommandFailure::Usage(mistakes.join("\n")));
         }
-        self.flags.change(CONFIG, |by, dry_run, base| {
+        self.flags.change(CONFIG_API_PATH, |by, dry_run, base| {
             unparse(&ApplyRequest { text: text.clone(), merge: self.merge, by, dry_run, base })
         })
     }
@@ -135,7 +135,7 @@ impl ConfigChangeFlags {
 
 impl GetConfigArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let body = self.client.ask(CONFIG, &[])?;
+        let body = self.client.ask(CONFIG_API_PATH, &[])?;
         if self.client.json {
             return print(&body);
         }
@@ -148,7 +148,7 @@ impl GetConfigArgs {
             revision.iter().chain(&lost).find(|it| self.revision.as_ref().is_none_or(|id| *id == it.id));
         let wanted = match (current, &self.revision) {
             (None, Some(id)) => {
-                let body = self.client.ask(&format!("{REVISIONS}/{}", percent_encoded(id)), &[])?;
+                let body = self.client.ask(&format!("{REVISIONS_API_PATH}/{}", percent_encoded(id)), &[])?;
                 Some(parse::<ComparedRevisionView>(&body)?.revision)
             }
             (current, _) => current.cloned(),

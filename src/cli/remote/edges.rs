@@ -17,7 +17,7 @@ use crate::cli::table::{TextTable, terminal_width};
 use crate::machine::clock;
 use crate::pki::files;
 
-pub(in crate::cli) const EDGES: &str = "/api/v1/edges";
+pub(in crate::cli) const EDGES_API_PATH: &str = "/api/v1/edges";
 
 /// Arguments of `rumormq edges`.
 #[derive(Debug, Args)]
@@ -74,7 +74,8 @@ impl EdgesArgs {
         match self.action {
             Some(EdgesSubcommand::Add(add)) => add.execute(),
             Some(EdgesSubcommand::Revoke(RevokeEdgeArgs { name, client })) => {
-                let body = client.target.delete(&format!("{EDGES}/{}", percent_encoded(&name)), &[])?;
+                let body =
+                    client.target.delete(&format!("{EDGES_API_PATH}/{}", percent_encoded(&name)), &[])?;
                 client
                     .report(&body, |edge: RevokedEdgeView| format!("{} is revoked", edge.name.escape_debug()))
             }
@@ -83,7 +84,7 @@ impl EdgesArgs {
     }
 
     fn list(&self) -> Result<(), CommandFailure> {
-        let mut view: EdgesView = parse(&self.client.ask(EDGES, &[])?)?;
+        let mut view: EdgesView = parse(&self.client.ask(EDGES_API_PATH, &[])?)?;
         let (all, connected) =
             (view.edges.len(), view.edges.iter().filter(|it| it.state == EdgeState::Connected).count());
         view.edges.retain(|edge| !self.away || edge.state != EdgeState::Connected || edge.fault.is_some());
@@ -110,7 +111,7 @@ impl AddEdgeArgs {
         let AddEdgeArgs { name, grant, address: addresses, replace, client, .. } = self;
         let body = client
             .target
-            .post(EDGES, &unparse(&EdgeRequest { name, grant, addresses, authorities, replace })?)?;
+            .post(EDGES_API_PATH, &unparse(&EdgeRequest { name, grant, addresses, authorities, replace })?)?;
         if client.json {
             return print(&body);
         }

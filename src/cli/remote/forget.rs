@@ -5,14 +5,14 @@ use std::time::Duration;
 use clap::Args;
 
 use super::ask::print;
-use super::sites::SITES;
+use super::sites::SITES_API_PATH;
 use crate::admin::ForgetRefused;
 use crate::admin::view::{ClusterView, ForgetRequest, ForgottenView, MemberState, SitesView};
 use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::CommandFailure;
 
 /// The longest time for `--wait`.
-const WAIT_SECS: u32 = 3600;
+const FORGET_WAIT_SECS_MAX: u32 = 3600;
 
 /// Arguments of `rumormq forget`.
 #[derive(Debug, Args)]
@@ -36,7 +36,7 @@ impl ForgetNodeArgs {
             return self.forget_when_gone(member);
         }
         let Some(name) = &self.site else { return self.member.iter().try_for_each(|it| self.forget(it)) };
-        let SitesView { sites, .. } = parse(&self.client.ask(SITES, &[])?)?;
+        let SitesView { sites, .. } = parse(&self.client.ask(SITES_API_PATH, &[])?)?;
         match sites.iter().find(|site| site.name == *name) {
             Some(site) if site.line.is_none() => site.members.iter().try_for_each(|it| self.forget(it)),
             Some(_) => Err(CommandFailure::Answer(format!("the site {name} is there: have its nodes leave"))),
@@ -47,7 +47,7 @@ impl ForgetNodeArgs {
     }
 
     fn forget_when_gone(&self, member: &str) -> Result<(), CommandFailure> {
-        for _ in 0..WAIT_SECS {
+        for _ in 0..FORGET_WAIT_SECS_MAX {
             let ClusterView { members, .. } = parse(&self.client.ask("/api/v1/cluster", &[])?)?;
             let states: Vec<_> = members.iter().filter(|it| it.name == member).map(|it| it.state).collect();
             if states.iter().all(|state| *state == MemberState::Left) {

@@ -15,7 +15,7 @@ use crate::cli::moment::{moment, utc, utc_exactly};
 use crate::cli::table::for_stdout;
 use crate::cli::table::{TextTable, printable};
 
-const HISTORIES: &str = "/api/v1/histories";
+const HISTORIES_API_PATH: &str = "/api/v1/histories";
 
 /// Arguments of `rumormq history`.
 #[derive(Debug, Args)]
@@ -50,7 +50,7 @@ impl HistoryArgs {
             return self.purge(name);
         }
         let Some(name) = &self.name else { return self.list() };
-        let path = format!("{HISTORIES}/{}/messages", percent_encoded(name));
+        let path = format!("{HISTORIES_API_PATH}/{}/messages", percent_encoded(name));
         let (mut cursor, mut missing, mut gaps, mut is_first) = (None, BTreeMap::new(), Vec::new(), true);
         loop {
             let page = self.page(&path, cursor)?;
@@ -92,7 +92,8 @@ impl HistoryArgs {
     }
 
     fn purge(&self, name: &str) -> Result<(), CommandFailure> {
-        let body = self.client.target.delete(&format!("{HISTORIES}/{}", percent_encoded(name)), &[])?;
+        let body =
+            self.client.target.delete(&format!("{HISTORIES_API_PATH}/{}", percent_encoded(name)), &[])?;
         let PurgedHistoryView { count, missing } = parse(&body)?;
         print(&if self.client.json { body } else { format!("{count} records are deleted") })?;
         super::lists::name_missing(&missing);
@@ -146,7 +147,7 @@ impl HistoryArgs {
     }
 
     fn list(&self) -> Result<(), CommandFailure> {
-        let body = self.client.ask(HISTORIES, &[])?;
+        let body = self.client.ask(HISTORIES_API_PATH, &[])?;
         if self.client.json {
             return print(&body);
         }

@@ -18,9 +18,9 @@ use crate::config::HostPort;
 use crate::machine::clock;
 use crate::unit::Unit;
 
-const INVITATIONS: &str = "/api/v1/invitations";
+const INVITATIONS_API_PATH: &str = "/api/v1/invitations";
 /// The longest time for all steps to a new cookie.
-const ROTATION_MAX: Duration = Duration::from_secs(60);
+const COOKIE_ROTATION_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Arguments of `rumormq invite`.
 #[derive(Debug, Args)]
@@ -70,7 +70,8 @@ impl InviteArgs {
             None => self.invite(),
             Some(InviteSubcommand::List(client)) => list(client),
             Some(InviteSubcommand::Revoke { id, client }) => {
-                let body = client.target.delete(&format!("{INVITATIONS}/{}", percent_encoded(id)), &[])?;
+                let body =
+                    client.target.delete(&format!("{INVITATIONS_API_PATH}/{}", percent_encoded(id)), &[])?;
                 client.report(&body, |it: RevokedInvitationView| format!("invitation {} is revoked", it.id))
             }
         }
@@ -82,7 +83,7 @@ impl InviteArgs {
         let body = self
             .client
             .target
-            .post(INVITATIONS, &unparse(&InvitationRequest { seconds, nodes, addresses })?)?;
+            .post(INVITATIONS_API_PATH, &unparse(&InvitationRequest { seconds, nodes, addresses })?)?;
         if self.client.json {
             return print(&body);
         }
@@ -99,7 +100,7 @@ impl InviteArgs {
 }
 
 fn list(client: &ApiClient) -> Result<(), CommandFailure> {
-    let body = client.ask(INVITATIONS, &[])?;
+    let body = client.ask(INVITATIONS_API_PATH, &[])?;
     if client.json {
         return print(&body);
     }
@@ -125,7 +126,7 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
 impl RotateCookieArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let request = unparse(&RotateCookieRequest { force: self.force })?;
-        let body = self.client.target.post_for("/api/v1/rotate-cookie", &request, ROTATION_MAX)?;
+        let body = self.client.target.post_for("/api/v1/rotate-cookie", &request, COOKIE_ROTATION_TIMEOUT)?;
         if self.client.json {
             return print(&body);
         }

@@ -29,9 +29,9 @@ pub(in crate::cli) struct LeaveArgs {
 }
 
 /// Longest time for a node to end. It waits for its clients, and until its peers have taken over.
-const END_MAX: Duration = Duration::from_secs(180);
+const NODE_LEAVE_TIMEOUT: Duration = Duration::from_secs(180);
 /// Time between two requests for the progress.
-const CHECK_EVERY: Duration = Duration::from_millis(50);
+const LEAVE_PROGRESS_CHECK_EVERY: Duration = Duration::from_millis(50);
 
 impl LeaveArgs {
     /// Sends the request. Returns when the node has ended.
@@ -63,13 +63,13 @@ impl LeaveArgs {
                 }
                 after = event.number;
             }
-            if asked.elapsed() > END_MAX {
+            if asked.elapsed() > NODE_LEAVE_TIMEOUT {
                 return Err(CommandFailure::Answer(format!(
                     "{node} leaves, and has not ended after {} s",
-                    END_MAX.as_secs()
+                    NODE_LEAVE_TIMEOUT.as_secs()
                 )));
             }
-            std::thread::sleep(CHECK_EVERY);
+            std::thread::sleep(LEAVE_PROGRESS_CHECK_EVERY);
         }
         Ok(())
     }
@@ -91,7 +91,7 @@ impl LeaveArgs {
             if last.stage == DrainStage::Leaving {
                 return Ok(());
             }
-            std::thread::sleep(4 * CHECK_EVERY);
+            std::thread::sleep(4 * LEAVE_PROGRESS_CHECK_EVERY);
             last = match self.client.ask("/api/v1/leave", &[]) {
                 Ok(body) => match parse::<LeavingView>(&body)?.drain {
                     Some(drain) => drain,

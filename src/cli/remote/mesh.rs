@@ -7,15 +7,15 @@ use crate::cli::table::TextTable;
 use crate::thin::SmallCodeSort;
 
 /// The most links in the table.
-const LINKS_MAX: usize = 60;
+const LINK_TABLE_ROWS_MAX: usize = 60;
 /// The most nodes that a path names.
-const THROUGH_MAX: usize = 4;
+const PATH_NODES_SHOWN_MAX: usize = 4;
 
 /// Returns the number of links on a path, and the nodes in between.
 pub(super) fn describe(PathView { through, .. }: &PathView) -> String {
     let nodes = match &through[..] {
         [] => return "1 hop".to_owned(),
-        [first, second, .., last] if through.len() > THROUGH_MAX => {
+        [first, second, .., last] if through.len() > PATH_NODES_SHOWN_MAX => {
             format!("{first} > {second} > ... > {last}")
         }
         all => all.join(" > "),
@@ -35,7 +35,7 @@ pub(super) fn links(mesh: &MeshView, width: Option<usize>) -> String {
         ends.iter().flatten().map(|it| it.loss + f64::from(it.silent)).fold(0.0, f64::max)
     };
     rows.thin_sort_by(|(_, one), (_, other)| trouble(other).total_cmp(&trouble(one)));
-    rows.truncate(LINKS_MAX);
+    rows.truncate(LINK_TABLE_ROWS_MAX);
     rows.thin_sort_by_key(|(pair, _)| *pair);
     let mut table = TextTable::new(&["FROM", "TO", "TRANSPORT", "RTT MS", "LOSS", "LOSS BACK"]);
     for ((from, to), ends) in rows {
@@ -55,8 +55,10 @@ pub(super) fn links(mesh: &MeshView, width: Option<usize>) -> String {
         ]);
     }
     let mut text = if count == 0 { String::new() } else { format!("\n{}", table.within(width)) };
-    if count > LINKS_MAX {
-        text += &format!("These are the {LINKS_MAX} of {count} links with the most loss; --json has all.\n");
+    if count > LINK_TABLE_ROWS_MAX {
+        text += &format!(
+            "These are the {LINK_TABLE_ROWS_MAX} of {count} links with the most loss; --json has all.\n"
+        );
     }
     if !mesh.missing.is_empty() {
         let mut missing = TextTable::new(&["NO LINKS FROM", "BECAUSE"]);

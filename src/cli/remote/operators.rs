@@ -16,7 +16,7 @@ use crate::cli::table::{TextTable, terminal_width};
 use crate::machine::clock;
 use crate::team;
 
-const OPERATORS: &str = "/api/v1/operators";
+const OPERATORS_API_PATH: &str = "/api/v1/operators";
 
 /// Arguments of `rumormq operators`.
 #[derive(Debug, Args)]
@@ -67,7 +67,8 @@ impl OperatorsArgs {
         match self.action {
             OperatorsSubcommand::Add(add) => add.execute(),
             OperatorsSubcommand::Remove { name, client } => {
-                let body = client.target.delete(&format!("{OPERATORS}/{}", percent_encoded(&name)), &[])?;
+                let body =
+                    client.target.delete(&format!("{OPERATORS_API_PATH}/{}", percent_encoded(&name)), &[])?;
                 client
                     .report(&body, |it: RemovedOperatorView| format!("{} is removed", it.name.escape_debug()))
             }
@@ -99,7 +100,7 @@ impl AddOperatorArgs {
             verifier: password.then(hash).transpose()?,
             replace,
         };
-        let body = client.target.post(OPERATORS, &unparse(&request)?)?;
+        let body = client.target.post(OPERATORS_API_PATH, &unparse(&request)?)?;
         if client.json {
             return print(&body);
         }
@@ -115,7 +116,7 @@ impl AddOperatorArgs {
 }
 
 fn list(client: &ApiClient) -> Result<(), CommandFailure> {
-    let body = client.ask(OPERATORS, &[])?;
+    let body = client.ask(OPERATORS_API_PATH, &[])?;
     if client.json {
         return print(&body);
     }

@@ -13,7 +13,7 @@ use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};
 
-const QUEUES: &str = "/api/v1/queues";
+const QUEUES_API_PATH: &str = "/api/v1/queues";
 
 /// Arguments of `rumormq queues`.
 #[derive(Debug, Args)]
@@ -45,8 +45,10 @@ impl QueuesArgs {
             return self.act(name, action);
         }
         let body = match &self.purge {
-            Some(name) => self.client.target.delete(&format!("{QUEUES}/{}", percent_encoded(name)), &[])?,
-            None => self.client.ask(QUEUES, &[])?,
+            Some(name) => {
+                self.client.target.delete(&format!("{QUEUES_API_PATH}/{}", percent_encoded(name)), &[])?
+            }
+            None => self.client.ask(QUEUES_API_PATH, &[])?,
         };
         if self.client.json {
             return print(&body);
@@ -63,7 +65,7 @@ impl QueuesArgs {
     }
 
     fn act(&self, name: &str, action: QueueAction) -> Result<(), CommandFailure> {
-        let path = format!("{QUEUES}/{}", percent_encoded(name));
+        let path = format!("{QUEUES_API_PATH}/{}", percent_encoded(name));
         let body = self.client.target.post(&path, &unparse(&QueueRequest { action })?)?;
         if self.client.json {
             return print(&body);

@@ -10,7 +10,7 @@ use crate::cli::client::{ApiClient, parse};
 use crate::cli::failure::CommandFailure;
 
 /// The longest wait for the answer. A file with millions of users takes many seconds.
-const READING_MAX: Duration = Duration::from_secs(60);
+const RELOAD_RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Arguments of `rumormq reload`.
 #[derive(Debug, Args)]
@@ -21,7 +21,7 @@ pub(in crate::cli) struct ReloadArgs {
 
 impl ReloadArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let body = self.client.target.post_for("/api/v1/reload", "{}", READING_MAX)?;
+        let body = self.client.target.post_for("/api/v1/reload", "{}", RELOAD_RESPONSE_TIMEOUT)?;
         if self.client.json {
             return print(&body);
         }

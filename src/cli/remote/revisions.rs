@@ -10,7 +10,7 @@ use crate::cli::failure::CommandFailure;
 use crate::cli::moment::utc;
 use crate::cli::table::TextTable;
 
-pub(super) const REVISIONS: &str = "/api/v1/config/revisions";
+pub(super) const REVISIONS_API_PATH: &str = "/api/v1/config/revisions";
 
 /// Arguments of `rumormq revisions`.
 #[derive(Debug, Args)]
@@ -36,7 +36,7 @@ impl RevisionsArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let Some((to, from)) = self.compared.split_last() else { return self.list() };
         let from: Vec<_> = from.iter().map(|from| ("from", from.as_str())).collect();
-        let body = self.client.ask(&format!("{REVISIONS}/{}", percent_encoded(to)), &from)?;
+        let body = self.client.ask(&format!("{REVISIONS_API_PATH}/{}", percent_encoded(to)), &from)?;
         if self.client.json {
             return print(&body);
         }
@@ -47,7 +47,7 @@ impl RevisionsArgs {
     }
 
     fn list(&self) -> Result<(), CommandFailure> {
-        let body = self.client.ask(REVISIONS, &[])?;
+        let body = self.client.ask(REVISIONS_API_PATH, &[])?;
         if self.client.json {
             return print(&body);
         }

@@ -11,7 +11,7 @@ use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};
 use crate::machine::clock;
 
-const SINKS: &str = "/api/v1/sinks";
+const SINKS_API_PATH: &str = "/api/v1/sinks";
 
 /// Arguments of `rumormq sinks`.
 #[derive(Debug, Args)]
@@ -44,7 +44,7 @@ impl SinksArgs {
         {
             return self.act(sink, action);
         }
-        let body = self.client.ask(SINKS, &[("scope", self.scope.name())])?;
+        let body = self.client.ask(SINKS_API_PATH, &[("scope", self.scope.name())])?;
         if self.client.json {
             return print(&body);
         }
@@ -60,7 +60,7 @@ impl SinksArgs {
     }
 
     fn act(&self, sink: &str, action: SinkAction) -> Result<(), CommandFailure> {
-        let path = format!("{SINKS}/{}", percent_encoded(sink));
+        let path = format!("{SINKS_API_PATH}/{}", percent_encoded(sink));
         let body = self.client.target.post(&path, &unparse(&SinkRequest { action })?)?;
         if self.client.json {
             return print(&body);
@@ -79,7 +79,8 @@ impl SinksArgs {
 
 /// Returns the rows that `status` has for the sinks of a node that are in trouble. A node of release a0e3e2a has none.
 pub(super) fn troubles(client: &ApiClient) -> Vec<Vec<String>> {
-    let view: SinksView = client.ask(SINKS, &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
+    let view: SinksView =
+        client.ask(SINKS_API_PATH, &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
     let row = |it: &SinkView| {
         let text = format!(
             "{}: {} rows and {} dead letters wait; see `rumormq sinks`",

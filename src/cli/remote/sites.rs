@@ -11,7 +11,7 @@ use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 
 /// The path of the sites.
-pub(super) const SITES: &str = "/api/v1/sites";
+pub(super) const SITES_API_PATH: &str = "/api/v1/sites";
 
 /// Arguments of `rumormq sites`.
 #[derive(Debug, Args)]
@@ -22,7 +22,7 @@ pub(in crate::cli) struct SitesArgs {
 
 impl SitesArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let body = self.client.ask(SITES, &[])?;
+        let body = self.client.ask(SITES_API_PATH, &[])?;
         if self.client.json {
             return print(&body);
         }
@@ -37,7 +37,7 @@ impl SitesArgs {
 
 /// Returns the sites of a node. A node of release a0e3e2a has none.
 pub(super) fn ask(client: &ApiClient) -> SitesView {
-    client.ask(SITES, &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default()
+    client.ask(SITES_API_PATH, &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default()
 }
 
 /// Returns the rows that `status` has about sites. `is_alone` says whether the node is the only one of its site.

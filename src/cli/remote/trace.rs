@@ -45,9 +45,9 @@ pub(in crate::cli) struct TraceArgs {
 
 /// How long a node is asked again if it does not answer when its stream continues. Nodes keep events for longer than
 /// this.
-const RETURN_MAX: Duration = Duration::from_secs(10);
+const TRACE_RECONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Time between two attempts.
-const RETURN_AGAIN: Duration = Duration::from_millis(500);
+const TRACE_RECONNECT_EVERY: Duration = Duration::from_millis(500);
 
 impl TraceArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
@@ -98,8 +98,10 @@ impl TraceArgs {
                     }
                 }
                 // An error of the first request ends the command. Later requests are repeated.
-                Err(error) if reader.trace.is_none() || answered.elapsed() > RETURN_MAX => return Err(error),
-                Err(_) => std::thread::sleep(RETURN_AGAIN),
+                Err(error) if reader.trace.is_none() || answered.elapsed() > TRACE_RECONNECT_TIMEOUT => {
+                    return Err(error);
+                }
+                Err(_) => std::thread::sleep(TRACE_RECONNECT_EVERY),
             }
         }
     }

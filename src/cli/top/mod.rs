@@ -32,17 +32,17 @@ pub(super) struct TopCommandArgs {
 }
 
 /// Time between two checks for keys.
-const KEYS_EVERY: Duration = Duration::from_millis(100);
+const KEYBOARD_POLL_EVERY: Duration = Duration::from_millis(100);
 /// Least and greatest number of seconds between two requests.
-const INTERVALS: std::ops::RangeInclusive<f64> = 0.1..=3600.0;
+const REFRESH_INTERVAL_SECS_RANGE: std::ops::RangeInclusive<f64> = 0.1..=3600.0;
 
 /// A node of release a0e3e2a has no overview.
 type RefreshResult = Result<(StatsView, Option<OverviewView>), CommandFailure>;
 
 impl TopCommandArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
-        if !INTERVALS.contains(&self.interval) {
-            let (least, most) = (INTERVALS.start(), INTERVALS.end());
+        if !REFRESH_INTERVAL_SECS_RANGE.contains(&self.interval) {
+            let (least, most) = (REFRESH_INTERVAL_SECS_RANGE.start(), REFRESH_INTERVAL_SECS_RANGE.end());
             return Err(CommandFailure::Usage(format!("--interval is from {least} to {most} seconds")));
         }
         if !(io::stdout().is_terminal() && io::stdin().is_terminal()) {
@@ -111,7 +111,7 @@ fn run(
             }
         }
         terminal.draw(|frame| view::draw(frame, &mut model, now))?;
-        if event::poll(KEYS_EVERY)?
+        if event::poll(KEYBOARD_POLL_EVERY)?
             && let Event::Key(key) = event::read()?
             && key.kind == KeyEventKind::Press
         {

@@ -7,7 +7,7 @@ use std::time::Instant;
 use crate::admin::view::{MemberState, NodeStats, PeerStats, StatsView};
 
 /// Number of rates that are kept for the graph.
-const HISTORY: usize = 200;
+const RATE_GRAPH_SAMPLES_MAX: usize = 200;
 
 /// The panes, in the order of their keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -119,7 +119,7 @@ impl TopScreenModel {
         if !self.rates.is_empty() {
             let delivered: f64 = self.rates.values().map(|rates| rates.delivered).sum();
             self.history.push_back(delivered as u64);
-            self.history.drain(..self.history.len().saturating_sub(HISTORY));
+            self.history.drain(..self.history.len().saturating_sub(RATE_GRAPH_SAMPLES_MAX));
         }
         self.stats = Some(stats);
     }

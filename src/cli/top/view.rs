@@ -110,14 +110,14 @@ fn tabs(current: Pane) -> Line<'static> {
 }
 
 /// Number of lines that are reserved below a list.
-const BELOW: u16 = 5;
+const LINES_RESERVED_BELOW_LIST: u16 = 5;
 
 fn overview(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
     let [list, totals, curve, notes] = Layout::vertical([
         Constraint::Fill(1),
         Constraint::Length(1),
         Constraint::Length(2),
-        Constraint::Length(BELOW - 3),
+        Constraint::Length(LINES_RESERVED_BELOW_LIST - 3),
     ])
     .areas(area);
     let names: Vec<String> = model.names().into_iter().map(str::to_owned).collect();

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
-use super::ADDRESSES_MAX;
+use super::NODE_ADDRESSES_PER_SOURCE_MAX;
 use crate::thin::SmallCodeSort;
 
 /// The addresses at which each node may be reachable, from gossip, mDNS and links. `handle_*` takes input.
@@ -139,7 +139,7 @@ impl AddressBook {
                 candidates.push(address);
             }
         }
-        candidates.truncate(2 * ADDRESSES_MAX);
+        candidates.truncate(2 * NODE_ADDRESSES_PER_SOURCE_MAX);
         candidates
     }
 

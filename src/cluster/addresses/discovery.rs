@@ -8,17 +8,17 @@ use ring::hmac;
 use rumormq_gossip::NodeName;
 use rumormq_gossip::seal::LinkPsk;
 
-use super::ADDRESSES_MAX;
+use super::NODE_ADDRESSES_PER_SOURCE_MAX;
 use crate::machine::mdns::MdnsService;
 
 /// The type of the service by which nodes find each other.
-pub const NODE_SERVICE: &str = "_rumormq._tcp.local.";
-const MQTT_SERVICE: &str = "_mqtt._tcp.local.";
+pub const MDNS_NODE_SERVICE_TYPE: &str = "_rumormq._tcp.local.";
+const MDNS_MQTT_SERVICE_TYPE: &str = "_mqtt._tcp.local.";
 /// The most bytes of a label in DNS.
-const LABEL_MAX: usize = 63;
+const DNS_LABEL_BYTES_MAX: usize = 63;
 /// The seconds for which a node's records are cached. Before they expire, all other nodes ask for them at the same
 /// moment. So the time is long, and differs from node to node.
-const TTL: Range<u32> = 3600..4500;
+const MDNS_TTL_SECS_RANGE: Range<u32> = 3600..4500;
 
 /// Makes and checks the mDNS records by which the nodes of one site recognise each other. The records carry tags
 /// derived from the cookie, because two clusters may have the same name.
@@ -46,8 +46,12 @@ impl MdnsNodeBeacon {
             crc32fast::hash(format!("{tags}{at:?}").as_bytes())
         );
         let text = vec![("node".to_owned(), self.me.to_string()), ("tags".to_owned(), tags)];
-        let ttl = Some(TTL.start + crc32fast::hash(instance.as_bytes()) % (TTL.end - TTL.start));
-        Some(MdnsService { text, ttl, ..service(NODE_SERVICE, instance, at)? })
+        let ttl = Some(
+            MDNS_TTL_SECS_RANGE.start
+                + crc32fast::hash(instance.as_bytes())
+                    % (MDNS_TTL_SECS_RANGE.end - MDNS_TTL_SECS_RANGE.start),
+        );
+        Some(MdnsService { text, ttl, ..service(MDNS_NODE_SERVICE_TYPE, instance, at)? })
     }
 
     /// Returns the other nodes of this site among these services, with their addresses.
@@ -60,7 +64,7 @@ impl MdnsNodeBeacon {
             let addresses = members.entry(name).or_default();
             let usable = service.addresses.iter().filter(|ip| is_of_one_host(**ip));
             addresses.extend(usable.map(|ip| SocketAddr::new(*ip, service.port)));
-            addresses.truncate(ADDRESSES_MAX);
+            addresses.truncate(NODE_ADDRESSES_PER_SOURCE_MAX);
         }
         members
     }
@@ -84,7 +88,7 @@ impl MdnsNodeBeacon {
 /// Returns the service by which devices find a node's listener for MQTT.
 pub fn mqtt_service(name: &NodeName, at: &[SocketAddr]) -> Option<MdnsService> {
     let label = name.as_str().chars().map(|it| if it.is_ascii_alphanumeric() { it } else { '-' });
-    service(MQTT_SERVICE, label.take(LABEL_MAX).collect(), at)
+    service(MDNS_MQTT_SERVICE_TYPE, label.take(DNS_LABEL_BYTES_MAX).collect(), at)
 }
 
 fn service(kind: &str, instance: String, at: &[SocketAddr]) -> Option<MdnsService> {
@@ -116,7 +120,7 @@ pub fn fuzz(data: &[u8]) {
         }
     }
     for (name, addresses) in beacon("a@pi").members([&service].into_iter()) {
-        assert!(name.as_str() != "a@pi" && addresses.len() <= ADDRESSES_MAX);
+        assert!(name.as_str() != "a@pi" && addresses.len() <= NODE_ADDRESSES_PER_SOURCE_MAX);
         assert!(addresses.iter().all(|it| is_of_one_host(it.ip())));
     }
 }

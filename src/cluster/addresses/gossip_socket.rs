@@ -13,7 +13,7 @@ use rumormq_gossip::chitchat::Datagrams;
 
 /// The IPv6 flow label that marks the source address of a received datagram, so that the reply is not redirected. It
 /// never leaves the process.
-const SENDER: u32 = u32::MAX;
+const REPLY_ADDRESS_FLOW_LABEL: u32 = u32::MAX;
 
 /// Maps the address that a member had at its start to its current addresses. If several members have started at one
 /// address, the gossip goes to all of them.
@@ -53,12 +53,12 @@ impl GossipAddressRedirects {
             IpAddr::V4(ip) => ip.to_ipv6_mapped(),
             IpAddr::V6(ip) => ip,
         };
-        SocketAddrV6::new(ip, address.port(), SENDER, 0).into()
+        SocketAddrV6::new(ip, address.port(), REPLY_ADDRESS_FLOW_LABEL, 0).into()
     }
 
     fn destinations(&self, to: SocketAddr) -> Vec<SocketAddr> {
         match to {
-            SocketAddr::V6(marked) if marked.flowinfo() == SENDER => {
+            SocketAddr::V6(marked) if marked.flowinfo() == REPLY_ADDRESS_FLOW_LABEL => {
                 vec![SocketAddr::new(to.ip().to_canonical(), to.port())]
             }
             _ => self.0.lock().get(&to).cloned().unwrap_or_else(|| vec![to]),

@@ -24,7 +24,7 @@ use std::net::SocketAddr;
 pub use book::AddressBook;
 #[cfg(any(test, fuzzing))]
 pub use discovery::fuzz;
-pub use discovery::{MdnsNodeBeacon, NODE_SERVICE, mqtt_service};
+pub use discovery::{MDNS_NODE_SERVICE_TYPE, MdnsNodeBeacon, mqtt_service};
 pub use gossip_socket::{GossipAddressRedirects, GossipSocket};
 pub use outer::NatPublicAddresses;
 pub use search::MdnsSearch;
@@ -32,7 +32,7 @@ pub use search::MdnsSearch;
 /// The seed that stands for the members which answer by mDNS.
 pub const MDNS_SEED: &str = "mdns";
 /// The most addresses of one node, from one source.
-pub const ADDRESSES_MAX: usize = 16;
+pub const NODE_ADDRESSES_PER_SOURCE_MAX: usize = 16;
 
 /// The settings for a node's own addresses.
 #[derive(Clone, Debug)]
@@ -55,7 +55,7 @@ pub fn listening_at(bound: SocketAddr, machine: &[std::net::IpAddr]) -> Vec<Sock
         return vec![bound];
     }
     let served = machine.iter().filter(|ip| bound.is_ipv6() || ip.is_ipv4());
-    served.take(ADDRESSES_MAX).map(|ip| SocketAddr::new(*ip, bound.port())).collect()
+    served.take(NODE_ADDRESSES_PER_SOURCE_MAX).map(|ip| SocketAddr::new(*ip, bound.port())).collect()
 }
 
 /// Returns addresses as the value of a key in membership gossip.
@@ -65,5 +65,5 @@ pub fn write_addresses(addresses: &[SocketAddr]) -> String {
 
 /// Reverses [`write_addresses`].
 pub fn read_addresses(text: &str) -> Vec<SocketAddr> {
-    text.split(' ').filter_map(|it| it.parse().ok()).take(ADDRESSES_MAX).collect()
+    text.split(' ').filter_map(|it| it.parse().ok()).take(NODE_ADDRESSES_PER_SOURCE_MAX).collect()
 }

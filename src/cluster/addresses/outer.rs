@@ -8,11 +8,11 @@ use std::time::Instant;
 use rumormq_gossip::NodeName;
 
 /// The most bytes in the list of members' public addresses that a node gossips.
-const TEXT_MAX: usize = 1000;
+const GOSSIPED_ADDRESS_LIST_BYTES_MAX: usize = 1000;
 /// The most public addresses of one member that are kept from other nodes' gossip.
-const TOLD_MAX: usize = 3;
+const PUBLIC_ADDRESSES_PER_MEMBER_MAX: usize = 3;
 /// The most members of which addresses are kept.
-const MEMBERS_MAX: usize = 4000;
+const TRACKED_NAT_MEMBERS_MAX: usize = 4000;
 
 /// The public addresses of members behind NAT, as seen by this node or gossiped by others.
 #[derive(Debug, Default)]
@@ -49,10 +49,9 @@ impl NatPublicAddresses {
     /// Returns the public addresses that this node has seen, as `NAME=ADDRESS` entries for gossip.
     pub fn announcement(&self) -> String {
         let entries = self.seen.iter().map(|(name, (address, _))| format!("{name}={address} "));
-        entries.fold(
-            String::new(),
-            |text, entry| if text.len() + entry.len() <= TEXT_MAX { text + &entry } else { text },
-        )
+        entries.fold(String::new(), |text, entry| {
+            if text.len() + entry.len() <= GOSSIPED_ADDRESS_LIST_BYTES_MAX { text + &entry } else { text }
+        })
     }
 
     /// Records the public addresses that another node gossips as `NAME=ADDRESS` entries.
@@ -62,10 +61,10 @@ impl NatPublicAddresses {
             let (addresses, changed) = self.told.entry(name).or_insert((Vec::new(), now));
             if !addresses.contains(&address) {
                 addresses.insert(0, address);
-                addresses.truncate(TOLD_MAX);
+                addresses.truncate(PUBLIC_ADDRESSES_PER_MEMBER_MAX);
                 *changed = now;
             }
-            if self.told.len() > MEMBERS_MAX {
+            if self.told.len() > TRACKED_NAT_MEMBERS_MAX {
                 self.told.pop_first();
             }
         }

@@ -7,7 +7,7 @@ use rumormq_gossip::NodeName;
 
 /// The least time between two restarts of the mDNS queries. On an overloaded network members come and go, and queries
 /// would add to the load.
-const RESTART_PAUSE: Duration = Duration::from_secs(60);
+const MDNS_QUERY_RESTART_PAUSE: Duration = Duration::from_secs(60);
 
 /// Decides when to restart the mDNS queries for members. It is used until this node's addresses change.
 #[derive(Debug, Default)]
@@ -20,7 +20,7 @@ pub struct MdnsSearch {
 
 impl MdnsSearch {
     /// Returns whether to restart the mDNS queries now: on the first call, if a member is newly missing, or if no query
-    /// is running (`is_asking`). Restarts are at least `RESTART_PAUSE` apart.
+    /// is running (`is_asking`). Restarts are at least `MDNS_QUERY_RESTART_PAUSE` apart.
     pub fn poll_restart(&mut self, missing: BTreeSet<NodeName>, is_asking: bool, now: Instant) -> bool {
         self.sought.retain(|name| missing.contains(name));
         self.is_restart_wanted = self.sought != missing || !is_asking;
@@ -33,7 +33,7 @@ impl MdnsSearch {
 
     /// Returns when a postponed restart of the mDNS queries is due.
     pub fn poll_timeout(&self) -> Option<Instant> {
-        self.started.filter(|_| self.is_restart_wanted).map(|at| at + RESTART_PAUSE)
+        self.started.filter(|_| self.is_restart_wanted).map(|at| at + MDNS_QUERY_RESTART_PAUSE)
     }
 }
 

@@ -13,21 +13,21 @@ use tokio::time::timeout;
 use super::link;
 use crate::cluster::Cluster;
 use crate::cluster::link::{Accepts, LinkError, LinkHello, UnauthenticatedConnection};
-use crate::cluster::link_state::{FAST, LinkTransport, UNMEASURED};
+use crate::cluster::link_state::{FAST, LinkTransport, UNMEASURED_PATH_ROUND_TRIP};
 use crate::cluster::sites::SiteName;
 use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
 use crate::cluster::wan_link::WanLink;
 use crate::machine::{SimulatedFuture, socket, spawn_in};
 
 /// Longest time for resolving a name.
-const RESOLVE_MAX: Duration = Duration::from_secs(5);
+const DNS_RESOLVE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Most addresses of a name that are tried in one attempt.
-const ADDRESSES_MAX: usize = 16;
+const ADDRESSES_PER_DIAL_MAX: usize = 16;
 /// The next address of a name is tried if the one before has not led to a link in this time.
-const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
+const DIAL_NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
 /// The most attempts side by side when a link on a fast network changes to QUIC. A handshake doubles its wait with each
 /// lost packet, so a new one is often done sooner.
-const CHANGES_MAX: usize = 5;
+const PARALLEL_QUIC_SWITCH_DIALS_MAX: usize = 5;
 
 /// Resolves a host name and dials its addresses one after the other, with a short wait in between, until a link is up.
 /// Returns when all of these attempts have ended. The result is [`DialOutcome::Itself`] if every address leads to this
@@ -61,7 +61,7 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
         }
         Err(_) => {}
     };
-    for address in socket::interleave_families(addresses).into_iter().take(ADDRESSES_MAX) {
+    for address in socket::interleave_families(addresses).into_iter().take(ADDRESSES_PER_DIAL_MAX) {
         let dialling = cluster.clone();
         spawn_in(&mut attempts, async move {
             let dial = Dial {
@@ -72,7 +72,7 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
             let opened = dialling.transport.connect(address, dial).await;
             run_opened(&dialling, address, opened, dial, &|_| true).await
         });
-        if let Ok(Some(ended)) = timeout(NEXT_ADDRESS_AFTER, attempts.join_next()).await {
+        if let Ok(Some(ended)) = timeout(DIAL_NEXT_ADDRESS_AFTER, attempts.join_next()).await {
             note(ended);
         }
         if cluster.context.has_links() {
@@ -107,7 +107,7 @@ pub async fn dial_node(
     let is_urgent = plan == DialPlan::Change(LinkTransport::Quic)
         && dial.delay() <= FAST
         && cluster.transport.dialer().failures(name) == 0;
-    let count = addresses.len().max(if is_urgent { CHANGES_MAX } else { 0 });
+    let count = addresses.len().max(if is_urgent { PARALLEL_QUIC_SWITCH_DIALS_MAX } else { 0 });
     let (mut attempts, mut untried) =
         (FuturesUnordered::new(), addresses.iter().copied().cycle().take(count).peekable());
     let mut outcome = DialOutcome::Failed("no address is known".to_owned());
@@ -128,7 +128,7 @@ pub async fn dial_node(
                 Some(_) => {}
                 None => return outcome,
             },
-            () = tokio::time::sleep(NEXT_ADDRESS_AFTER), if untried.peek().is_some() => {}
+            () = tokio::time::sleep(DIAL_NEXT_ADDRESS_AFTER), if untried.peek().is_some() => {}
         }
     }
 }
@@ -171,7 +171,7 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
         cluster.transport.seed_plan()
     };
     // Expect at least the default round trip: a WAN link that has failed may return on a slower network.
-    let dial = Dial { plan, round_trip: Some(measured.max(UNMEASURED)), is_metered: true };
+    let dial = Dial { plan, round_trip: Some(measured.max(UNMEASURED_PATH_ROUND_TRIP)), is_metered: true };
     // The other site may have dialled meanwhile. A second WAN link would replace the first, and lose its frames.
     let sites = &cluster.context.sites;
     let has_wan_link = || {
@@ -214,7 +214,7 @@ pub fn change_transport(
 }
 
 async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
-    let found = match timeout(RESOLVE_MAX, socket::resolve(host)).await {
+    let found = match timeout(DNS_RESOLVE_TIMEOUT, socket::resolve(host)).await {
         Ok(found) => found.map_err(|error| error.to_string()),
         Err(_) => Err("no answer in time".to_owned()),
     };

@@ -8,13 +8,13 @@ use rumormq_gossip::NodeName;
 use super::dial_host::{dial_host, dial_missing, dial_node};
 use crate::cluster::addresses::MDNS_SEED;
 use crate::cluster::link_state::LinkTransport;
-use crate::cluster::transport::{DialOutcome, DialPlan, MemberDialTarget, NodeDialTarget, SEED};
+use crate::cluster::transport::{DialOutcome, DialPlan, MemberDialTarget, NodeDialTarget, SEED_DIAL_STATUS};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time between two attempts to find any of the missing members. A slow network adds to it.
-const SEEK_EVERY: Duration = Duration::from_secs(10);
+const MISSING_MEMBER_DIAL_EVERY: Duration = Duration::from_secs(10);
 
 /// The timers that decide when to dial seeds and missing members.
 #[derive(Default)]
@@ -72,8 +72,8 @@ impl DialTimers {
             return;
         }
         let mut sought = cluster.transport.sought_addresses();
-        let next =
-            (!sought.is_empty()).then(|| now + SEEK_EVERY + 32 * cluster.transport.conditions().pause());
+        let next = (!sought.is_empty())
+            .then(|| now + MISSING_MEMBER_DIAL_EVERY + 32 * cluster.transport.conditions().pause());
         if std::mem::replace(&mut self.next_search, next).and(next).is_some() {
             let (name, host) = sought.swap_remove(self.searches % sought.len());
             self.searches += 1;
@@ -84,7 +84,7 @@ impl DialTimers {
 
 fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
     let target = NodeDialTarget::Seed(seed.clone());
-    let Some(turn) = cluster.transport.dialer().begin(&target, SEED, now) else { return };
+    let Some(turn) = cluster.transport.dialer().begin(&target, SEED_DIAL_STATUS, now) else { return };
     let cluster = cluster.clone();
     spawn(async move {
         let outcome = match &*seed {

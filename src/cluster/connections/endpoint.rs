@@ -14,7 +14,7 @@ use super::observations::observe_members;
 use super::topology::follow_topology;
 use crate::cluster::Cluster;
 use crate::cluster::link::UnauthenticatedConnection;
-use crate::cluster::link_state::{RESOLUTION, TransportChoice, UNMEASURED};
+use crate::cluster::link_state::{PROBE_ROUND_TRIP_RESOLUTION, TransportChoice, UNMEASURED_PATH_ROUND_TRIP};
 use crate::cluster::quic::QuicEndpoint;
 use crate::machine::socket::{DatagramSocket, SocketListener};
 use crate::machine::spawn;
@@ -92,7 +92,9 @@ async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
     let delay = |from: SocketAddr| {
         let links = cluster.context.connections().filter(|link| link.remote.ip() == from.ip());
         links
-            .map(|link| link.pings.lock().network.delay.min(link.round_trip()).max(RESOLUTION))
+            .map(|link| {
+                link.pings.lock().network.delay.min(link.round_trip()).max(PROBE_ROUND_TRIP_RESOLUTION)
+            })
             .fold(cluster.transport.conditions().delay, Ord::max)
     };
     while let Some((address, opening)) = quic.accept(&delay).await {
@@ -114,6 +116,6 @@ async fn accept_quic(cluster: Arc<Cluster>, quic: Arc<QuicEndpoint>) {
 }
 
 async fn run_accepted(cluster: Arc<Cluster>, connection: UnauthenticatedConnection, address: SocketAddr) {
-    let result = link::run(cluster.clone(), connection, address, UNMEASURED, None).await;
+    let result = link::run(cluster.clone(), connection, address, UNMEASURED_PATH_ROUND_TRIP, None).await;
     cluster.transport.handle_link_end(address, false, result);
 }

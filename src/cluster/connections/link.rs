@@ -24,10 +24,10 @@ use crate::cluster::wan_link::WanLink;
 use crate::machine::{clock, spawn_in};
 
 /// Longest time for the handshake.
-const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
+const LINK_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The round trips that are added to the handshake's time limit. They are many, because a handshake that is given up on
 /// a congested network has only added to the load.
-const HANDSHAKE_ROUND_TRIPS: u32 = 32;
+const HANDSHAKE_TIMEOUT_ROUND_TRIPS: u32 = 32;
 
 /// The other end of a link.
 #[derive(Clone)]
@@ -58,7 +58,7 @@ pub async fn run(
         let hello = || greeted_as.insert(cluster.hello()).clone();
         shake_hands_with(stream, theirs, accepts, &credentials, hello).await.map(Some)
     };
-    let shake = cluster.transport.within(HANDSHAKE_MAX, HANDSHAKE_ROUND_TRIPS, delay, shake);
+    let shake = cluster.transport.within(LINK_HANDSHAKE_TIMEOUT, HANDSHAKE_TIMEOUT_ROUND_TRIPS, delay, shake);
     let established = if dialled {
         shake.await.map_err(|_| LinkError::Silent)??
     } else {

@@ -241,13 +241,14 @@ impl Cluster {
 }
 
 /// If nothing has arrived on a link for this long, it may have ended at its other end.
-const DOUBTFUL_AFTER: Duration = Duration::from_millis(1500);
+const SILENT_LINK_SUSPECT_AFTER: Duration = Duration::from_millis(1500);
 
 /// Returns whether a new link replaces the present one. Both ends decide the same, whichever link came up first for
 /// them.
 fn is_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> bool {
     // Allow for the handshakes, so that two links dialled at once count as simultaneous even on a slow network.
-    let doubtful = now > present.heard() + DOUBTFUL_AFTER + 2 * new.handshake.max(present.handshake);
+    let doubtful =
+        now > present.heard() + SILENT_LINK_SUSPECT_AFTER + 2 * new.handshake.max(present.handshake);
     match new.incarnation_id.incarnation.cmp(&present.incarnation_id.incarnation) {
         // If the earlier incarnation still answers, its end has not been noticed yet, or two nodes have the same name.
         std::cmp::Ordering::Greater => present.is_silent(),

@@ -27,11 +27,11 @@ use crate::cluster::wire::kind;
 use crate::machine::clock;
 
 /// Time between two checks whether to send an acknowledgement that is held back.
-const HELD_CHECK_EVERY: Duration = Duration::from_millis(5);
+const DELAYED_ACK_CHECK_EVERY: Duration = Duration::from_millis(5);
 /// A link counts as idle if its reader had to wait for this long.
-const IDLE_AFTER: Duration = Duration::from_millis(5);
+const LINK_IDLE_AFTER: Duration = Duration::from_millis(5);
 /// Most bytes that are read at once.
-const READ_MAX: usize = 256 << 10;
+const LINK_READ_BYTES_MAX: usize = 256 << 10;
 
 /// The bytes that arrive on a link.
 pub struct LinkInput {
@@ -89,12 +89,12 @@ impl<'a> LinkReader<'a> {
             }
             plain.drain(..plain.len() - rest.len());
             is_partial = !plain.is_empty() || !sealed.is_empty() || !self.records.1.is_empty();
-            if plain.is_empty() && plain.capacity() > 4 * READ_MAX {
+            if plain.is_empty() && plain.capacity() > 4 * LINK_READ_BYTES_MAX {
                 plain = Vec::new();
             }
             // However much there is to read, the writer and other tasks get a chance to run. On an idle link they do
             // anyway, and yielding would wake another thread.
-            if now < handled + IDLE_AFTER {
+            if now < handled + LINK_IDLE_AFTER {
                 tokio::task::yield_now().await;
             }
             handled = clock::now();
@@ -107,9 +107,9 @@ impl<'a> LinkReader<'a> {
 
     /// Waits for bytes, and sends the acknowledgements that were held back for long enough.
     async fn read(&mut self, read: &mut ReadHalf, sealed: &mut BytesMut) -> io::Result<usize> {
-        sealed.reserve(READ_MAX);
+        sealed.reserve(LINK_READ_BYTES_MAX);
         while self.direct.iter().any(|(_, handler)| handler.is_held()) || self.routed.is_held() {
-            if let Ok(count) = timeout(HELD_CHECK_EVERY, read.read_buf(sealed)).await {
+            if let Ok(count) = timeout(DELAYED_ACK_CHECK_EVERY, read.read_buf(sealed)).await {
                 return count;
             }
             self.answer(|handler| handler.held_answer(clock::now()).unwrap_or_default());

@@ -9,14 +9,14 @@ use super::link::RemoteEnd;
 use crate::cluster::hop::{HopFrameSource, LinkWriteBatch};
 use crate::cluster::link::TailLossProbes;
 use crate::cluster::membership::Link;
-use crate::cluster::sets::{LINKS, ReplicatedSets};
+use crate::cluster::sets::{LINK_STATE_SET, ReplicatedSets};
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
 
 /// The most bytes for the directly linked peer in the link's own queue. Further frames stay in the peer's queue.
-const DIRECT_MAX: usize = 4 << 20;
+const LINK_QUEUE_DIRECT_BYTES_MAX: usize = 4 << 20;
 
 /// The source of the frames on one link.
 pub struct OutgoingFrameSource {
@@ -43,7 +43,7 @@ impl OutgoingFrameSource {
 
     /// Returns whether the link's queue is too full to take more frames from the peer's queue, where pongs wait, too.
     pub fn is_backed_up(&self) -> bool {
-        self.link.passing.lock().direct_bytes() >= DIRECT_MAX
+        self.link.passing.lock().direct_bytes() >= LINK_QUEUE_DIRECT_BYTES_MAX
     }
 
     /// Adds a ping to the next write.
@@ -179,7 +179,7 @@ impl WriteReplyExpectation {
 fn expects_answer(frame: LinkFrame<'_>) -> bool {
     const DELTA: u8 = 0;
     const PULL: u8 = 2;
-    matches!(*frame.body, [DELTA | PULL, set, ..] if set != LINKS.0)
+    matches!(*frame.body, [DELTA | PULL, set, ..] if set != LINK_STATE_SET.0)
 }
 
 fn kinds_and_lengths(mut frames: &[u8]) -> Vec<(u8, usize)> {

@@ -14,19 +14,19 @@ use crate::cluster::wire::kind;
 use crate::machine::clock;
 
 /// The time between two pings while their answers are needed.
-const BUSY_INTERVAL: Duration = Duration::from_millis(550);
+const BUSY_LINK_PING_EVERY: Duration = Duration::from_millis(550);
 /// The time between pings on an idle link is this, times the number of peers. So a node's idle traffic does not grow
 /// with the cluster.
-const IDLE_INTERVAL: Duration = Duration::from_secs(4);
+const IDLE_PING_INTERVAL_PER_PEER: Duration = Duration::from_secs(4);
 /// The longest time between pings on an idle link. Firewalls forget an idle TCP connection after some minutes.
-const IDLE_INTERVAL_MAX: Duration = Duration::from_secs(120);
+const IDLE_PING_INTERVAL_MAX: Duration = Duration::from_secs(120);
 /// The longest time between pings on an idle QUIC link through NAT, which forgets an idle UDP flow after about 30 s.
-const NAT_INTERVAL: Duration = Duration::from_secs(20);
+const NAT_PING_INTERVAL_MAX: Duration = Duration::from_secs(20);
 
 /// The extra round trips, and the cap on their time, before a link counts as silent. They apply to TCP on a recently
 /// congested network, and to a slow, lossy network while the peer answers probes. The link is then most likely
 /// retransmitting, and a detour would burden the network twice.
-const SLOW_SLACK: (u32, Duration) = (200, Duration::from_secs(10));
+const SLOW_LINK_EXTRA_SILENCE_TIMEOUT: (u32, Duration) = (200, Duration::from_secs(10));
 
 /// The attempts to replace one link by a link over the other transport.
 #[derive(Default)]
@@ -78,7 +78,11 @@ pub async fn watch(
                 && network.shortest() > FAST
                 && cluster.transport.hears(&link.incarnation_id, now);
         let slack = peer.gauge.lock().slack()
-            + if is_only_slow { (SLOW_SLACK.0 * network.delay).min(SLOW_SLACK.1) } else { Duration::ZERO };
+            + if is_only_slow {
+                (SLOW_LINK_EXTRA_SILENCE_TIMEOUT.0 * network.delay).min(SLOW_LINK_EXTRA_SILENCE_TIMEOUT.1)
+            } else {
+                Duration::ZERO
+            };
         // Keep pinging a peer that owes an acknowledgement: publishers wait for it only while it is heard.
         let is_awaited = peer.first_hop().is_none() && peer.stream().waiting_since().is_some();
         let has_progress =
@@ -125,10 +129,10 @@ pub async fn watch(
 /// Returns the time between two pings, if anything depends on their answers.
 fn interval_in_use(peer: &Peer, link: &Link, network: NetworkConditions) -> Option<Duration> {
     if !link.is_quiet() {
-        return Some(BUSY_INTERVAL);
+        return Some(BUSY_LINK_PING_EVERY);
     }
     let is_avoided = peer.first_hop().is_some();
-    peer.gauge.lock().needs_samples(is_avoided).then(|| BUSY_INTERVAL + 16 * network.pause())
+    peer.gauge.lock().needs_samples(is_avoided).then(|| BUSY_LINK_PING_EVERY + 16 * network.pause())
 }
 
 fn idle_interval(
@@ -138,11 +142,12 @@ fn idle_interval(
     is_peer_behind_nat: bool,
 ) -> Duration {
     // Each end sends its own pings, so each waits twice as long.
-    let for_all = 2 * (IDLE_INTERVAL + 4 * network.pause()) * cluster.context.peers.count().max(1) as u32;
+    let for_all =
+        2 * (IDLE_PING_INTERVAL_PER_PEER + 4 * network.pause()) * cluster.context.peers.count().max(1) as u32;
     let longest = if is_peer_behind_nat && link.transport == LinkTransport::Quic {
-        NAT_INTERVAL
+        NAT_PING_INTERVAL_MAX
     } else {
-        IDLE_INTERVAL_MAX
+        IDLE_PING_INTERVAL_MAX
     };
     // Links that have opened together must not ping together.
     for_all.min(longest) / 256 * (192 + ((link.origin ^ link.id) % 64) as u32)

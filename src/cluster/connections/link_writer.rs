@@ -12,8 +12,8 @@ use tokio::time::{sleep, sleep_until, timeout};
 use super::link::RemoteEnd;
 use super::link_source::OutgoingFrameSource;
 use crate::cluster::hop::{
-    CompressionWindow, HopWriteSize, LongFrameCongestionWindow, PART_MAX, RelayedFrameDedupEncoder,
-    SlowHopWriter,
+    CompressionWindow, HopWriteSize, LongFrameCongestionWindow, NON_URGENT_WRITE_BYTES_MAX,
+    RelayedFrameDedupEncoder, SlowHopWriter,
 };
 use crate::cluster::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
 use crate::cluster::link_state::{LinkTransport, is_slow};
@@ -25,15 +25,15 @@ use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 use crate::machine::clock;
 
 /// On a recently congested network, packet headers and acknowledgements cost more than small frames. So after a write
-/// of fewer bytes than this, the writer collects frames for two round trips, at most for `GATHER_MAX`.
-const SMALL_WRITE: usize = 1000;
-const GATHER_MAX: Duration = Duration::from_millis(250);
+/// of fewer bytes than this, the writer collects frames for two round trips, at most for `CONGESTED_WRITE_DELAY_MAX`.
+const COALESCE_WRITES_BELOW_BYTES: usize = 1000;
+const CONGESTED_WRITE_DELAY_MAX: Duration = Duration::from_millis(250);
 /// The longest time for collecting frames under a steady flow of small writes. Each write in a row adds a twentieth.
-const STEADY_GATHER_MAX: Duration = Duration::from_millis(400);
+const STEADY_WRITE_COALESCE_MAX: Duration = Duration::from_millis(400);
 /// Most capacity that an idle link keeps in a buffer.
-const CAPACITY_KEPT: usize = 256 << 10;
+const IDLE_LINK_BUFFER_CAPACITY_MAX: usize = 256 << 10;
 /// The header bytes of a network packet, and its most payload bytes.
-const PACKET: (usize, usize) = (70, 1170);
+const PACKET_HEADER_AND_PAYLOAD_BYTES: (usize, usize) = (70, 1170);
 
 /// The writing end of a link.
 pub struct LinkWriter {
@@ -104,7 +104,7 @@ impl LinkWriter {
                 }
             }
             for buffer in [&mut frames, &mut sealed] {
-                if buffer.capacity() > CAPACITY_KEPT {
+                if buffer.capacity() > IDLE_LINK_BUFFER_CAPACITY_MAX {
                     *buffer = Vec::new();
                 }
             }
@@ -133,7 +133,7 @@ impl LinkWriter {
     }
 
     fn pack_frames(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
-        let batch = self.source.take_batch(out, self.own_bytes.max(PART_MAX), now);
+        let batch = self.source.take_batch(out, self.own_bytes.max(NON_URGENT_WRITE_BYTES_MAX), now);
         self.own_bytes =
             batch.own.len() + batch.carried.iter().map(|(_, frames)| frames.len()).sum::<usize>();
         // A short round trip says nothing about bandwidth, so long frames go in pieces until the link has proved fast.
@@ -209,8 +209,11 @@ impl LinkWriter {
         let (link, began) = (&self.source.link, self.streams.is_some().then(clock::now));
         let wan_link = if let RemoteEnd::Site(wan_link) = &self.source.end { Some(wan_link) } else { None };
         let rate = wan_link.and_then(|wan_link| wan_link.rate);
-        for piece in bytes.chunks(rate.map_or(usize::MAX, |rate| (rate as usize / 10).max(PACKET.1))) {
-            let whole = piece.len() + PACKET.0 * piece.len().div_ceil(PACKET.1);
+        for piece in bytes.chunks(
+            rate.map_or(usize::MAX, |rate| (rate as usize / 10).max(PACKET_HEADER_AND_PAYLOAD_BYTES.1)),
+        ) {
+            let whole = piece.len()
+                + PACKET_HEADER_AND_PAYLOAD_BYTES.0 * piece.len().div_ceil(PACKET_HEADER_AND_PAYLOAD_BYTES.1);
             let next = rate.map(|rate| clock::now() + Duration::from_secs_f64(whole as f64 / rate as f64));
             write_within(write, link, piece).await?;
             link.sent.add_write(content, piece.len());
@@ -236,33 +239,34 @@ impl LinkWriter {
             RemoteEnd::Peer(_) => (self.source.link.pings.lock().network, None),
             RemoteEnd::Site(wan_link) => (wan_link.conditions(), Some(wan_link.gather())),
         };
-        if written >= SMALL_WRITE {
+        if written >= COALESCE_WRITES_BELOW_BYTES {
             return least;
         }
         // No send window slows down messages for another site. So on a congested WAN link, the time for collecting
         // frames starts at its maximum and shrinks gradually.
-        let before = if least.is_some() && network.is_strained() { STEADY_GATHER_MAX } else { *steady };
+        let before =
+            if least.is_some() && network.is_strained() { STEADY_WRITE_COALESCE_MAX } else { *steady };
         let time = before.min(10 * network.shortest());
         if !network.is_thin {
             *steady -= *steady / 256;
             return least.map(|least| least.max(time));
         }
-        *steady = (before + STEADY_GATHER_MAX / 20).min(STEADY_GATHER_MAX);
-        Some((2 * network.shortest()).min(GATHER_MAX).max(time))
+        *steady = (before + STEADY_WRITE_COALESCE_MAX / 20).min(STEADY_WRITE_COALESCE_MAX);
+        Some((2 * network.shortest()).min(CONGESTED_WRITE_DELAY_MAX).max(time))
     }
 }
 
 fn append_chunks(out: &mut Vec<u8>, bytes: &[u8]) -> Result<(), frame::FrameError> {
     bytes
-        .chunks(PART_MAX)
+        .chunks(NON_URGENT_WRITE_BYTES_MAX)
         .try_for_each(|it| frame::append(out, kind::CHUNKS, false, |out| out.extend_from_slice(it)))
 }
 
 fn has_long_frame(mut frames: &[u8]) -> bool {
-    while frames.len() > PART_MAX
+    while frames.len() > NON_URGENT_WRITE_BYTES_MAX
         && let Ok(Some((_, length))) = LinkFrame::parse(frames)
     {
-        if length > PART_MAX {
+        if length > NON_URGENT_WRITE_BYTES_MAX {
             return true;
         }
         frames = frames.get(length..).unwrap_or_default();

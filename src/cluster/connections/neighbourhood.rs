@@ -10,7 +10,9 @@ use tokio::sync::watch;
 use tokio::time::{sleep, sleep_until};
 
 use crate::cluster::Cluster;
-use crate::cluster::addresses::{MdnsNodeBeacon, MdnsSearch, NODE_SERVICE, listening_at, mqtt_service};
+use crate::cluster::addresses::{
+    MDNS_NODE_SERVICE_TYPE, MdnsNodeBeacon, MdnsSearch, listening_at, mqtt_service,
+};
 use crate::log_throttle::LogThrottle;
 use crate::machine::clock;
 use crate::machine::mdns::{Mdns, MdnsService};
@@ -18,9 +20,9 @@ use crate::machine::socket::{self, InterfaceWatch};
 use crate::thin::CollectBTree;
 
 /// How long to wait for further network events before handling them. Replacing one address causes several.
-const GATHER_FOR: Duration = Duration::from_millis(200);
+const NETWORK_EVENT_DEBOUNCE: Duration = Duration::from_millis(200);
 /// The pause after an error of the system.
-const RETRY_AFTER: Duration = Duration::from_secs(5);
+const NETWORK_WATCH_RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// The node's view of its local network.
 pub struct LocalNetworkView {
@@ -75,7 +77,7 @@ impl LocalNetworkView {
                 Ok(()) = self.changes.changed(), if discovers => {}
                 () = sleep_until(self.deadline.unwrap_or_else(clock::now).into()), if self.deadline.is_some() => {}
             }
-            sleep(GATHER_FOR).await;
+            sleep(NETWORK_EVENT_DEBOUNCE).await;
             self.changes.mark_unchanged();
             self.poll(clock::now());
         }
@@ -91,7 +93,8 @@ impl LocalNetworkView {
             self.machine = Some(machine);
             polled
         });
-        self.deadline = if polled.is_ok() { self.search.poll_timeout() } else { Some(now + RETRY_AFTER) };
+        self.deadline =
+            if polled.is_ok() { self.search.poll_timeout() } else { Some(now + NETWORK_WATCH_RETRY_AFTER) };
         if let Err(error) = polled
             && self.warnings.admit(now).is_some()
         {
@@ -136,7 +139,7 @@ impl LocalNetworkView {
             .filter(|it| !it.is_far() && !it.is_reachable() && it.name() != me);
         if self.search.poll_restart(missing.map(|it| it.name().clone()).collect_set(), mdns.is_asking(), now)
         {
-            mdns.ask(NODE_SERVICE)?;
+            mdns.ask(MDNS_NODE_SERVICE_TYPE)?;
         }
         Ok(())
     }

@@ -9,8 +9,8 @@ use rumormq_gossip::{Head, Incarnation, Observation, SetId};
 use super::membership_links::MembershipLinks;
 use crate::cluster::Cluster;
 use crate::cluster::membership::{Observations, status};
-use crate::cluster::sets::SETS;
-use crate::cluster::wire::{LAST_FOUND, PROCESS, RETURNING, head_key};
+use crate::cluster::sets::REPLICATED_SET_SPECS;
+use crate::cluster::wire::{LAST_FOUND_INCARNATION_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, head_key};
 use crate::machine::clock;
 
 /// Passes on the events of the membership protocol. Restarts the protocol when the node has a new incarnation.
@@ -72,16 +72,17 @@ impl Cluster {
             tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
         }
         // Members of other sites, and those of release 0.1.2, announce their latest change of each set as a gossip key.
-        let heads = SETS.iter().enumerate().filter_map(|(at, set)| {
+        let heads = REPLICATED_SET_SPECS.iter().enumerate().filter_map(|(at, set)| {
             let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))
         });
         let keys = &observation.keys;
-        let has_settled = keys.contains_key(PROCESS) && keys.get(RETURNING).is_none_or(String::is_empty);
+        let has_settled = keys.contains_key(PROCESS_IDENTITY_KEY)
+            && keys.get(RECOVERY_STATUS_KEY).is_none_or(String::is_empty);
         let settled =
             has_settled.then(|| observation.replica.clone()).filter(|it| self.replicas.admit_settled(it));
         if let Some((start, found)) =
-            settled.as_ref().zip(keys.get(LAST_FOUND).and_then(|it| it.parse().ok()))
+            settled.as_ref().zip(keys.get(LAST_FOUND_INCARNATION_KEY).and_then(|it| it.parse().ok()))
         {
             self.replicas.report_lost_between(Incarnation(found), start);
         }

@@ -8,27 +8,27 @@ use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{Head, IncarnationId, MemberState, NodeName, Observation, Status};
 
 use super::dial_host::dial_site;
-use super::site_status::{BacklogRates, MEASURE_EVERY};
+use super::site_status::{BacklogRates, SITE_BACKLOG_MEASURE_EVERY};
 use crate::cluster::link::AdvertisedAddresses;
 use crate::cluster::link_state::PathDelay;
 use crate::cluster::membership::RelayPath;
-use crate::cluster::sets::{SETS, SITES, SetReplication, crosses_wan_links};
+use crate::cluster::sets::{REPLICATED_SET_SPECS, SITE_DIRECTORY_SET, SetReplication, crosses_wan_links};
 use crate::cluster::sites::{
-    MEMBERS_MAX, NodeSiteAndAddress, RemoteSiteMember, SiteDialTarget, SiteDialer, SiteDirectory,
+    MULTI_SITE_MEMBERS_MAX, NodeSiteAndAddress, RemoteSiteMember, SiteDialTarget, SiteDialer, SiteDirectory,
     SiteDirectoryNodeEntry, SiteMemberState, SiteName, SiteStreamPacer, topology,
 };
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{STATUS, head_key, identity_of};
+use crate::cluster::wire::{NODE_STATUS_KEY, head_key, identity_of};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::store::KnownPeer;
 use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// How long a starting node waits to meet the members of its own site before it dials another site.
-const MEETS_WITHIN: Duration = Duration::from_secs(1);
+const OWN_SITE_WAIT_BEFORE_WAN_DIAL: Duration = Duration::from_secs(1);
 
 /// A replaced WAN link stays open for this time and two round trips, until all nodes use the new one.
-const OVERLAP: Duration = Duration::from_millis(500);
+const REPLACED_WAN_LINK_LINGER: Duration = Duration::from_millis(500);
 
 /// The sites as this node has last seen them.
 #[derive(Default)]
@@ -53,10 +53,11 @@ impl Cluster {
     pub(in crate::cluster) fn poll_sites_timeout(&self, now: Instant) -> Option<Instant> {
         let review = self.context.has_sites().then(|| self.site_review.lock())?;
         let attempts = review.dialers.values().filter_map(SiteDialer::poll_timeout);
-        let deadlines =
-            attempts.chain(review.replaced.values().copied()).chain(review.began.map(|at| at + MEETS_WITHIN));
+        let deadlines = attempts
+            .chain(review.replaced.values().copied())
+            .chain(review.began.map(|at| at + OWN_SITE_WAIT_BEFORE_WAN_DIAL));
         // A review is also due at each periodic measurement of backlogs and round trips.
-        deadlines.filter(|due| *due > now).chain([wakeups::next(now, MEASURE_EVERY)]).min()
+        deadlines.filter(|due| *due > now).chain([wakeups::next(now, SITE_BACKLOG_MEASURE_EVERY)]).min()
     }
 
     /// Updates the members of other sites, the paths to them and their status, and dials or closes WAN links.
@@ -105,10 +106,10 @@ impl Cluster {
     ) -> (BTreeSet<IncarnationId>, bool) {
         let (changed, node) = (std::mem::take(&mut replication.changed_entries), &mut replication.node);
         let (me, site) = (node.me().clone(), self.context.site().name());
-        node.allow_members(MEMBERS_MAX);
+        node.allow_members(MULTI_SITE_MEMBERS_MAX);
         for incarnation_id in &changed {
             match SiteDirectoryNodeEntry::read(
-                node.elements_of(SITES, incarnation_id).map(|it| (it.key(), it.value())),
+                node.elements_of(SITE_DIRECTORY_SET, incarnation_id).map(|it| (it.key(), it.value())),
             ) {
                 Some(entry) if entry.placement.site != *site => {
                     node.set_far(incarnation_id);
@@ -132,10 +133,9 @@ impl Cluster {
         let near: BTreeSet<_> = there.chain([&me]).cloned().collect_set();
         let former = review.me.replace(me.clone()).and_then(|former| review.directory.remove(&former));
         let placement = former.as_ref().map(|entry| entry.placement.clone()).unwrap_or_else(|| {
-            let empty = node
-                .heads()
-                .into_iter()
-                .filter(|(set, head)| *set != SITES && (head.seq == 0 || !crosses_wan_links(*set)));
+            let empty = node.heads().into_iter().filter(|(set, head)| {
+                *set != SITE_DIRECTORY_SET && (head.seq == 0 || !crosses_wan_links(*set))
+            });
             NodeSiteAndAddress {
                 site: site.clone(),
                 host: self.context.config.advertise.cluster.clone(),
@@ -160,12 +160,12 @@ impl Cluster {
         if is_written {
             let (before, after) = (former.map(|entry| entry.elements()).unwrap_or_default(), own.elements());
             for (key, value) in after.iter().filter(|(key, value)| before.get(*key) != Some(value)) {
-                node.insert(SITES, key, value, now);
+                node.insert(SITE_DIRECTORY_SET, key, value, now);
             }
             before
                 .keys()
                 .filter(|key| !after.contains_key(*key))
-                .for_each(|key| _ = node.remove(SITES, key, now));
+                .for_each(|key| _ = node.remove(SITE_DIRECTORY_SET, key, now));
         }
         review.directory.insert(me, own);
         let is_changed = is_written || !changed.is_empty() || near != review.near;
@@ -183,7 +183,7 @@ impl Cluster {
         for wan_link in context.sites.wan_links() {
             let end = &wan_link.link.incarnation_id;
             if topology::is_replaced(directory, near.iter(), end, wan_link.id) {
-                let ends = now + OVERLAP + 2 * longest;
+                let ends = now + REPLACED_WAN_LINK_LINGER + 2 * longest;
                 replaced.insert(wan_link.id, review.replaced.get(&wan_link.id).copied().unwrap_or(ends));
             }
             unpushed.push((end.clone(), topology::reached_otherwise(directory, &me, end)));
@@ -261,12 +261,13 @@ impl Cluster {
             });
         };
         let mut keys = announced.clone();
-        let empty_sets = placement.empty_sets.iter().filter_map(|set| SETS.get(usize::from(*set)));
+        let empty_sets =
+            placement.empty_sets.iter().filter_map(|set| REPLICATED_SET_SPECS.get(usize::from(*set)));
         keys.extend(empty_sets.map(|set| (head_key(set.name), Head::default().to_string())));
         // Treat "left" as "stopped" here. A departure must count only after the routes of the nodes that took the
         // sessions.
-        if has_stopped || keys.get(STATUS).is_some_and(|status| status == "left") {
-            keys.insert(STATUS.to_owned(), "stopped".to_owned());
+        if has_stopped || keys.get(NODE_STATUS_KEY).is_some_and(|status| status == "left") {
+            keys.insert(NODE_STATUS_KEY.to_owned(), "stopped".to_owned());
         }
         let liveness = if alive { Liveness::Alive } else { Liveness::Dead };
         self.context.members.note_introduction(
@@ -355,7 +356,8 @@ impl Cluster {
 
     fn dial_sites(self: &Arc<Self>, review: &mut LastSeenSiteTopology, now: Instant) {
         let LastSeenSiteTopology { directory, near, far, addresses, dialers, began, .. } = review;
-        if now < *began.get_or_insert(now) + MEETS_WITHIN && self.transport.expects_own_site()
+        if now < *began.get_or_insert(now) + OWN_SITE_WAIT_BEFORE_WAN_DIAL
+            && self.transport.expects_own_site()
             || self.replicas.is_stopping()
         {
             return;

@@ -12,7 +12,7 @@ use crate::cluster::sites::{SiteMemberState, SiteName, topology};
 use crate::cluster::{Cluster, wakeups};
 
 /// The time between two measurements of the backlogs.
-pub(super) const MEASURE_EVERY: Duration = Duration::from_secs(1);
+pub(super) const SITE_BACKLOG_MEASURE_EVERY: Duration = Duration::from_secs(1);
 
 /// How fast the backlogs for the sites shrink.
 #[derive(Debug, Default)]
@@ -37,8 +37,10 @@ impl Cluster {
 
     /// Updates the status of each other site for operators, if the topology has changed or a measurement is due.
     pub(super) fn note_statuses(&self, review: &mut LastSeenSiteTopology, is_changed: bool, now: Instant) {
-        let since = review.drains.measured.map_or(MEASURE_EVERY, |at| now.saturating_duration_since(at));
-        let is_due = review.drains.measured.is_none_or(|at| now >= wakeups::next(at, MEASURE_EVERY));
+        let since =
+            review.drains.measured.map_or(SITE_BACKLOG_MEASURE_EVERY, |at| now.saturating_duration_since(at));
+        let is_due =
+            review.drains.measured.is_none_or(|at| now >= wakeups::next(at, SITE_BACKLOG_MEASURE_EVERY));
         if !is_due && !is_changed {
             return;
         }

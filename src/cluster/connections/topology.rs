@@ -6,21 +6,22 @@ use std::time::Duration;
 
 use super::dialing::DialTimers;
 use crate::cluster::sets::SentMemberIntroductions;
-use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
+use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_round, next_slow_round};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
 
 /// The longest time between two updates of when each present member was last seen.
-const NOTE_EVERY: Duration = Duration::from_secs(10);
+const MEMBER_LAST_SEEN_UPDATE_EVERY: Duration = Duration::from_secs(10);
 /// The shortest time between two reviews of the topology is this, times the number of peers. Changes come in bursts.
-const REST: Duration = Duration::from_millis(2);
+const TOPOLOGY_REVIEW_PAUSE_PER_PEER: Duration = Duration::from_millis(2);
 
 /// Reviews the topology whenever it changes, until the node ends.
 pub async fn follow_topology(cluster: Arc<Cluster>) {
     let Cluster { context, transport, sets, paths, .. } = &*cluster;
     let (mut changes, mut dialing, mut introduced) =
         (context.changes.subscribe(), DialTimers::default(), SentMemberIntroductions::default());
-    let note_every = (context.config.gossip.forget_after / 4).clamp(ROUND, NOTE_EVERY);
+    let note_every =
+        (context.config.gossip.forget_after / 4).clamp(BUSY_JOB_TICK_EVERY, MEMBER_LAST_SEEN_UPDATE_EVERY);
     loop {
         changes.mark_unchanged();
         let now = clock::now();
@@ -35,14 +36,15 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
         let due = earliest([
             next_publication,
             next_dial,
-            (!transport.is_ready()).then(|| wakeups::next(now, ROUND / 4)),
+            (!transport.is_ready()).then(|| wakeups::next(now, BUSY_JOB_TICK_EVERY / 4)),
             (!transport.was_synced() && context.has_links()).then(|| next_round(now)),
             context.peers.links().any(|link| link.is_silent()).then(|| next_round(now)),
             // In a large cluster, links come and go with the traffic.
             (has_former_release || !sets.node().is_full_mesh()).then(|| next_slow_round(now)),
         ]);
         let due = due.into_iter().fold(wakeups::next(now, note_every), Ord::min);
-        let rested = clock::now() + (REST * context.peers.count().max(1) as u32).min(ROUND);
+        let rested = clock::now()
+            + (TOPOLOGY_REVIEW_PAUSE_PER_PEER * context.peers.count().max(1) as u32).min(BUSY_JOB_TICK_EVERY);
         tokio::select! {
             biased;
             _ = changes.changed() => {}

@@ -11,22 +11,22 @@ use rumormq_gossip::probe::NetworkConditions;
 
 use super::dial_host::change_transport;
 use super::link_watch::TransportSwitchAttempts;
-use super::site_status::MEASURE_EVERY;
+use super::site_status::SITE_BACKLOG_MEASURE_EVERY;
 use crate::cluster::hop::WanControl;
 use crate::cluster::link::{LinkError, LinkHello};
 use crate::cluster::link_state::{LinkLivenessProof, LinkMeasurements, LinkTransport};
 use crate::cluster::membership::Link;
-use crate::cluster::sites::MEMBERS_MAX;
-use crate::cluster::wan_link::{PING_EVERY, WanLink};
+use crate::cluster::sites::MULTI_SITE_MEMBERS_MAX;
+use crate::cluster::wan_link::{WAN_LINK_PING_EVERY, WanLink};
 use crate::cluster::wire::origin_of;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 
 /// A WAN link is closed if nothing arrives for two ping intervals and this many round trips.
-const SILENT_ROUND_TRIPS: u32 = 8;
+const WAN_SILENCE_TIMEOUT_ROUND_TRIPS: u32 = 8;
 /// A WAN link with waiting messages gets an extra ping if it has sent this many packets since the last check. The ping
 /// then adds little traffic.
-const STEADY_PACKETS: u64 = 4;
+const WAN_EXTRA_PING_AFTER_PACKETS: u64 = 4;
 
 /// Pings a WAN link and chooses its transport. Returns when the link has been silent for too long.
 pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: bool) -> LinkError {
@@ -37,18 +37,20 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
     let (link, mut next_ping, mut packets) = (&wan_link.link, clock::now(), (0, 0));
     loop {
         let (now, round_trip) = (clock::now(), wan_link.round_trip());
-        let silent_at = link.heard() + 2 * PING_EVERY + SILENT_ROUND_TRIPS * round_trip;
+        let silent_at = link.heard() + 2 * WAN_LINK_PING_EVERY + WAN_SILENCE_TIMEOUT_ROUND_TRIPS * round_trip;
         // A late wake-up means that this process was suspended. Bytes may wait in its socket, so the link is not
         // silent.
-        if now > next_ping + PING_EVERY / 4 {
+        if now > next_ping + WAN_LINK_PING_EVERY / 4 {
             link.note_heard(now);
         } else if now >= silent_at {
             return LinkError::Silent;
         }
         if now >= next_ping {
-            next_ping = now + PING_EVERY;
+            next_ping = now + WAN_LINK_PING_EVERY;
             // The accepting end pings only while messages stall, to tell a blocked WAN link from a slow node.
-            if dialled || link.carried.peers().iter().any(|it| it.stall(PING_EVERY / 2, now).is_some()) {
+            if dialled
+                || link.carried.peers().iter().any(|it| it.stall(WAN_LINK_PING_EVERY / 2, now).is_some())
+            {
                 wan_link.ping();
             }
         }
@@ -58,7 +60,7 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
         wan_link.counters.lost_packets.fetch_add(packets.1.saturating_sub(lost), Ordering::Relaxed);
         // Ping more often under load, to notice congestion before the network's queue is seconds long.
         let has_messages = || link.carried.peers().iter().any(|it| it.backlog(now).messages > 0);
-        if packets.0 >= sent + STEADY_PACKETS && has_messages() {
+        if packets.0 >= sent + WAN_EXTRA_PING_AFTER_PACKETS && has_messages() {
             wan_link.ping();
         }
         match changes.poll(link, best_transport(wan_link, packets, now), now) {
@@ -68,7 +70,7 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
             Some(LinkTransport::Quic) => wan_link.send_control(WanControl::WantQuic),
             _ => {}
         }
-        let due = next_ping.min(silent_at).min(wakeups::next(now, MEASURE_EVERY));
+        let due = next_ping.min(silent_at).min(wakeups::next(now, SITE_BACKLOG_MEASURE_EVERY));
         let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;
     }
 }
@@ -78,7 +80,8 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
 pub async fn await_successor(cluster: &Cluster, wan_link: &WanLink) {
     let (link, best) = (&wan_link.link, wan_link.gauge.lock().best_transport());
     if link.forced.unwrap_or(best) != link.transport || !cluster.transport.handshakes().is_empty() {
-        let patience = (2 * SILENT_ROUND_TRIPS * link.round_trip()).clamp(wakeups::ROUND, 2 * PING_EVERY);
+        let patience = (2 * WAN_SILENCE_TIMEOUT_ROUND_TRIPS * link.round_trip())
+            .clamp(wakeups::BUSY_JOB_TICK_EVERY, 2 * WAN_LINK_PING_EVERY);
         let _ = tokio::time::timeout(patience, link.closed.notified()).await;
     }
 }
@@ -138,7 +141,7 @@ impl Cluster {
             if self.transport.has_ended() || is_ending || replication.node.me() != me || is_older {
                 return Err(LinkError::Superseded);
             }
-            replication.node.allow_members(MEMBERS_MAX);
+            replication.node.allow_members(MULTI_SITE_MEMBERS_MAX);
             let is_admitted = replication.node.handle_line_up(theirs.clone(), now);
             if !is_admitted {
                 return Err(LinkError::NotAdmitted(theirs.clone()));

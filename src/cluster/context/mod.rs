@@ -30,19 +30,19 @@ use crate::cluster::wire::identity_of;
 use crate::custody::{NodePhase, ProcessSuspension};
 use crate::machine::clock;
 use crate::router::PeerSet;
-pub(super) use sending::SESSION_MAX;
+pub(super) use sending::MOVING_SESSION_BYTES_MAX;
 use site_routes::SiteRoutes;
 pub use site_routes::{SiteStatus, WanLinkStatus};
 
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
-const ANSWERS_MAX: usize = 4096;
+const CONCURRENT_PEER_REQUESTS_MAX: usize = 4096;
 
 /// The extra time that a step of a session's move may spend in the buffers of a slow network, such as a busy WAN link.
-pub(super) const BUSY_WAN_LINK: Duration = Duration::from_secs(15);
+pub(super) const SESSION_MOVE_EXTRA_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// How long a node that the cluster had forgotten counts as recently back. During this time it merges the sessions that
 /// other nodes had taken over.
-const FORGOTTEN_FOR: Duration = Duration::from_secs(120);
+const FORGOTTEN_NODE_REJOIN_PERIOD: Duration = Duration::from_secs(120);
 
 /// The settings, the broker, the other nodes, the counters and the events.
 pub struct ClusterContext {
@@ -204,7 +204,8 @@ impl ClusterContext {
     /// Makes room for the answer to another node's question, until the returned value is dropped. Returns `None` if too
     /// many questions are being answered. The other node then asks again, or continues without an answer.
     pub(super) fn enter_answer(&self) -> Option<Arc<()>> {
-        Some(self.answers.clone()).filter(|answers| Arc::strong_count(answers) <= ANSWERS_MAX)
+        Some(self.answers.clone())
+            .filter(|answers| Arc::strong_count(answers) <= CONCURRENT_PEER_REQUESTS_MAX)
     }
 
     /// Returns the longest time for which a connect waits for a silent node. A move takes several round trips.
@@ -216,7 +217,7 @@ impl ClusterContext {
     /// site: a busy WAN link is slow, and detects its own failure.
     pub(super) fn move_timeout_with(&self, other: Option<&IncarnationId>) -> Duration {
         let is_far = other.is_some_and(|other| self.is_far(&other.name));
-        self.move_timeout() + if is_far { BUSY_WAN_LINK } else { Duration::ZERO }
+        self.move_timeout() + if is_far { SESSION_MOVE_EXTRA_TIMEOUT } else { Duration::ZERO }
     }
 
     /// Returns the phase of the node's life.
@@ -290,7 +291,7 @@ impl ClusterContext {
     /// nodes had dropped its routes, so their messages from that time are only in the sessions that were taken over
     /// elsewhere.
     pub fn was_forgotten_lately(&self) -> bool {
-        self.reborn_at.lock().is_some_and(|at| clock::since(at) < FORGOTTEN_FOR)
+        self.reborn_at.lock().is_some_and(|at| clock::since(at) < FORGOTTEN_NODE_REJOIN_PERIOD)
     }
 
     /// Returns the [awaited](LongWork::awaited) work that is left on this node and each reachable one, in thousands of

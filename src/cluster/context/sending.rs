@@ -4,19 +4,19 @@ use rumormq_gossip::IncarnationId;
 use serde::Serialize;
 
 use super::ClusterContext;
-use crate::cluster::wire::custody::{CUSTODY, CustodyMessage};
+use crate::cluster::wire::custody::{CUSTODY_MESSAGE_TAG, CustodyMessage};
 use crate::cluster::wire::forward::append_small;
 use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
 use crate::cluster::wire::kind;
 use crate::machine::clock;
 
 /// The maximum size in bytes of one piece of a session that is sent to another node.
-const PIECE_MAX: usize = 256 << 10;
+const SESSION_PIECE_BYTES_MAX: usize = 256 << 10;
 /// The maximum size of a moving session in bytes. A larger one exceeds the limits of this cluster's nodes and is not
 /// accepted.
-pub(in crate::cluster) const SESSION_MAX: usize = 256 << 20;
+pub(in crate::cluster) const MOVING_SESSION_BYTES_MAX: usize = 256 << 20;
 /// While a link's send queue holds more bytes than this, no further piece of a session or replica is added.
-const QUEUE_MAX: usize = 1 << 20;
+const TRANSFER_SEND_QUEUE_BYTES_MAX: usize = 1 << 20;
 
 impl ClusterContext {
     /// Sends bytes in [pieces](pieces_of), no faster than the link can send them. `message` creates the message for a
@@ -33,7 +33,7 @@ impl ClusterContext {
             if !self.has_way_to(to) {
                 return false;
             }
-            let piece = bytes.chunks(PIECE_MAX).nth(number as usize).unwrap_or_default();
+            let piece = bytes.chunks(SESSION_PIECE_BYTES_MAX).nth(number as usize).unwrap_or_default();
             self.send(to, &message(number, piece, number == last));
         }
         true
@@ -79,13 +79,13 @@ impl ClusterContext {
 
     /// Returns whether the send queue towards a node has room for another piece of a session or replica.
     pub(in crate::cluster) fn has_room(&self, to: &IncarnationId) -> bool {
-        self.peers.find(&to.name).is_none_or(|peer| peer.queue_len() <= QUEUE_MAX)
+        self.peers.find(&to.name).is_none_or(|peer| peer.queue_len() <= TRANSFER_SEND_QUEUE_BYTES_MAX)
     }
 }
 
 /// Returns the number of pieces in which these bytes are sent. At least one is sent.
 fn pieces_of(bytes: &[u8]) -> u32 {
-    u32::try_from(bytes.len().div_ceil(PIECE_MAX)).unwrap_or(u32::MAX).max(1)
+    u32::try_from(bytes.len().div_ceil(SESSION_PIECE_BYTES_MAX)).unwrap_or(u32::MAX).max(1)
 }
 
 impl ClusterContext {
@@ -93,7 +93,7 @@ impl ClusterContext {
     /// version.
     pub(in crate::cluster) fn tell(&self, to: &IncarnationId, message: &CustodyMessage) {
         if self.is_understood(to) {
-            self.send_once(to, &(CUSTODY, message));
+            self.send_once(to, &(CUSTODY_MESSAGE_TAG, message));
         }
     }
 

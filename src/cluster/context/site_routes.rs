@@ -15,10 +15,10 @@ use crate::cluster::sites::{SiteName, SitePath};
 use crate::cluster::wan_link::{WanLink, WanLinkCounters};
 
 /// Two nodes of one site whose round trip is longer than this should be in separate sites.
-const DISTANT_FROM: Duration = Duration::from_millis(20);
+const SAME_SITE_ADVISED_RTT_MAX: Duration = Duration::from_millis(20);
 
 /// The time after which a link's round trip is known.
-const MEASURED_AFTER: Duration = Duration::from_secs(5);
+const LINK_RTT_KNOWN_AFTER: Duration = Duration::from_secs(5);
 
 /// Another site, as this node sees it.
 #[derive(Clone, Debug, Default)]
@@ -133,10 +133,10 @@ impl SiteRoutes {
 impl ClusterContext {
     /// Returns the nodes of this site that are so far away that another site would suit them, each with its round trip.
     pub fn distant_peers(&self) -> Vec<(NodeName, Duration)> {
-        let settled = self.peers.links().filter(|link| link.answered() > link.started + MEASURED_AFTER);
+        let settled = self.peers.links().filter(|link| link.answered() > link.started + LINK_RTT_KNOWN_AFTER);
         settled
             .map(|link| (link.incarnation_id.name.clone(), link.round_trip()))
-            .filter(|it| it.1 > DISTANT_FROM)
+            .filter(|it| it.1 > SAME_SITE_ADVISED_RTT_MAX)
             .collect()
     }
 }

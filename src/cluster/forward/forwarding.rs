@@ -19,7 +19,7 @@ use crate::message::Message;
 use crate::router::PeerSet;
 
 /// Most bytes that the fullest buffer drops at once when all buffers together hold too much.
-const DROP_BYTES_MAX: usize = 1 << 20;
+const FORWARD_DROP_BATCH_BYTES_MAX: usize = 1 << 20;
 
 impl ForwardStreams {
     /// Appends a QoS 1 or 2 message to the streams towards these nodes. If a node cannot be reached, the message stays
@@ -122,7 +122,7 @@ impl ForwardStreams {
             let Some((bytes, peer)) = fullest.filter(|(bytes, _)| *bytes > 0) else { return };
             let mut done = Vec::new();
             let mut stream = peer.stream();
-            let dropped = stream.give_up(DROP_BYTES_MAX.min(bytes), &mut done);
+            let dropped = stream.give_up(FORWARD_DROP_BATCH_BYTES_MAX.min(bytes), &mut done);
             stream.note_loss(LossReason::Limit, peer.name().as_str());
             drop(stream);
             peer.counters.dropped_total_overflow.inc_by(dropped);

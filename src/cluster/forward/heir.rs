@@ -15,14 +15,14 @@ use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::{ForwardStreamSnapshot, SavedForward};
 use crate::cluster::wire::custody::HeirMessage;
-use crate::cluster::wire::{HEIR_OF, origin_of, write_origins};
+use crate::cluster::wire::{HEIR_OF_ORIGINS_KEY, origin_of, write_origins};
 use crate::machine::clock;
 use crate::message::PortableMessage;
 use crate::thin::CollectBTree;
 
 /// A path with at least this round trip may have little bandwidth, so a batch is repeated only if it is known to be
 /// lost.
-const SLOW_FROM: Duration = Duration::from_millis(20);
+const SLOW_PATH_RTT_MIN: Duration = Duration::from_millis(20);
 
 impl ForwardStreams {
     /// Takes over one forwarded message of another incarnation, to deliver it in that origin's place. If `forward` is
@@ -113,7 +113,7 @@ impl ForwardStreams {
 
     /// Returns the gossip key and value that list the origins in whose place this node delivers forwarded messages.
     pub(crate) fn published_key(&self) -> (String, String) {
-        (HEIR_OF.to_owned(), write_origins(self.inherited_origins().iter()))
+        (HEIR_OF_ORIGINS_KEY.to_owned(), write_origins(self.inherited_origins().iter()))
     }
 
     /// Returns the size of the backlog that a peer has not acknowledged: this node's own forwards, and those that it
@@ -275,7 +275,7 @@ impl ForwardStreams {
             load(run);
         }
         let wan_link = Some(self.context.round_trip_to(to))
-            .filter(|it| *it >= SLOW_FROM || self.context.is_far(&to.name));
+            .filter(|it| *it >= SLOW_PATH_RTT_MIN || self.context.is_far(&to.name));
         let batch = self.inherited.lock().streams.get_mut(name).and_then(|stream| {
             stream.wan_link = wan_link;
             stream.poll_send(to, now)

@@ -13,15 +13,15 @@ use crate::cluster::stream::{Forward, ForwardLog, SavedForward};
 
 /// The most forwards in a batch of an inherited stream, unless it is doubled for a slow path. Subscribers have room for
 /// so many.
-const BATCH_MAX: usize = 256;
+const INHERITED_BATCH_FORWARDS_MAX: usize = 256;
 /// The bytes after which a batch gets no further forward.
-pub const BATCH_BYTES: usize = 256 << 10;
+pub const INHERITED_BATCH_BYTES_MAX: usize = 256 << 10;
 /// The time after which an unanswered batch is sent again, or the destination is asked which forwards may be deleted.
-const ASK_AGAIN: Duration = Duration::from_secs(1);
+const INHERITED_BATCH_RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// How often the batch size for a distant node may be doubled. It doubles while a batch takes little more than a round
 /// trip.
-const DOUBLINGS_MAX: u32 = 5;
+const BATCH_SIZE_DOUBLINGS_MAX: u32 = 5;
 
 /// Identifies a stream of forwarded messages by its origin and its destination.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -99,7 +99,7 @@ impl InheritedForwardStream {
     pub fn poll_send(&mut self, to: &IncarnationId, now: Instant) -> Option<Vec<(u64, SavedForward)>> {
         let from = self.next(Some(to));
         let is_loading = !self.is_accepted(Some(to)) && self.log.loaded_from(from).next().is_none();
-        let patience = ASK_AGAIN * (1 << (self.repeats / 4).min(3))
+        let patience = INHERITED_BATCH_RETRY_AFTER * (1 << (self.repeats / 4).min(3))
             + self.wan_link.map_or(Duration::ZERO, |round_trip| 2 * (round_trip + self.pace.1));
         if self.log.is_empty()
             || is_loading
@@ -114,11 +114,14 @@ impl InheritedForwardStream {
             return Some(Vec::new());
         }
         let mut bytes = 0;
-        let batch = self.log.loaded_from(from).take(BATCH_MAX << self.pace.0).take_while(|forward| {
-            let has_room = bytes == 0 || bytes + forward.size() <= BATCH_BYTES << self.pace.0;
-            bytes += forward.size();
-            has_room
-        });
+        let batch = self.log.loaded_from(from).take(INHERITED_BATCH_FORWARDS_MAX << self.pace.0).take_while(
+            |forward| {
+                let has_room =
+                    bytes == 0 || bytes + forward.size() <= INHERITED_BATCH_BYTES_MAX << self.pace.0;
+                bytes += forward.size();
+                has_room
+            },
+        );
         Some(batch.map(|forward| (forward.sequence, forward.saved())).collect())
     }
 
@@ -141,8 +144,13 @@ impl InheritedForwardStream {
         {
             let took = now.saturating_duration_since(asked_at);
             self.pace = match was_probing {
-                true => (self.pace.0.saturating_sub(1), (2 * self.pace.1).max(took).min(60 * ASK_AGAIN)),
-                false => ((self.pace.0 + u32::from(took < 3 * round_trip)).min(DOUBLINGS_MAX), took),
+                true => (
+                    self.pace.0.saturating_sub(1),
+                    (2 * self.pace.1).max(took).min(60 * INHERITED_BATCH_RETRY_AFTER),
+                ),
+                false => {
+                    ((self.pace.0 + u32::from(took < 3 * round_trip)).min(BATCH_SIZE_DOUBLINGS_MAX), took)
+                }
             };
         }
         self.remove_through(released);

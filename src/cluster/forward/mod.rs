@@ -21,6 +21,6 @@ mod publications;
 mod saved_forwards;
 mod streams;
 
-pub use inherited::{BATCH_BYTES, ForwardStreamId};
+pub use inherited::{ForwardStreamId, INHERITED_BATCH_BYTES_MAX};
 pub use saved_forwards::{SavedForwardPositions, StoredForwardChange, StoredForwardStreamKey};
 pub use streams::ForwardStreams;

@@ -14,7 +14,7 @@ use crate::cluster::stream::UnroutedForwardFilter;
 use crate::cluster::wire::custody::CustodyMessage;
 
 /// The time after which a node is asked again for its routes.
-const ASK_AGAIN: Duration = Duration::from_secs(1);
+const ROUTE_REQUEST_RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// The nodes whose streams are filtered. No other lock is taken under this one.
 #[derive(Default)]
@@ -85,7 +85,7 @@ impl ForwardStreams {
                     })
                 }
                 ForwardRouteFilterState::Asking(Some(at))
-                    if now < at + ASK_AGAIN + 2 * self.context.round_trip_to(&to) =>
+                    if now < at + ROUTE_REQUEST_RETRY_AFTER + 2 * self.context.round_trip_to(&to) =>
                 {
                     continue;
                 }

@@ -12,9 +12,9 @@ use super::arrival::{
 };
 use super::arrivals::SessionFetchInput;
 use super::deadline::HandoverStepDeadline;
-use super::{Handovers, INBOX_MAX, SessionOfferingNode};
-use crate::cluster::context::SESSION_MAX;
-use crate::cluster::fences::CHECK_EVERY;
+use super::{HANDOVER_INBOX_MESSAGES_MAX, Handovers, SessionOfferingNode};
+use crate::cluster::context::MOVING_SESSION_BYTES_MAX;
+use crate::cluster::fences::FENCE_LIVENESS_CHECK_EVERY;
 use crate::cluster::host::{ArrivingSessionHandle, ClientSessionAwareness, FinishArrival};
 use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::stream::grace_period;
@@ -62,7 +62,7 @@ pub(super) async fn run(handovers: Arc<Handovers>, beginning: SessionFetchInput)
 /// Waits until another node has the newest claim on the session.
 async fn superseded(handovers: &Handovers, id: &str) {
     while handovers.sets.owner_elsewhere(id).is_none() {
-        sleep(CHECK_EVERY).await;
+        sleep(FENCE_LIVENESS_CHECK_EVERY).await;
     }
 }
 
@@ -284,7 +284,7 @@ async fn ask_keeper(
         if !is_missing() || !keepers.iter().any(|it| context.is_reachable(it) && !context.is_far(&it.name)) {
             return false;
         }
-        sleep(CHECK_EVERY).await;
+        sleep(FENCE_LIVENESS_CHECK_EVERY).await;
     }
 }
 
@@ -294,7 +294,7 @@ async fn ask(handovers: &Handovers, id: &str, former: &IncarnationId) -> Option<
     while handovers.context.answers(former) {
         handovers.context.send(former, &HandoverMessage::Ask { id: id.into() });
         if let Ok(offered) = timeout(
-            CHECK_EVERY + 2 * handovers.context.round_trip_to(former),
+            FENCE_LIVENESS_CHECK_EVERY + 2 * handovers.context.round_trip_to(former),
             handovers.arrivals.is_offered(id),
         )
         .await
@@ -436,7 +436,7 @@ impl<'a> SessionOffer<'a> {
         id: &'a str,
         holder: SessionOfferingNode,
     ) -> SessionOffer<'a> {
-        let (to_task, steps) = mpsc::channel(INBOX_MAX);
+        let (to_task, steps) = mpsc::channel(HANDOVER_INBOX_MESSAGES_MAX);
         handovers.offers.lock().insert((holder.incarnation_id.clone(), holder.offer), to_task);
         let way = handovers.context.way_to(&holder.incarnation_id);
         SessionOffer { handovers, id, holder, steps, way }
@@ -470,13 +470,13 @@ impl<'a> SessionOffer<'a> {
         let (mut received, mut pieces) = (Vec::new(), 0..);
         let mut deadline = HandoverStepDeadline::after(patience);
         loop {
-            match timeout(CHECK_EVERY, self.steps.recv()).await {
+            match timeout(FENCE_LIVENESS_CHECK_EVERY, self.steps.recv()).await {
                 Ok(Some(SessionOfferMessage::NumberedPiece { number, bytes, last })) => {
                     if pieces.next() != Some(number) {
                         return Err(SessionFetchFailure::Silent); // One before it was lost on its way through a third node.
                     }
                     received.extend_from_slice(&bytes);
-                    if received.len() > SESSION_MAX {
+                    if received.len() > MOVING_SESSION_BYTES_MAX {
                         return Err(SessionFetchFailure::Malformed);
                     }
                     if last {

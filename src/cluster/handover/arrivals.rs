@@ -9,8 +9,8 @@ use rumormq_gossip::{IncarnationId, Stamp, Written};
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
-use super::{HandoverTask, Handovers, INBOX_MAX, SessionOfferingNode};
-use crate::cluster::sets::{OwnClaimResult, ROUTES, SESSIONS};
+use super::{HANDOVER_INBOX_MESSAGES_MAX, HandoverTask, Handovers, SessionOfferingNode};
+use crate::cluster::sets::{OwnClaimResult, ROUTES_SET, SESSION_CLAIMS_SET};
 use crate::cluster::wire::handover::SessionOfferMessage;
 use crate::machine::clock;
 
@@ -115,7 +115,7 @@ impl SessionFetches {
     /// Records a node's offer of a session. Gives the offer back if no running fetch can use it.
     pub fn handle_holding(&self, id: &str, holder: SessionOfferingNode) -> Option<SessionOfferingNode> {
         match self.entries.lock().get_mut(id) {
-            Some(entry) if !*entry.finished.borrow() && entry.holders.len() < INBOX_MAX => {
+            Some(entry) if !*entry.finished.borrow() && entry.holders.len() < HANDOVER_INBOX_MESSAGES_MAX => {
                 entry.holders.push(holder);
                 entry.changed.notify_one();
                 None
@@ -208,7 +208,7 @@ impl Handovers {
 
     /// Waits until every reachable node has this node's route changes up to `sequence`, or the wait times out.
     pub(super) async fn await_routed(&self, sequence: u64) {
-        let mut routed = self.sets.settled(ROUTES, sequence, clock::now());
+        let mut routed = self.sets.settled(ROUTES_SET, sequence, clock::now());
         let _ = timeout(2 * self.context.move_timeout(), routed.changed()).await;
     }
 
@@ -266,7 +266,7 @@ impl Handovers {
             entry.claim = stamp;
             entry.asked.extend(former.clone());
         }
-        let settled = self.sets.settled(SESSIONS, seq, now);
+        let settled = self.sets.settled(SESSION_CLAIMS_SET, seq, now);
         self.begin(HandoverTask::Arrive(SessionFetchInput {
             id: id.into(),
             former,

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, MemberState};
 
 use super::Handovers;
-use crate::cluster::context::BUSY_WAN_LINK;
-use crate::cluster::fences::CHECK_EVERY;
-use crate::cluster::sets::SESSIONS;
+use crate::cluster::context::SESSION_MOVE_EXTRA_TIMEOUT;
+use crate::cluster::fences::FENCE_LIVENESS_CHECK_EVERY;
+use crate::cluster::sets::SESSION_CLAIMS_SET;
 use crate::machine::clock;
 
 /// The end of a wait for another node.
@@ -27,7 +27,7 @@ pub(super) struct HandoverStepDeadline {
 impl HandoverStepDeadline {
     pub fn after(patience: Duration) -> HandoverStepDeadline {
         let at = clock::now() + patience;
-        HandoverStepDeadline { at, limit: at + BUSY_WAN_LINK, claim: None }
+        HandoverStepDeadline { at, limit: at + SESSION_MOVE_EXTRA_TIMEOUT, claim: None }
     }
 
     /// Like [`HandoverStepDeadline::after`], for the answers to the claim with this sequence number. A claim travels by gossip,
@@ -49,7 +49,7 @@ impl HandoverStepDeadline {
         self.at = self.at.min(clock::now() + patience);
     }
 
-    /// Returns whether the wait for these nodes is over. Call this at least every [`CHECK_EVERY`].
+    /// Returns whether the wait for these nodes is over. Call this at least every [`FENCE_LIVENESS_CHECK_EVERY`].
     pub fn has_passed<'a>(
         &mut self,
         handovers: &Handovers,
@@ -67,8 +67,9 @@ impl HandoverStepDeadline {
             return false;
         };
         let is_late = |sent: Instant| now >= sent + handovers.context.config.takeover_timeout / 4;
-        let is_missing =
-            |(claim, due)| now >= due && handovers.sets.node().acknowledged_by(SESSIONS, other) < claim;
+        let is_missing = |(claim, due)| {
+            now >= due && handovers.sets.node().acknowledged_by(SESSION_CLAIMS_SET, other) < claim
+        };
         (peer.delay().is_thin
             || peer.oldest_letter().is_some_and(is_late)
             || self.claim.is_some_and(is_missing))
@@ -84,7 +85,12 @@ impl HandoverStepDeadline {
     ) -> Option<T> {
         let mut work = std::pin::pin!(work);
         loop {
-            match tokio::time::timeout_at(self.at.min(clock::now() + CHECK_EVERY).into(), &mut work).await {
+            match tokio::time::timeout_at(
+                self.at.min(clock::now() + FENCE_LIVENESS_CHECK_EVERY).into(),
+                &mut work,
+            )
+            .await
+            {
                 Ok(result) => return Some(result),
                 Err(_) if self.has_passed(handovers, awaited) => return None,
                 Err(_) => {}

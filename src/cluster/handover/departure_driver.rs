@@ -13,8 +13,8 @@ use super::departure::{
     NewOwnerRouteWatermark, SessionClaims, SessionSendStateMachine, SessionSendStep, SessionSendStepOutcome,
 };
 use super::lost_holders::IsJudged;
-use super::{Handovers, INBOX_MAX, MessageFromNewOwner, STALE_SESSION_PATIENCE};
-use crate::cluster::fences::{CHECK_EVERY, InFlightPublishWaitResult, PublishFenceReply};
+use super::{HANDOVER_INBOX_MESSAGES_MAX, Handovers, MessageFromNewOwner, PUBLISH_WAIT_BEFORE_MERGE};
+use crate::cluster::fences::{FENCE_LIVENESS_CHECK_EVERY, InFlightPublishWaitResult, PublishFenceReply};
 use crate::cluster::host::{DepartingSessionHandle, SessionPortion};
 use crate::cluster::membership::Peer;
 use crate::cluster::observe::SessionMoveResult;
@@ -24,11 +24,11 @@ use crate::custody::{NodePhase, StreamRetentionPinId};
 use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
-const OFFER_AGAIN: Duration = Duration::from_millis(500);
+const SESSION_REOFFER_EVERY: Duration = Duration::from_millis(500);
 /// How long to wait for a restarted node to say what its disk has, before a session is taken from its replica.
-const JUDGED_WITHIN: Duration = Duration::from_secs(1);
+const RESTART_DISK_REPORT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a starting node waits for direct links to its peers before it hands over a session.
-const LINKS_WITHIN: Duration = Duration::from_secs(1);
+const LINK_WAIT_BEFORE_HANDOVER: Duration = Duration::from_secs(1);
 
 /// Hands a session over to the node whose claim counts. Returns when that node has the session, or when this node owns
 /// it again.
@@ -51,7 +51,7 @@ pub(super) async fn run(
             && handovers.context.peers.all().iter().any(is_relayed)
     };
     let news = &handovers.context.custody_news;
-    news.wait_while(clock::now() + LINKS_WITHIN, || {
+    news.wait_while(clock::now() + LINK_WAIT_BEFORE_HANDOVER, || {
         lacks_link() || handovers.sets.awaits_announcements(clock::now())
     })
     .await;
@@ -59,7 +59,10 @@ pub(super) async fn run(
     if handovers.sets.has_met_lately(clock::now()) {
         handovers.sets.review_heirs();
     }
-    news.wait_while(clock::now() + JUDGED_WITHIN, || handovers.may_be_obsolete(&id, &is_judged)).await;
+    news.wait_while(clock::now() + RESTART_DISK_REPORT_TIMEOUT, || {
+        handovers.may_be_obsolete(&id, &is_judged)
+    })
+    .await;
     handovers.revive(&id);
     let mut driver = SessionSendDriver {
         handovers: &handovers,
@@ -155,7 +158,7 @@ impl SessionSendDriver<'_> {
                     let first = match handovers.context.phase() == NodePhase::Restored
                         && handovers.context.is_far(&self.owner.name)
                     {
-                        true => OFFER_AGAIN + 2 * handovers.context.round_trip_to(&self.owner),
+                        true => SESSION_REOFFER_EVERY + 2 * handovers.context.round_trip_to(&self.owner),
                         false => handovers.context.move_timeout(),
                     };
                     patience = patience.min(first + clock::since(self.began));
@@ -188,7 +191,7 @@ impl SessionSendDriver<'_> {
                 }
                 self.session.take().inspect(|session| session.keep());
                 tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
-                let _ = timeout(OFFER_AGAIN, self.superseded()).await;
+                let _ = timeout(SESSION_REOFFER_EVERY, self.superseded()).await;
                 SessionSendStepOutcome::Done
             }
             SessionSendStep::End => SessionSendStepOutcome::Done,
@@ -243,7 +246,7 @@ impl SessionSendDriver<'_> {
         let asked = after.map(|NewOwnerRouteWatermark { sequence, next_from, .. }| {
             (self.owner.clone(), PublishFenceReply { sequence, publishes: next_from })
         });
-        let patience = if after.is_some() { self.short() } else { STALE_SESSION_PATIENCE };
+        let patience = if after.is_some() { self.short() } else { PUBLISH_WAIT_BEFORE_MERGE };
         let fence = tokio::select! {
             fence = handovers.fences.fence(asked, to, patience, false) => fence,
             // Stops waiting for publishes in flight if a third node claims the session, so that this claim is not
@@ -277,7 +280,7 @@ impl SessionSendDriver<'_> {
     async fn superseded(&self) {
         let is_owner = |claim: Claim| claim.owner == self.owner;
         while self.handovers.sets.owner_elsewhere(self.id).is_some_and(is_owner) {
-            sleep(CHECK_EVERY).await;
+            sleep(FENCE_LIVENESS_CHECK_EVERY).await;
         }
     }
 
@@ -329,10 +332,10 @@ impl SessionSendDriver<'_> {
             {
                 return None;
             }
-            match timeout(CHECK_EVERY, self.messages.recv()).await {
+            match timeout(FENCE_LIVENESS_CHECK_EVERY, self.messages.recv()).await {
                 Ok(Some(message)) if wanted(&message) => return Some((message.offer, message.step)),
                 Ok(Some(message)) => {
-                    if self.later.len() < INBOX_MAX {
+                    if self.later.len() < HANDOVER_INBOX_MESSAGES_MAX {
                         self.later.push_back(message);
                     }
                 }

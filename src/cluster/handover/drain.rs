@@ -14,7 +14,7 @@ use crate::cluster::wire::handover::HandoverMessage;
 use crate::machine::clock;
 
 /// How long to wait at most until the other nodes have everything that this node has to send.
-const FLUSH_MAX: Duration = Duration::from_secs(30);
+const DRAIN_FLUSH_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A drain target: a live node that takes sessions and clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,7 +86,7 @@ impl Handovers {
     /// Waits until the other nodes have everything that this node has forwarded and written, and until late publishes
     /// for sessions that were here have been passed on. The wait is limited, in case a node does not answer.
     pub async fn flush(&self) {
-        let deadline = clock::now() + FLUSH_MAX;
+        let deadline = clock::now() + DRAIN_FLUSH_TIMEOUT;
         if !self.streams.floors().is_empty() {
             tokio::time::sleep(self.context.move_timeout()).await;
         }
@@ -98,7 +98,7 @@ impl Handovers {
         };
         let mut before: u64 = 0;
         while std::mem::replace(&mut before, acked()) != before && self.context.peers.has_backlog() {
-            wait_while(clock::now() + FLUSH_MAX, || self.context.peers.has_backlog()).await;
+            wait_while(clock::now() + DRAIN_FLUSH_TIMEOUT, || self.context.peers.has_backlog()).await;
         }
     }
 }

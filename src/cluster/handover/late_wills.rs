@@ -17,9 +17,9 @@ use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 
 /// The most wills that are remembered. If there are more, the oldest is forgotten.
-const MAX: usize = 100_000;
+const REMEMBERED_WILLS_MAX: usize = 100_000;
 /// A node that claims a session waits for the end of its former connection for at most this many `takeover_timeout`s.
-const TAKEOVER_TIMEOUTS: u32 = 3;
+const TAKEOVER_TIMEOUT_MULTIPLIER: u32 = 3;
 
 /// When a will was published, and the nodes that were silent then.
 type LateWill = (Stamp, Arc<[NodeName]>);
@@ -29,7 +29,7 @@ pub(super) struct LateWills(Mutex<ExpiringMap<Box<str>, LateWill>>);
 
 impl Default for LateWills {
     fn default() -> LateWills {
-        LateWills(Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)))
+        LateWills(Mutex::new(ExpiringMap::new(REMEMBERED_WILLS_MAX, WhenFull::ReplaceEarliest)))
     }
 }
 
@@ -42,7 +42,7 @@ impl Handovers {
             self.sets.owner_elsewhere(id).map(|it| it.connected()).filter(|it| *it > connected)
         {
             let age = Duration::from_millis(clock::cluster_ms().saturating_sub(later.ms()));
-            return (age < TAKEOVER_TIMEOUTS * self.context.move_timeout())
+            return (age < TAKEOVER_TIMEOUT_MULTIPLIER * self.context.move_timeout())
                 .then_some(RetainedWriteOrder::Before(later));
         }
         // Only a peer with a direct link counts as answering. A relayed path may rest on news from before this node was

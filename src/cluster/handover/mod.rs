@@ -79,12 +79,12 @@ pub use pending_session::{ConnectionSuperseded, PendingSession};
 use stale_sessions::ExpectedStaleSessions;
 
 /// How many messages of one handover may wait for its task.
-const INBOX_MAX: usize = 1024;
+const HANDOVER_INBOX_MESSAGES_MAX: usize = 1024;
 /// How long an older session waits for the publishes that other nodes have buffered for it, before it is sent to be
 /// merged.
-const STALE_SESSION_PATIENCE: Duration = Duration::from_secs(10);
+const PUBLISH_WAIT_BEFORE_MERGE: Duration = Duration::from_secs(10);
 /// How many stale sessions are merged at the same time. Others have to wait.
-const MERGES_MAX: usize = 1024;
+const CONCURRENT_SESSION_MERGES_MAX: usize = 1024;
 
 /// Manages the sessions that are moving to or from this node. Its locks are held only for look-ups.
 pub struct Handovers {
@@ -250,7 +250,7 @@ impl Handovers {
         if departures.contains_key(id) {
             return false;
         }
-        let (to_task, messages) = mpsc::channel(INBOX_MAX);
+        let (to_task, messages) = mpsc::channel(HANDOVER_INBOX_MESSAGES_MAX);
         departures.insert(id.into(), to_task);
         self.begin(HandoverTask::Depart { id: id.into(), messages });
         true
@@ -270,7 +270,7 @@ impl Handovers {
                     Some(HandoverTask::Depart { id, messages }) => {
                         spawn_in(&mut tasks, departure_driver::run(self.clone(), is_judged.clone(), id, messages));
                     }
-                    Some(HandoverTask::Merge { id, holder }) if merges.len() < MERGES_MAX => {
+                    Some(HandoverTask::Merge { id, holder }) if merges.len() < CONCURRENT_SESSION_MERGES_MAX => {
                         spawn_in(&mut merges, stale_sessions::merge(self.clone(), id, holder));
                     }
                     Some(HandoverTask::Merge { id, holder }) => {

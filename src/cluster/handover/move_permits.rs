@@ -14,11 +14,11 @@ use crate::cluster::link_state::PathDelay;
 use crate::machine::clock;
 
 /// The most moves at a time.
-const MOVES_MAX: usize = 128;
+const CONCURRENT_SESSION_MOVES_MAX: usize = 128;
 /// On a low-bandwidth network, the limit of concurrent moves is this time divided by the round trip.
-const THIN_TIME: Duration = Duration::from_secs(1);
+const SLOW_NETWORK_MOVES_RTT_BUDGET: Duration = Duration::from_secs(1);
 /// When only one move may run at a time, two moves begin at least this many times the network's queueing delay apart.
-const PAUSE_IN_QUEUE_DELAYS: u32 = 32;
+const MOVE_PAUSE_QUEUE_DELAY_FACTOR: u32 = 32;
 
 /// A semaphore for session moves, whose limit follows the state of the network.
 #[derive(Default)]
@@ -40,15 +40,16 @@ impl SessionMovePermits {
         loop {
             let delay = delay();
             let most = if delay.is_thin && !delay.round_trip.is_zero() {
-                (THIN_TIME.div_duration_f64(delay.total()) as usize).clamp(1, MOVES_MAX)
+                (SLOW_NETWORK_MOVES_RTT_BUDGET.div_duration_f64(delay.total()) as usize)
+                    .clamp(1, CONCURRENT_SESSION_MOVES_MAX)
             } else {
-                MOVES_MAX
+                CONCURRENT_SESSION_MOVES_MAX
             };
-            self.is_thin.store(most < MOVES_MAX, Ordering::Relaxed);
+            self.is_thin.store(most < CONCURRENT_SESSION_MOVES_MAX, Ordering::Relaxed);
             // Pauses between moves. Even one move for each node can fill the network, and then none would end in time.
-            let rest = if most == 1 { PAUSE_IN_QUEUE_DELAYS * delay.queue } else { Duration::ZERO };
+            let rest = if most == 1 { MOVE_PAUSE_QUEUE_DELAY_FACTOR * delay.queue } else { Duration::ZERO };
             if self.began.lock().is_some_and(|at| clock::since(at) < rest) {
-                tokio::time::sleep(THIN_TIME / 4).await;
+                tokio::time::sleep(SLOW_NETWORK_MOVES_RTT_BUDGET / 4).await;
                 continue;
             }
             let admit = |running| (running < most).then_some(running + 1);
@@ -87,10 +88,10 @@ mod tests {
 
     #[test]
     fn a_thin_network_has_one_move_and_serves_the_latest_client_first() {
-        for (is_thin, most) in [(false, MOVES_MAX), (true, 1)] {
+        for (is_thin, most) in [(false, CONCURRENT_SESSION_MOVES_MAX), (true, 1)] {
             let (permits, delay) = (
                 Arc::<SessionMovePermits>::default(),
-                PathDelay { round_trip: THIN_TIME, is_thin, ..PathDelay::default() },
+                PathDelay { round_trip: SLOW_NETWORK_MOVES_RTT_BUDGET, is_thin, ..PathDelay::default() },
             );
             let acquire = || Box::pin(permits.clone().acquire(move || delay));
             let mut held = Vec::from_iter(std::iter::from_fn(|| acquire().now_or_never()));

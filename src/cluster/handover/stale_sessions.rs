@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 
 use super::arrival::SessionFetchFailure;
 use super::arrival_driver::SessionOffer;
-use super::{Handovers, STALE_SESSION_PATIENCE, SessionOfferingNode};
+use super::{Handovers, PUBLISH_WAIT_BEFORE_MERGE, SessionOfferingNode};
 use crate::cluster::host::{ClientSessionAwareness, MergedSessionPart};
 use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::wakeups::{next_round, next_slow_round};
@@ -20,13 +20,13 @@ use crate::machine::clock;
 
 /// The most clients for which an older session on another node is expected individually. Beyond that, one is expected
 /// for all.
-const MAX: usize = 100_000;
+const EXPECTED_STALE_SESSIONS_MAX: usize = 100_000;
 /// The most clients for which one tick ends the wait for an older session from another node.
-const EXPIRIES_PER_TICK: usize = 4000;
+const STALE_SESSION_EXPIRIES_PER_TICK: usize = 4000;
 
 /// How long all nodes must be reachable before no older session is expected any more. A broken link is noticed within
 /// this time.
-const PATIENCE: Duration = Duration::from_secs(5);
+const STALE_SESSION_OFFER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The clients of which another node may still offer an older session. No other lock is taken while this one is held.
 #[derive(Debug, Default)]
@@ -34,7 +34,7 @@ pub(super) struct ExpectedStaleSessions(Mutex<ExpectedStaleSessionTable>);
 
 #[derive(Debug)]
 struct ExpectedStaleSessionTable {
-    /// For each client, the time by which its older session should be offered. The entry expires `PATIENCE` later.
+    /// For each client, the time by which its older session should be offered. The entry expires `STALE_SESSION_OFFER_TIMEOUT` later.
     clients: ExpiringMap<Box<str>, Instant>,
     /// The time until which an older session is expected for every client, listed or not.
     all_until: Option<Instant>,
@@ -45,7 +45,7 @@ struct ExpectedStaleSessionTable {
 impl Default for ExpectedStaleSessionTable {
     fn default() -> ExpectedStaleSessionTable {
         ExpectedStaleSessionTable {
-            clients: ExpiringMap::new(MAX, WhenFull::Refuse),
+            clients: ExpiringMap::new(EXPECTED_STALE_SESSIONS_MAX, WhenFull::Refuse),
             all_until: None,
             together: None,
         }
@@ -61,8 +61,8 @@ impl ExpectedStaleSessions {
     pub(super) fn insert_due(&self, client: &str, due: Instant, now: Instant) {
         let mut table = self.0.lock();
         let due = table.clients.peek(client).map_or(due, |former| due.max(*former));
-        if !table.clients.insert(client.into(), due, due + PATIENCE, now) {
-            table.all_until = table.all_until.max(Some(due + PATIENCE));
+        if !table.clients.insert(client.into(), due, due + STALE_SESSION_OFFER_TIMEOUT, now) {
+            table.all_until = table.all_until.max(Some(due + STALE_SESSION_OFFER_TIMEOUT));
         }
     }
 
@@ -85,10 +85,12 @@ impl ExpectedStaleSessions {
     fn take_finished(&self, reaches_all: bool, slack: Duration, now: Instant) -> (Vec<Box<str>>, bool) {
         let mut table = self.0.lock();
         table.together = reaches_all.then(|| table.together.unwrap_or(now));
-        if table.together.is_none_or(|since| now < since + PATIENCE + slack) {
+        if table.together.is_none_or(|since| now < since + STALE_SESSION_OFFER_TIMEOUT + slack) {
             return (Vec::new(), false);
         }
-        let named = std::iter::from_fn(|| table.clients.pop_expired(now)).take(EXPIRIES_PER_TICK).collect();
+        let named = std::iter::from_fn(|| table.clients.pop_expired(now))
+            .take(STALE_SESSION_EXPIRIES_PER_TICK)
+            .collect();
         (named, table.all_until.take_if(|until| *until <= now).is_some())
     }
 }
@@ -102,7 +104,7 @@ impl Handovers {
 
     /// Notes that other nodes may still offer an older session of any client, to be merged.
     pub fn note_possible_stale_sessions(&self, now: Instant) {
-        self.stale_sessions.0.lock().all_until = Some(now + PATIENCE);
+        self.stale_sessions.0.lock().all_until = Some(now + STALE_SESSION_OFFER_TIMEOUT);
         self.context.activity.note();
     }
 
@@ -166,7 +168,7 @@ async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &SessionOfferin
     }
     offer.send_step(SessionOfferMessage::Take { complete: false });
     tracing::debug!(client = id, from = %holder.incarnation_id, "taking a stale session");
-    let received = offer.receive(STALE_SESSION_PATIENCE + handovers.context.move_timeout()).await;
+    let received = offer.receive(PUBLISH_WAIT_BEFORE_MERGE + handovers.context.move_timeout()).await;
     match received.map(|state| handovers.context.host.merge(id, &state)) {
         Ok(Ok(MergedSessionPart::Subscriptions { routed_by })) => {
             // Only the subscriptions were merged. Until all nodes know the new routes, messages still go to the older
@@ -240,10 +242,13 @@ mod tests {
     #[test]
     fn a_full_table_expects_a_stale_session_of_every_client() {
         let (table, now) = (ExpectedStaleSessions::default(), Instant::now());
-        (0..MAX).for_each(|number| table.insert(&number.to_string(), now));
+        (0..EXPECTED_STALE_SESSIONS_MAX).for_each(|number| table.insert(&number.to_string(), now));
         assert!(!table.contains("further"));
         table.insert("further", now);
         assert!(!table.take_finished(true, Duration::ZERO, now).1 && table.contains("further"));
-        assert!(table.take_finished(true, Duration::ZERO, now + PATIENCE).1 && !table.contains("further"));
+        assert!(
+            table.take_finished(true, Duration::ZERO, now + STALE_SESSION_OFFER_TIMEOUT).1
+                && !table.contains("further")
+        );
     }
 }

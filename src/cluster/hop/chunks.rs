@@ -9,11 +9,11 @@ use zstd::stream::write::Encoder;
 use crate::cluster::link::MalformedWanFrame;
 
 /// The zstd compression level.
-const LEVEL: i32 = 3;
+const LINK_ZSTD_LEVEL: i32 = 3;
 /// The most uncompressed bytes that one call of `LinkStreamDemultiplexer::read` produces.
-const STEP: usize = 64 << 10;
+const DECOMPRESS_STEP_BYTES_MAX: usize = 64 << 10;
 /// The most bytes in one chunk of a multiplexed stream.
-const CHUNK_MAX: usize = 32 << 10;
+const MUX_CHUNK_BYTES_MAX: usize = 32 << 10;
 
 /// The size of the zstd window, as a power of two.
 #[derive(Clone, Copy, Debug)]
@@ -40,7 +40,7 @@ pub struct LinkStreamDemultiplexer {
 impl LinkStreamMultiplexer {
     pub fn new(compression: Option<CompressionWindow>) -> io::Result<LinkStreamMultiplexer> {
         let Some(bits) = compression.map(|it| it as u32) else { return Ok(LinkStreamMultiplexer(None)) };
-        let mut encoder = Encoder::new(Vec::new(), LEVEL)?;
+        let mut encoder = Encoder::new(Vec::new(), LINK_ZSTD_LEVEL)?;
         for size in
             [CParameter::WindowLog(bits), CParameter::HashLog(bits - 4), CParameter::ChainLog(bits - 5)]
         {
@@ -53,7 +53,7 @@ impl LinkStreamMultiplexer {
     pub fn write(&mut self, streams: [&[u8]; 3]) -> io::Result<Vec<u8>> {
         let mut plain = Vec::with_capacity(streams.iter().map(|it| it.len() + 4).sum());
         for (stream, bytes) in streams.into_iter().enumerate() {
-            for chunk in bytes.chunks(CHUNK_MAX) {
+            for chunk in bytes.chunks(MUX_CHUNK_BYTES_MAX) {
                 plain = postcard::to_extend(&(chunk.len() << 2 | stream), plain).map_err(io::Error::other)?;
                 plain.extend_from_slice(chunk);
             }
@@ -87,9 +87,12 @@ impl LinkStreamDemultiplexer {
         }
         let before = self.plain.len();
         let used = match &mut self.decoder {
-            None => self.plain.write(input.get(..STEP).unwrap_or(input)).map_err(|_| MalformedWanFrame)?,
+            None => self
+                .plain
+                .write(input.get(..DECOMPRESS_STEP_BYTES_MAX).unwrap_or(input))
+                .map_err(|_| MalformedWanFrame)?,
             Some(decoder) => {
-                self.plain.resize(before + STEP, 0);
+                self.plain.resize(before + DECOMPRESS_STEP_BYTES_MAX, 0);
                 let out = self.plain.get_mut(before..).unwrap_or_default();
                 let status = decoder.run_on_buffers(input, out).map_err(|_| MalformedWanFrame)?;
                 self.plain.truncate(before + status.bytes_written);
@@ -97,12 +100,12 @@ impl LinkStreamDemultiplexer {
             }
         };
         *input = input.get(used..).unwrap_or_default();
-        self.was_full = self.plain.len() == before + STEP;
+        self.was_full = self.plain.len() == before + DECOMPRESS_STEP_BYTES_MAX;
         let has_more = self.was_full || !input.is_empty() && (used > 0 || self.plain.len() > before);
         let mut rest = &self.plain[..];
         loop {
             let (head, after) = match postcard::take_from_bytes::<usize>(rest) {
-                Ok((head, after)) if head >> 2 <= CHUNK_MAX => (head, after),
+                Ok((head, after)) if head >> 2 <= MUX_CHUNK_BYTES_MAX => (head, after),
                 Err(postcard::Error::DeserializeUnexpectedEnd) => break,
                 _ => return Err(MalformedWanFrame),
             };

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use crate::cluster::link_state::LinkLivenessProof;
 
 /// The lowest and highest limit on the unconfirmed bytes of long frames. A link starts with the lowest.
-const WINDOW: (usize, usize) = (8 << 10, 8 << 20);
+const LONG_FRAME_WINDOW_BYTES_RANGE: (usize, usize) = (8 << 10, 8 << 20);
 /// The limit on bytes in flight is adjusted so that pings are answered within this time plus three shortest round
 /// trips. That leaves time to retransmit a lost packet.
-const QUEUE: Duration = Duration::from_millis(100);
+const TARGET_QUEUEING_DELAY: Duration = Duration::from_millis(100);
 
 /// A congestion window for long frames: the writes that no ping answer has confirmed yet, and a limit on their bytes.
 pub struct LongFrameCongestionWindow {
@@ -23,7 +23,11 @@ pub struct LongFrameCongestionWindow {
 
 impl LongFrameCongestionWindow {
     pub fn new(now: Instant) -> LongFrameCongestionWindow {
-        LongFrameCongestionWindow { window: WINDOW.0, parts: VecDeque::new(), adjusted: now }
+        LongFrameCongestionWindow {
+            window: LONG_FRAME_WINDOW_BYTES_RANGE.0,
+            parts: VecDeque::new(),
+            adjusted: now,
+        }
     }
 
     pub fn handle_written(&mut self, bytes: usize, now: Instant) {
@@ -41,8 +45,10 @@ impl LongFrameCongestionWindow {
         // The times in pings are rounded down.
         self.parts.retain(|(written, _)| *written > asked + Duration::from_micros(10));
         if was_limited && asked >= self.adjusted && answered > self.adjusted {
-            let room = (3 * shortest + QUEUE).div_duration_f64(answered - asked).clamp(0.5, 2.0);
-            self.window = ((self.window as f64 * room) as usize).clamp(WINDOW.0, WINDOW.1);
+            let room =
+                (3 * shortest + TARGET_QUEUEING_DELAY).div_duration_f64(answered - asked).clamp(0.5, 2.0);
+            self.window = ((self.window as f64 * room) as usize)
+                .clamp(LONG_FRAME_WINDOW_BYTES_RANGE.0, LONG_FRAME_WINDOW_BYTES_RANGE.1);
             self.adjusted = answered;
         }
         self.bytes() >= self.window

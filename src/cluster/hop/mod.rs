@@ -30,7 +30,7 @@ pub use flight::LongFrameCongestionWindow;
 pub use packer::{LinkWriteBatch, RelayedFrameDedupEncoder};
 pub use queue::HopQueue;
 pub use records::{HopDecoderOutput, HopRecordDecoder, WanControl};
-pub use streams::{HopFrameSource, HopWriteSize, PART_MAX, SlowHopReader, SlowHopWriter};
+pub use streams::{HopFrameSource, HopWriteSize, NON_URGENT_WRITE_BYTES_MAX, SlowHopReader, SlowHopWriter};
 
 /// Fuzzes the decoders with `data` as the bytes received from a peer.
 #[cfg(any(test, fuzzing))]

@@ -11,12 +11,12 @@ use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 
 /// The most bytes of records in one frame. A record may go on in the next frame.
-const FRAME_MAX: usize = 256 << 10;
+const RECORD_BYTES_PER_FRAME_MAX: usize = 256 << 10;
 /// For this long after this node has routed frames through a peer, the frames for that peer itself are deduplicated
 /// too, because they may carry the same messages.
-const SHARED_FOR: Duration = Duration::from_secs(1);
+const DEDUP_DIRECT_FRAMES_FOR: Duration = Duration::from_secs(1);
 /// After this long without relayed frames, both ends of a link drop their deduplication cache.
-const FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
+const DEDUP_CACHE_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The frames for one write to a link, which are sent in the order of these fields.
 pub struct LinkWriteBatch<'a> {
@@ -55,21 +55,26 @@ impl RelayedFrameDedupEncoder {
     /// Encodes the frames of a batch, and leaves the bytes to write in its buffer `own`.
     pub fn pack(&mut self, LinkWriteBatch { carried, own, passing }: LinkWriteBatch<'_>, now: Instant) {
         carried.iter().for_each(|(head, frames)| self.encoder.encode_frames(head, frames));
-        self.carried =
-            if carried.is_empty() { self.carried.filter(|at| now < *at + SHARED_FOR) } else { Some(now) };
+        self.carried = if carried.is_empty() {
+            self.carried.filter(|at| now < *at + DEDUP_DIRECT_FRAMES_FOR)
+        } else {
+            Some(now)
+        };
         if self.carried.is_some() {
             self.encoder.encode_frames(&self.direct, own);
             own.clear();
         }
         passing.iter().for_each(|queued| self.encoder.encode_frame(&queued.head, &queued.frame));
-        // Appending cannot fail, because `FRAME_MAX` is below the size limit of a frame.
+        // Appending cannot fail, because `RECORD_BYTES_PER_FRAME_MAX` is below the size limit of a frame.
         let mut append = |records: &[u8]| {
             _ = frame::append(own, kind::RECORDS, false, |out| out.extend_from_slice(records))
         };
         if !self.encoder.out.is_empty() {
             self.used = Some(now);
-            Vec::from(std::mem::take(&mut self.encoder.out)).chunks(FRAME_MAX).for_each(append);
-        } else if self.used.take_if(|at| now >= *at + FORGOTTEN_AFTER).is_some() {
+            Vec::from(std::mem::take(&mut self.encoder.out))
+                .chunks(RECORD_BYTES_PER_FRAME_MAX)
+                .for_each(append);
+        } else if self.used.take_if(|at| now >= *at + DEDUP_CACHE_IDLE_TIMEOUT).is_some() {
             self.encoder = HopRecordEncoder::default();
             append(&[]);
         }

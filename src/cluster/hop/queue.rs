@@ -14,17 +14,17 @@ use crate::cluster::wire::{kind, origin_of};
 
 /// The most bytes in the queue of a hop; the next constant limits QoS 0 within that. Origins keep far fewer QoS 1 and 2
 /// messages in flight, and resend dropped ones.
-const BYTES_MAX: usize = 64 << 20;
-const AT_MOST_ONCE_MAX: usize = 8 << 20;
+const HOP_QUEUE_BYTES_MAX: usize = 64 << 20;
+const HOP_QUEUE_QOS0_BYTES_MAX: usize = 8 << 20;
 /// Extra room in a full queue for acknowledgements. If these were dropped, origins would resend messages that have
 /// arrived.
-const URGENT_RESERVE: usize = 4 << 20;
+const HOP_QUEUE_URGENT_RESERVE_BYTES: usize = 4 << 20;
 /// A QoS 0 message is dropped after it has waited this long in the queue.
-const AT_MOST_ONCE_WAITS: Duration = Duration::from_secs(10);
+const HOP_QUEUE_QOS0_AGE_MAX: Duration = Duration::from_secs(10);
 /// The most queued control messages of a WAN link, such as pings.
-const CONTROLS_MAX: usize = 4096;
+const QUEUED_WAN_CONTROL_MESSAGES_MAX: usize = 4096;
 /// The bytes that one origin may send in a round of fair queueing. QoS 0 has a share of its own.
-const SHARE: isize = 8 << 10;
+const FAIR_QUEUE_QUANTUM_BYTES: isize = 8 << 10;
 
 /// A frame that waits for a hop, with its routing header.
 #[derive(Debug)]
@@ -102,8 +102,10 @@ impl HopQueue {
             if is_direct {
                 self.direct_bytes += length;
             } else if self.bytes
-                > BYTES_MAX + if class == FrameSchedulingClass::Urgent { URGENT_RESERVE } else { 0 }
-                || class == FrameSchedulingClass::AtMostOnce && self.at_most_once_bytes > AT_MOST_ONCE_MAX
+                > HOP_QUEUE_BYTES_MAX
+                    + if class == FrameSchedulingClass::Urgent { HOP_QUEUE_URGENT_RESERVE_BYTES } else { 0 }
+                || class == FrameSchedulingClass::AtMostOnce
+                    && self.at_most_once_bytes > HOP_QUEUE_QOS0_BYTES_MAX
             {
                 dropped += 1;
                 continue;
@@ -118,7 +120,7 @@ impl HopQueue {
                     &mut self
                         .flows
                         .entry((origin, class))
-                        .or_insert(OriginQueue { frames: VecDeque::new(), credit: SHARE })
+                        .or_insert(OriginQueue { frames: VecDeque::new(), credit: FAIR_QUEUE_QUANTUM_BYTES })
                         .frames
                 }
             };
@@ -148,7 +150,7 @@ impl HopQueue {
 
     /// Queues a control message of the WAN link, such as a ping. Drops it if too many are waiting.
     pub fn push_control(&mut self, control: WanControl) {
-        if self.controls.len() < CONTROLS_MAX {
+        if self.controls.len() < QUEUED_WAN_CONTROL_MESSAGES_MAX {
             self.controls.push(control);
         }
     }
@@ -171,15 +173,15 @@ impl HopQueue {
         loop {
             let most = self.flows.values().map(|flow| flow.credit).max()?;
             if most <= 0 {
-                let rounds = 1 - most / SHARE;
-                self.flows.values_mut().for_each(|flow| flow.credit += rounds * SHARE);
+                let rounds = 1 - most / FAIR_QUEUE_QUANTUM_BYTES;
+                self.flows.values_mut().for_each(|flow| flow.credit += rounds * FAIR_QUEUE_QUANTUM_BYTES);
             }
             let entitled = self.flows.iter_mut().filter(|(_, flow)| flow.credit > 0);
             let (&key, flow) = entitled.min_by_key(|(_, flow)| flow.frames.front().map(|it| it.arrival))?;
             debug_assert!(!flow.frames.is_empty(), "an empty flow must have been removed");
             let queued = flow.frames.pop_front()?;
             let is_stale =
-                key.1 == FrameSchedulingClass::AtMostOnce && now > queued.since + AT_MOST_ONCE_WAITS;
+                key.1 == FrameSchedulingClass::AtMostOnce && now > queued.since + HOP_QUEUE_QOS0_AGE_MAX;
             flow.credit -= if is_stale { 0 } else { queued.frame.len() as isize };
             if flow.frames.is_empty() {
                 self.flows.remove(&key);

@@ -16,15 +16,15 @@ use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 use crate::machine::FastHasher;
 
 /// The size of the cache of recent messages, in bytes. The newest message is always cached, whatever its size.
-const REMEMBERED: usize = 2 << 20;
+const RECENT_MESSAGE_CACHE_BYTES: usize = 2 << 20;
 /// The overhead that each cached message counts for, besides its own bytes.
-const ENTRY_BYTES: usize = 64;
+const CACHED_MESSAGE_OVERHEAD_BYTES: usize = 64;
 /// The most pairs of source and destination that have a short channel number. Beyond that, the numbering restarts.
-const CHANNELS_MAX: usize = 1 << 16;
+const NODE_PAIR_CHANNELS_MAX: usize = 1 << 16;
 /// Decoded frames are handed to the caller in batches of about this many bytes.
-const BATCH_MAX: usize = 256 << 10;
+const DECODED_FRAME_BATCH_BYTES: usize = 256 << 10;
 /// The most bytes in one record: the largest frame body, with room for the record's header.
-const RECORD_MAX: usize = frame::MAX_BODY_LEN + 4096;
+const HOP_RECORD_BYTES_MAX: usize = frame::MAX_BODY_LEN + 4096;
 
 /// A control message between the two ends of a WAN link, which is not routed further.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -107,18 +107,19 @@ pub struct HopRecordDecoder {
 }
 
 /// The flag of a record that marks a forwarded publish with QoS 0. Frames do not use this bit.
-const AT_MOST_ONCE: u8 = 0x80;
+const QOS0_RECORD_FLAG: u8 = 0x80;
 
 impl RecentMessageCache {
     /// Caches a message, and returns its index. Calls `forget` with each evicted message.
     fn push(&mut self, message: Bytes, mut forget: impl FnMut(Bytes)) -> u64 {
-        self.bytes += message.len() + ENTRY_BYTES;
+        self.bytes += message.len() + CACHED_MESSAGE_OVERHEAD_BYTES;
         self.messages.push_back(message);
-        while self.bytes > REMEMBERED
+        while self.bytes > RECENT_MESSAGE_CACHE_BYTES
             && self.messages.len() > 1
             && let Some(oldest) = self.messages.pop_front()
         {
-            (self.bytes, self.first) = (self.bytes - oldest.len() - ENTRY_BYTES, self.first + 1);
+            (self.bytes, self.first) =
+                (self.bytes - oldest.len() - CACHED_MESSAGE_OVERHEAD_BYTES, self.first + 1);
             forget(oldest);
         }
         self.first + self.messages.len() as u64 - 1
@@ -169,7 +170,7 @@ impl HopRecordEncoder {
         };
         let purpose = TrafficPurpose::of(frame);
         if !self.channels.contains_key(head) {
-            if self.channels.len() == CHANNELS_MAX {
+            if self.channels.len() == NODE_PAIR_CHANNELS_MAX {
                 self.channels.clear();
             }
             self.channels.insert(head.clone(), (self.channels.len() as u32, DeltaEncodingBases::default()));
@@ -186,8 +187,8 @@ impl HopRecordEncoder {
             return;
         };
         let (flags, position) = match position {
-            0 => (flags | AT_MOST_ONCE, 0),
-            _ => (flags & !AT_MOST_ONCE, step_to(&mut steps.position, position)),
+            0 => (flags | QOS0_RECORD_FLAG, 0),
+            _ => (flags & !QOS0_RECORD_FLAG, step_to(&mut steps.position, position)),
         };
         let record = match self.indexes.get(message) {
             Some(index) => HopRecord::Repeat(*channel, flags, position, step_to(&mut steps.index, *index)),
@@ -226,7 +227,8 @@ impl HopRecordDecoder {
             };
             used += length;
             match applied {
-                HopRecordOutcome::Frame(head) if way.as_ref() == Some(&head) && before < BATCH_MAX => {}
+                HopRecordOutcome::Frame(head)
+                    if way.as_ref() == Some(&head) && before < DECODED_FRAME_BATCH_BYTES => {}
                 HopRecordOutcome::Frame(head) => {
                     if let Some(former) = way.replace(head) {
                         handle(HopDecoderOutput::Frames(&former, frames.get(..before).unwrap_or_default()))?;
@@ -239,7 +241,7 @@ impl HopRecordDecoder {
         }
         stream.drain(..used);
         if stream.is_empty() {
-            stream.shrink_to(BATCH_MAX);
+            stream.shrink_to(DECODED_FRAME_BATCH_BYTES);
         }
         way.map_or(Ok(()), |head| handle(HopDecoderOutput::Frames(&head, &frames)))
     }
@@ -251,7 +253,7 @@ impl HopRecordDecoder {
         frames: &mut Vec<u8>,
     ) -> Result<Option<(HopRecordOutcome, usize)>, MalformedWanFrame> {
         let (length, rest) = match postcard::take_from_bytes::<usize>(input) {
-            Ok((length, rest)) if length <= RECORD_MAX => (length, rest),
+            Ok((length, rest)) if length <= HOP_RECORD_BYTES_MAX => (length, rest),
             Err(postcard::Error::DeserializeUnexpectedEnd) => return Ok(None),
             _ => return Err(MalformedWanFrame),
         };
@@ -264,7 +266,7 @@ impl HopRecordDecoder {
         let (channel, flags, position, index) = match record {
             HopRecord::Control(control) => return Some(HopRecordOutcome::Control(control)),
             HopRecord::Channel(head) => {
-                if self.channels.len() == CHANNELS_MAX {
+                if self.channels.len() == NODE_PAIR_CHANNELS_MAX {
                     self.channels.clear();
                 }
                 self.channels.push((Arc::new(head), DeltaEncodingBases::default()));
@@ -287,8 +289,9 @@ impl HopRecordDecoder {
             .recent
             .messages
             .get(take_step(&mut steps.index, index).checked_sub(self.recent.first)? as usize)?;
-        let position = if flags & AT_MOST_ONCE == 0 { take_step(&mut steps.position, position) } else { 0 };
-        append_frame(frames, kind::FORWARD, flags & !AT_MOST_ONCE, [&encoded(&position), message])?;
+        let position =
+            if flags & QOS0_RECORD_FLAG == 0 { take_step(&mut steps.position, position) } else { 0 };
+        append_frame(frames, kind::FORWARD, flags & !QOS0_RECORD_FLAG, [&encoded(&position), message])?;
         Some(HopRecordOutcome::Frame(head.clone()))
     }
 }

@@ -15,12 +15,12 @@ use crate::cluster::wire::BytesByPurpose;
 
 /// The lowest and highest limit on the bytes that one write takes from a non-urgent stream. Small writes matter because
 /// urgent records wait for the write in progress.
-const PART_MIN: usize = 2 << 10;
-pub const PART_MAX: usize = 64 << 10;
+const NON_URGENT_WRITE_BYTES_MIN: usize = 2 << 10;
+pub const NON_URGENT_WRITE_BYTES_MAX: usize = 64 << 10;
 /// A stream counts as sending a long frame if its unsent bytes exceed both this number and two writes.
-const LONG_FROM: usize = 16 << 10;
+const LONG_FRAME_THRESHOLD_BYTES: usize = 16 << 10;
 /// If a write takes longer than this, the next one is smaller.
-const WRITE_TAKES: Duration = Duration::from_millis(100);
+const HOP_WRITE_TARGET_DURATION: Duration = Duration::from_millis(100);
 
 /// Supplies this node's own frames, and the changes of the replicated sets, to the writer of a hop.
 pub trait HopFrameSource {
@@ -85,19 +85,19 @@ impl HopFrameSource for () {
 }
 
 impl HopWriteSize {
-    pub const FIRST: HopWriteSize = HopWriteSize(PART_MIN);
+    pub const FIRST: HopWriteSize = HopWriteSize(NON_URGENT_WRITE_BYTES_MIN);
     /// A size larger than the queue of a hop, so that one write takes everything.
     pub const WHOLE: HopWriteSize = HopWriteSize(256 << 20);
 
     /// Adapts the size to how long a write `took`; `was_full` says whether that write reached the size. Returns whether
     /// the hop is so fast that writes need no limit.
     pub fn handle_written(&mut self, was_full: bool, took: Duration) -> bool {
-        if took > WRITE_TAKES {
-            self.0 = (self.0 / 2).max(PART_MIN);
+        if took > HOP_WRITE_TARGET_DURATION {
+            self.0 = (self.0 / 2).max(NON_URGENT_WRITE_BYTES_MIN);
         } else if was_full {
-            self.0 = (self.0 + PART_MIN).min(PART_MAX);
+            self.0 = (self.0 + NON_URGENT_WRITE_BYTES_MIN).min(NON_URGENT_WRITE_BYTES_MAX);
         }
-        was_full && self.0 == PART_MAX && took < WRITE_TAKES / 16
+        was_full && self.0 == NON_URGENT_WRITE_BYTES_MAX && took < HOP_WRITE_TARGET_DURATION / 16
     }
 }
 
@@ -110,7 +110,7 @@ impl SlowHopWriter {
             urgent,
             others,
             forwards,
-            part: PART_MIN,
+            part: NON_URGENT_WRITE_BYTES_MIN,
             was_full: false,
             holds_long: false,
             frames_owed: 0,
@@ -147,7 +147,7 @@ impl SlowHopWriter {
             let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
             uncounted.move_to(&mut part.content, bytes.len());
             if out.is_empty() {
-                out.shrink_to(2 * PART_MAX);
+                out.shrink_to(2 * NON_URGENT_WRITE_BYTES_MAX);
             }
             bytes
         });
@@ -169,7 +169,7 @@ impl SlowHopWriter {
     }
 
     fn is_long(&self, stream: &HopRecordEncoder) -> bool {
-        stream.out.len() > LONG_FROM.max(2 * self.part)
+        stream.out.len() > LONG_FRAME_THRESHOLD_BYTES.max(2 * self.part)
     }
 
     fn encode_forwards(

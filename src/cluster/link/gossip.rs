@@ -15,7 +15,7 @@ use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 
 /// Most bytes of a digest that a link keeps. This is enough for a full mesh of nodes with the longest names.
-const KEPT_MAX: usize = 32 << 10;
+const CACHED_DIGEST_BYTES_MAX: usize = 32 << 10;
 
 /// A digest with its encoded form.
 struct EncodedDigest {
@@ -60,7 +60,7 @@ impl GossipDecoder {
         let message = read_body(frame)?;
         if let Message::Digest(digest) = &message
             && digest.applied.len() == 1
-            && frame.body.len() <= KEPT_MAX
+            && frame.body.len() <= CACHED_DIGEST_BYTES_MAX
         {
             self.last = Some(EncodedDigest { digest: digest.clone(), bytes: frame.body.to_vec() });
         }

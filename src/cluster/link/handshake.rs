@@ -13,8 +13,8 @@ use super::hello::{self, HelloError, LinkHello};
 use super::identity::CertifiedNodeNames;
 use super::preamble::{LinkSecurityPreamble, PreambleError};
 use super::secure::{
-    self, HANDSHAKE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel, SecureChannelError,
-    respond,
+    self, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel,
+    SecureChannelError, respond,
 };
 use super::tls::{LinkStream, LinkTls};
 use crate::cluster::wire::frame::{self, FrameError, LinkFrame};
@@ -37,7 +37,7 @@ impl LinkCredentials {
     pub fn handshake_len(&self, hello: &LinkHello) -> usize {
         let mut body = Vec::new();
         hello.encode(&mut body);
-        let proof = if self.psks.is_empty() { 0 } else { HANDSHAKE_LEN };
+        let proof = if self.psks.is_empty() { 0 } else { NOISE_HANDSHAKE_MESSAGE_LEN };
         LinkSecurityPreamble::LEN + proof + frame::HEAD_LEN + body.len()
     }
 
@@ -267,7 +267,7 @@ async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
             plain.drain(..length);
             break hello;
         }
-        if plain.len() + input.len() > hello::MAX_LEN + frame::HEAD_LEN + 4096 {
+        if plain.len() + input.len() > hello::HELLO_LEN_MAX + frame::HEAD_LEN + 4096 {
             return Err(HelloError::TooLong(plain.len()).into());
         }
     };
@@ -289,7 +289,7 @@ async fn prove_cookie<S: AsyncRead + AsyncWrite + Unpin>(
     psks: &[LinkPsk],
 ) -> Result<Option<SecureChannel>, HandshakeError> {
     let Some(first) = psks.first() else { return Ok(None) };
-    let mut message = [0; HANDSHAKE_LEN];
+    let mut message = [0; NOISE_HANDSHAKE_MESSAGE_LEN];
     if !dialled {
         stream.read_exact(&mut message).await?;
         let (reply, channel) = respond(prologue, psks, &message)?;

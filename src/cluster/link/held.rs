@@ -8,9 +8,9 @@
 use std::time::{Duration, Instant};
 
 /// Longest time that an acknowledgement is held back.
-const HELD_MAX: Duration = Duration::from_millis(250);
+const FORWARD_ACK_DELAY_MAX: Duration = Duration::from_millis(250);
 /// If holding back did not help, no acknowledgement is held back for this time.
-const NOT_AGAIN_FOR: Duration = Duration::from_secs(5);
+const FORWARD_ACK_DELAY_COOLDOWN: Duration = Duration::from_secs(5);
 
 /// Delays the acknowledgement of forwarded publishes while subscribers catch up, which slows down the origin.
 #[derive(Debug, Default)]
@@ -35,12 +35,12 @@ impl ForwardAckThrottle {
         }
         self.most = self.most.max(waiting);
         let since = *self.since.get_or_insert(now);
-        if now.saturating_duration_since(since) < HELD_MAX {
+        if now.saturating_duration_since(since) < FORWARD_ACK_DELAY_MAX {
             return false;
         }
         let useless = waiting == self.most;
         *self = ForwardAckThrottle {
-            useless_until: useless.then(|| now + NOT_AGAIN_FOR),
+            useless_until: useless.then(|| now + FORWARD_ACK_DELAY_COOLDOWN),
             ..ForwardAckThrottle::default()
         };
         true

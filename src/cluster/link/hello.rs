@@ -11,21 +11,21 @@ use std::net::SocketAddr;
 use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::addresses::ADDRESSES_MAX;
+use crate::cluster::addresses::NODE_ADDRESSES_PER_SOURCE_MAX;
 use crate::cluster::link_state::TransportChoice;
 use crate::cluster::sites::SiteHandshakeSettings;
 use crate::cluster::time::{ClockReading, ClockState};
 
 /// Longest HELLO, in bytes. The version vectors of 500 members take a tenth of it.
-pub const MAX_LEN: usize = 1024 * 1024;
+pub const HELLO_LEN_MAX: usize = 1024 * 1024;
 
 /// Most streams in a HELLO. Each incarnation of a member that is live, or has forwards in a buffer, has one.
-const MAX_STREAMS: usize = 4096;
+const HELLO_STREAMS_MAX: usize = 4096;
 
 /// Longest `HOST:PORT`, in bytes.
 const MAX_ADDRESS_LEN: usize = 261;
 /// Longest cluster name, in bytes.
-const MAX_CLUSTER_LEN: usize = 255;
+const CLUSTER_NAME_LEN_MAX: usize = 255;
 
 /// The first message of a node on a link.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,7 +60,7 @@ pub struct LinkHello {
 pub const SUPPORTED_PROTOCOLS: ProtocolRange = ProtocolRange { min: 7, max: 8 };
 
 /// The first protocol version in which links carry membership messages, and need no periodic pings and digests.
-pub const QUIET_PROTOCOL: u16 = 8;
+pub const FIRST_PROTOCOL_WITH_IDLE_LINKS: u16 = 8;
 
 /// A range of protocol versions, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,8 +85,8 @@ pub struct AdvertisedAddresses {
 /// The peer's HELLO is not acceptable.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HelloError {
-    /// It is longer than [`MAX_LEN`].
-    #[error("the peer's hello has {0} bytes, more than {MAX_LEN}")]
+    /// It is longer than [`HELLO_LEN_MAX`].
+    #[error("the peer's hello has {0} bytes, more than {HELLO_LEN_MAX}")]
     TooLong(usize),
     /// It ends within an entry.
     #[error("the peer's hello is truncated")]
@@ -121,39 +121,39 @@ pub enum HelloError {
     },
 }
 
-const CLUSTER: u16 = 1;
-const PROTOCOL: u16 = 2;
-const INCARNATION: u16 = 3;
-const ADDRESSES: u16 = 4;
-const GOSSIP: u16 = 5;
-const FORWARDS_RECEIVED: u16 = 6;
-const TIME_MS: u16 = 7;
-const SITE: u16 = 8;
-const TRANSPORT: u16 = 9;
-const LISTENS_AT: u16 = 10;
-const CLOCK: u16 = 11;
+const HELLO_TAG_CLUSTER: u16 = 1;
+const HELLO_TAG_PROTOCOL: u16 = 2;
+const HELLO_TAG_INCARNATION: u16 = 3;
+const HELLO_TAG_ADDRESSES: u16 = 4;
+const HELLO_TAG_GOSSIP: u16 = 5;
+const HELLO_TAG_FORWARDS_RECEIVED: u16 = 6;
+const HELLO_TAG_TIME_MS: u16 = 7;
+const HELLO_TAG_SITE: u16 = 8;
+const HELLO_TAG_TRANSPORT: u16 = 9;
+const HELLO_TAG_LISTENS_AT: u16 = 10;
+const HELLO_TAG_CLOCK: u16 = 11;
 
 impl LinkHello {
     /// Appends the encoded HELLO to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
-        entry(out, CLUSTER, &self.cluster);
-        entry(out, PROTOCOL, &self.protocol);
-        entry(out, INCARNATION, &self.incarnation_id);
-        entry(out, ADDRESSES, &self.addresses);
-        raw_entry(out, GOSSIP, &self.gossip);
-        entry(out, FORWARDS_RECEIVED, &self.forwards_received);
-        entry(out, TIME_MS, &self.time_ms);
+        entry(out, HELLO_TAG_CLUSTER, &self.cluster);
+        entry(out, HELLO_TAG_PROTOCOL, &self.protocol);
+        entry(out, HELLO_TAG_INCARNATION, &self.incarnation_id);
+        entry(out, HELLO_TAG_ADDRESSES, &self.addresses);
+        raw_entry(out, HELLO_TAG_GOSSIP, &self.gossip);
+        entry(out, HELLO_TAG_FORWARDS_RECEIVED, &self.forwards_received);
+        entry(out, HELLO_TAG_TIME_MS, &self.time_ms);
         if self.site != SiteHandshakeSettings::default() {
-            entry(out, SITE, &self.site);
+            entry(out, HELLO_TAG_SITE, &self.site);
         }
         if self.transport != TransportChoice::Tcp {
-            entry(out, TRANSPORT, &Some(self.transport));
+            entry(out, HELLO_TAG_TRANSPORT, &Some(self.transport));
         }
         if !self.listens_at.is_empty() {
-            entry(out, LISTENS_AT, &self.listens_at);
+            entry(out, HELLO_TAG_LISTENS_AT, &self.listens_at);
         }
         if self.clock != ClockState::default() {
-            entry(out, CLOCK, &self.clock);
+            entry(out, HELLO_TAG_CLOCK, &self.clock);
         }
     }
 
@@ -166,25 +166,25 @@ impl LinkHello {
     pub fn decode(body: &[u8]) -> Result<LinkHello, HelloError> {
         let entries = entries(body)?;
         let hello = LinkHello {
-            cluster: required(&entries, CLUSTER)?,
-            protocol: required(&entries, PROTOCOL)?,
-            incarnation_id: required(&entries, INCARNATION)?,
-            addresses: required(&entries, ADDRESSES)?,
-            gossip: entries.get(&GOSSIP).map_or_else(Vec::new, |value| value.to_vec()),
-            forwards_received: optional(&entries, FORWARDS_RECEIVED)?,
-            time_ms: optional(&entries, TIME_MS)?,
-            clock: optional(&entries, CLOCK)?,
-            site: optional(&entries, SITE)?,
-            transport: optional::<Option<_>>(&entries, TRANSPORT)?.unwrap_or(TransportChoice::Tcp),
-            listens_at: optional(&entries, LISTENS_AT)?,
+            cluster: required(&entries, HELLO_TAG_CLUSTER)?,
+            protocol: required(&entries, HELLO_TAG_PROTOCOL)?,
+            incarnation_id: required(&entries, HELLO_TAG_INCARNATION)?,
+            addresses: required(&entries, HELLO_TAG_ADDRESSES)?,
+            gossip: entries.get(&HELLO_TAG_GOSSIP).map_or_else(Vec::new, |value| value.to_vec()),
+            forwards_received: optional(&entries, HELLO_TAG_FORWARDS_RECEIVED)?,
+            time_ms: optional(&entries, HELLO_TAG_TIME_MS)?,
+            clock: optional(&entries, HELLO_TAG_CLOCK)?,
+            site: optional(&entries, HELLO_TAG_SITE)?,
+            transport: optional::<Option<_>>(&entries, HELLO_TAG_TRANSPORT)?.unwrap_or(TransportChoice::Tcp),
+            listens_at: optional(&entries, HELLO_TAG_LISTENS_AT)?,
         };
         let bounds = [
-            (CLUSTER, hello.cluster.len() <= MAX_CLUSTER_LEN),
-            (PROTOCOL, hello.protocol.min <= hello.protocol.max),
-            (ADDRESSES, hello.addresses.are_valid()),
-            (FORWARDS_RECEIVED, hello.forwards_received.len() <= MAX_STREAMS),
-            (LISTENS_AT, hello.listens_at.len() <= ADDRESSES_MAX),
-            (SITE, SiteHandshakeSettings::is_name(&hello.site.name)),
+            (HELLO_TAG_CLUSTER, hello.cluster.len() <= CLUSTER_NAME_LEN_MAX),
+            (HELLO_TAG_PROTOCOL, hello.protocol.min <= hello.protocol.max),
+            (HELLO_TAG_ADDRESSES, hello.addresses.are_valid()),
+            (HELLO_TAG_FORWARDS_RECEIVED, hello.forwards_received.len() <= HELLO_STREAMS_MAX),
+            (HELLO_TAG_LISTENS_AT, hello.listens_at.len() <= NODE_ADDRESSES_PER_SOURCE_MAX),
+            (HELLO_TAG_SITE, SiteHandshakeSettings::is_name(&hello.site.name)),
         ];
         match bounds.iter().find(|(_, holds)| !holds) {
             Some((tag, _)) => Err(HelloError::Malformed(*tag)),
@@ -218,7 +218,7 @@ impl AdvertisedAddresses {
 }
 
 fn entries(body: &[u8]) -> Result<BTreeMap<u16, &[u8]>, HelloError> {
-    if body.len() > MAX_LEN {
+    if body.len() > HELLO_LEN_MAX {
         return Err(HelloError::TooLong(body.len()));
     }
     let mut entries = BTreeMap::new();
@@ -309,10 +309,10 @@ mod tests {
 
         let mut longer = Vec::new();
         let addresses = postcard::to_stdvec(&(hello().addresses, "more")).unwrap();
-        entry(&mut longer, CLUSTER, &"blue");
-        entry(&mut longer, PROTOCOL, &hello().protocol);
-        entry(&mut longer, INCARNATION, &hello().incarnation_id);
-        raw_entry(&mut longer, ADDRESSES, &addresses);
+        entry(&mut longer, HELLO_TAG_CLUSTER, &"blue");
+        entry(&mut longer, HELLO_TAG_PROTOCOL, &hello().protocol);
+        entry(&mut longer, HELLO_TAG_INCARNATION, &hello().incarnation_id);
+        raw_entry(&mut longer, HELLO_TAG_ADDRESSES, &addresses);
         let read = LinkHello::decode(&longer).unwrap();
         assert_eq!(read.addresses, hello().addresses);
         assert_eq!((read.time_ms, read.gossip.len(), read.forwards_received.len()), (0, 0, 0));
@@ -321,11 +321,11 @@ mod tests {
     #[test]
     fn duplicates_are_refused() {
         let mut body = encoded(&hello());
-        entry(&mut body, TIME_MS, &5_u64);
-        assert_eq!(LinkHello::decode(&body), Err(HelloError::OutOfOrder(TIME_MS)));
+        entry(&mut body, HELLO_TAG_TIME_MS, &5_u64);
+        assert_eq!(LinkHello::decode(&body), Err(HelloError::OutOfOrder(HELLO_TAG_TIME_MS)));
         body = encoded(&hello());
-        entry(&mut body, CLUSTER, &"green");
-        assert_eq!(LinkHello::decode(&body), Err(HelloError::OutOfOrder(CLUSTER)));
+        entry(&mut body, HELLO_TAG_CLUSTER, &"green");
+        assert_eq!(LinkHello::decode(&body), Err(HelloError::OutOfOrder(HELLO_TAG_CLUSTER)));
     }
 
     #[test]
@@ -335,18 +335,21 @@ mod tests {
             forge(&mut hello);
             assert_eq!(LinkHello::decode(&encoded(&hello)), Err(HelloError::Malformed(tag)));
         };
-        refused(&|h| h.protocol = ProtocolRange { min: 2, max: 1 }, PROTOCOL);
-        refused(&|h| h.cluster = "x".repeat(256), CLUSTER);
-        refused(&|h| h.addresses.cluster = "host".into(), ADDRESSES);
-        refused(&|h| h.addresses.mqtt = Some("ho st:1".into()), ADDRESSES);
-        refused(&|h| h.addresses.http = Some("host:70000".into()), ADDRESSES);
+        refused(&|h| h.protocol = ProtocolRange { min: 2, max: 1 }, HELLO_TAG_PROTOCOL);
+        refused(&|h| h.cluster = "x".repeat(256), HELLO_TAG_CLUSTER);
+        refused(&|h| h.addresses.cluster = "host".into(), HELLO_TAG_ADDRESSES);
+        refused(&|h| h.addresses.mqtt = Some("ho st:1".into()), HELLO_TAG_ADDRESSES);
+        refused(&|h| h.addresses.http = Some("host:70000".into()), HELLO_TAG_ADDRESSES);
         let mut body = Vec::new();
-        entry(&mut body, CLUSTER, &"blue");
-        entry(&mut body, PROTOCOL, &hello().protocol);
-        entry(&mut body, INCARNATION, &("no name", 1_u64));
-        assert_eq!(LinkHello::decode(&body), Err(HelloError::Malformed(INCARNATION)));
-        assert_eq!(LinkHello::decode(&[]), Err(HelloError::Missing(CLUSTER)));
-        assert_eq!(LinkHello::decode(&vec![0; MAX_LEN + 1]), Err(HelloError::TooLong(MAX_LEN + 1)));
+        entry(&mut body, HELLO_TAG_CLUSTER, &"blue");
+        entry(&mut body, HELLO_TAG_PROTOCOL, &hello().protocol);
+        entry(&mut body, HELLO_TAG_INCARNATION, &("no name", 1_u64));
+        assert_eq!(LinkHello::decode(&body), Err(HelloError::Malformed(HELLO_TAG_INCARNATION)));
+        assert_eq!(LinkHello::decode(&[]), Err(HelloError::Missing(HELLO_TAG_CLUSTER)));
+        assert_eq!(
+            LinkHello::decode(&vec![0; HELLO_LEN_MAX + 1]),
+            Err(HelloError::TooLong(HELLO_LEN_MAX + 1))
+        );
     }
 
     #[test]

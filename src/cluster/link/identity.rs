@@ -9,7 +9,7 @@ use tokio_rustls::rustls::pki_types::CertificateDer;
 use crate::pki::certificate::{AlternativeName, alternative_names};
 
 /// The beginning of a URI that names one node. The node's name follows: `rumormq:node1@10.0.0.1`.
-const NODE_SCHEME: &str = "rumormq:";
+const NODE_URI_PREFIX: &str = "rumormq:";
 
 /// The nodes that a certificate is for.
 ///
@@ -58,7 +58,7 @@ impl fmt::Display for CertifiedNodeNames {
 
 fn uri_of_node(name: &AlternativeName) -> Option<&str> {
     match name {
-        AlternativeName::Uri(uri) => uri.strip_prefix(NODE_SCHEME),
+        AlternativeName::Uri(uri) => uri.strip_prefix(NODE_URI_PREFIX),
         _ => None,
     }
 }

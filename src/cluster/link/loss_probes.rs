@@ -9,17 +9,17 @@ use std::time::{Duration, Instant};
 
 /// Least time to wait for an answer before a ping. If it were shorter than two round trips, pings would be sent for
 /// nothing.
-const PATIENCE: Duration = Duration::from_millis(20);
-/// The number of unanswered pings in a row that are sent `PATIENCE` apart. By then TCP retransmits by itself, which
+const LOSS_PROBE_DELAY_MIN: Duration = Duration::from_millis(20);
+/// The number of unanswered pings in a row that are sent `LOSS_PROBE_DELAY_MIN` apart. By then TCP retransmits by itself, which
 /// makes it slow for a while.
-const QUICK: u32 = 9;
-/// The time to wait for an answer once `QUICK` pings in a row have got none.
-const LATER: Duration = Duration::from_millis(100);
+const QUICK_LOSS_PROBES_MAX: u32 = 9;
+/// The time to wait for an answer once `QUICK_LOSS_PROBES_MAX` pings in a row have got none.
+const LOSS_PROBE_BACKOFF_DELAY: Duration = Duration::from_millis(100);
 /// No extra ping is sent if it would follow its frame later than this. It would gain little over the transport's
 /// retransmission timer, and burden a slow network.
-const USEFUL_WITHIN: Duration = Duration::from_millis(80);
+const LOSS_PROBE_USEFUL_WITHIN: Duration = Duration::from_millis(80);
 /// A peer that was silent for this long gets no additional pings: lost packets are not the reason for its silence.
-const GIVE_UP: Duration = Duration::from_secs(2);
+const LOSS_PROBE_PEER_SILENCE_MAX: Duration = Duration::from_secs(2);
 
 /// Schedules the extra pings after a burst of frames, which make TCP notice a lost last packet sooner.
 #[derive(Debug)]
@@ -50,7 +50,7 @@ impl TailLossProbes {
     pub fn handle_written(&mut self, round_trip: Duration, is_question: bool, now: Instant) {
         // A frame that expects no answer is followed by a ping even if nothing is lost. Only a fast network can afford
         // that.
-        if 2 * round_trip > if is_question { USEFUL_WITHIN } else { PATIENCE } {
+        if 2 * round_trip > if is_question { LOSS_PROBE_USEFUL_WITHIN } else { LOSS_PROBE_DELAY_MIN } {
             return;
         }
         self.written = now;
@@ -69,7 +69,9 @@ impl TailLossProbes {
     /// last arrived from the peer.
     pub fn handle_due(&mut self, heard: Instant, round_trip: Duration, now: Instant) -> bool {
         let Some(armed) = self.armed.take() else { return false };
-        if heard > self.written || now.saturating_duration_since(heard.max(self.began)) > GIVE_UP {
+        if heard > self.written
+            || now.saturating_duration_since(heard.max(self.began)) > LOSS_PROBE_PEER_SILENCE_MAX
+        {
             return false;
         }
         let silent = heard <= armed.since;
@@ -79,7 +81,11 @@ impl TailLossProbes {
     }
 
     fn arm(&mut self, round_trip: Duration, now: Instant) {
-        let patience = if self.unanswered < QUICK { PATIENCE } else { LATER };
+        let patience = if self.unanswered < QUICK_LOSS_PROBES_MAX {
+            LOSS_PROBE_DELAY_MIN
+        } else {
+            LOSS_PROBE_BACKOFF_DELAY
+        };
         self.armed = Some(LossProbeTimer { since: now, due: now + patience.max(2 * round_trip) });
     }
 }

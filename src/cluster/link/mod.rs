@@ -36,11 +36,13 @@ pub use handshake::{
     shake_hands, shake_hands_with,
 };
 pub use held::ForwardAckThrottle;
-pub use hello::{AdvertisedAddresses, LinkHello, ProtocolRange, QUIET_PROTOCOL, SUPPORTED_PROTOCOLS};
+pub use hello::{
+    AdvertisedAddresses, FIRST_PROTOCOL_WITH_IDLE_LINKS, LinkHello, ProtocolRange, SUPPORTED_PROTOCOLS,
+};
 pub use loss_probes::TailLossProbes;
 pub use pings::{LinkPingState, PingVerdict};
 pub use preamble::LinkSecurityPreamble;
 pub use secure::{
-    HANDSHAKE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel, prologue, respond,
+    NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel, prologue, respond,
 };
 pub use tls::{LinkTls, LinkTlsError, LinkTlsFiles, ReadHalf, WriteHalf};

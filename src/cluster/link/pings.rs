@@ -8,15 +8,16 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::probe::NetworkConditions;
 
 /// A frame that has got no answer for this time and four round trips is followed by a ping.
-const PING_AFTER: Duration = Duration::from_millis(200);
+const PING_IF_UNANSWERED_FOR: Duration = Duration::from_millis(200);
 /// A link counts as silent if nothing arrives for this long after a ping, plus an allowance for a slow network.
-const SILENT_AFTER: Duration = Duration::from_millis(600);
+const LINK_SILENT_AFTER_PING: Duration = Duration::from_millis(600);
 /// A silent link is closed after this time. Other paths are used sooner.
-const CLOSED_AFTER: Duration = Duration::from_secs(15);
+const CLOSE_SILENT_LINK_AFTER: Duration = Duration::from_secs(15);
 /// The shortest and the longest time after which a ping goes along with other frames, to measure the link.
-const PIGGYBACK_AFTER: (Duration, Duration) = (Duration::from_millis(400), Duration::from_secs(4));
+const PIGGYBACK_PING_INTERVAL_RANGE: (Duration, Duration) =
+    (Duration::from_millis(400), Duration::from_secs(4));
 /// If a timeout is handled this much too late, the process did not run, and answers may wait in its sockets.
-const PAUSE_FROM: Duration = Duration::from_millis(200);
+const PROCESS_PAUSE_THRESHOLD: Duration = Duration::from_millis(200);
 
 /// The pings of one link. Its reader and writer call `handle_*`; its watch calls [`LinkPingState::handle_timeout`].
 #[derive(Debug)]
@@ -92,7 +93,8 @@ impl LinkPingState {
         }
         (self.asked, self.waiting_since) = (None, None);
         // The peer's ping is stuck behind the long frame that it is sending, so send it a ping as a sign of life.
-        self.is_wanted |= is_partial && now >= self.written + SILENT_AFTER / 2 + 2 * self.network.delay;
+        self.is_wanted |=
+            is_partial && now >= self.written + LINK_SILENT_AFTER_PING / 2 + 2 * self.network.delay;
         std::mem::take(&mut self.is_silent)
     }
 
@@ -102,9 +104,9 @@ impl LinkPingState {
     }
 
     /// Restarts the wait for a ping's answer, because the peer's transport has acknowledged packets: the answer may be
-    /// stuck behind a lost packet. This extends the wait only up to `CLOSED_AFTER`.
+    /// stuck behind a lost packet. This extends the wait only up to `CLOSE_SILENT_LINK_AFTER`.
     pub fn handle_acknowledged(&mut self, now: Instant) {
-        if self.asked.is_some_and(|at| now < at + CLOSED_AFTER) {
+        if self.asked.is_some_and(|at| now < at + CLOSE_SILENT_LINK_AFTER) {
             self.handle_progress(now);
         }
     }
@@ -128,7 +130,7 @@ impl LinkPingState {
 
     /// Does the due work. The link gets a ping at least once in `interval`, and its answers may be late by `slack`.
     pub fn handle_timeout(&mut self, interval: Duration, slack: Duration, now: Instant) -> PingVerdict {
-        if now > self.due + PAUSE_FROM {
+        if now > self.due + PROCESS_PAUSE_THRESHOLD {
             self.handle_progress(now);
         }
         let next_ping =
@@ -141,16 +143,16 @@ impl LinkPingState {
             return PingVerdict::Yes;
         };
 
-        let patience = SILENT_AFTER + slack + 8 * self.network.delay;
+        let patience = LINK_SILENT_AFTER_PING + slack + 8 * self.network.delay;
         let steps = [
-            ((patience - slack) / 2 + slack.min(SILENT_AFTER), PingVerdict::Yes),
+            ((patience - slack) / 2 + slack.min(LINK_SILENT_AFTER_PING), PingVerdict::Yes),
             (patience, PingVerdict::Late),
-            (patience + CLOSED_AFTER, PingVerdict::Silent),
+            (patience + CLOSE_SILENT_LINK_AFTER, PingVerdict::Silent),
         ];
         let Some((until, state)) = steps.into_iter().find(|(until, _)| now < since + *until) else {
             return PingVerdict::Never;
         };
-        self.due = (since + until).min(now + SILENT_AFTER);
+        self.due = (since + until).min(now + LINK_SILENT_AFTER_PING);
         self.is_silent |= state == PingVerdict::Silent;
         if self.is_silent { PingVerdict::Silent } else { state }
     }
@@ -175,7 +177,7 @@ impl LinkPingState {
     /// Returns whether the link is silent, or was so lately. The bytes that end a silence may be old: a kernel goes on
     /// sending for a process that has died.
     pub fn was_silent(&self, now: Instant) -> bool {
-        self.is_silent || self.recovered.is_some_and(|at| now < at + CLOSED_AFTER)
+        self.is_silent || self.recovered.is_some_and(|at| now < at + CLOSE_SILENT_LINK_AFTER)
     }
 
     /// Returns the time of the first unanswered ping, if the link is silent.
@@ -185,15 +187,15 @@ impl LinkPingState {
 
     /// Returns how long the writer may wait for the peer to read.
     pub fn write_patience(&self) -> Duration {
-        CLOSED_AFTER + 100 * self.network.delay
+        CLOSE_SILENT_LINK_AFTER + 100 * self.network.delay
     }
 
     fn ping_after(&self) -> Duration {
-        PING_AFTER + 4 * self.network.delay
+        PING_IF_UNANSWERED_FOR + 4 * self.network.delay
     }
 
     fn piggyback_after(&self) -> Duration {
-        (PIGGYBACK_AFTER.0 + 64 * self.network.delay).min(PIGGYBACK_AFTER.1)
+        (PIGGYBACK_PING_INTERVAL_RANGE.0 + 64 * self.network.delay).min(PIGGYBACK_PING_INTERVAL_RANGE.1)
     }
 }
 
@@ -246,7 +248,7 @@ mod tests {
         let pings = &mut after_question(ms(0), Instant::now());
         let now = run_until(pings, PingVerdict::Silent);
         pings.handle_read(false, now);
-        assert_eq!([now, now + CLOSED_AFTER].map(|at| pings.was_silent(at)), [true, false]);
+        assert_eq!([now, now + CLOSE_SILENT_LINK_AFTER].map(|at| pings.was_silent(at)), [true, false]);
     }
 
     #[test]
@@ -265,6 +267,6 @@ mod tests {
         let pings = &mut after_question(ms(0), Instant::now());
         let resumed = run_until(pings, PingVerdict::Late) + ms(10_000);
         assert_eq!(pings.handle_timeout(IDLE, Duration::ZERO, resumed), PingVerdict::Yes);
-        assert_eq!(run_until(pings, PingVerdict::Silent), resumed + SILENT_AFTER);
+        assert_eq!(run_until(pings, PingVerdict::Silent), resumed + LINK_SILENT_AFTER_PING);
     }
 }

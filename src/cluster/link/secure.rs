@@ -18,14 +18,14 @@ use zeroize::Zeroizing;
 use super::preamble::LinkSecurityPreamble;
 
 /// Length of each message of the handshake: an ephemeral key and an authenticator.
-pub const HANDSHAKE_LEN: usize = 32 + TAG_LEN;
+pub const NOISE_HANDSHAKE_MESSAGE_LEN: usize = 32 + AEAD_TAG_LEN;
 
 /// Most plaintext bytes in a record.
-const MAX_RECORD_PLAIN_LEN: usize = u16::MAX as usize - TAG_LEN;
+const MAX_RECORD_PLAIN_LEN: usize = u16::MAX as usize - AEAD_TAG_LEN;
 
-const PATTERN: &str = "Noise_NNpsk0_25519_AESGCM_SHA256";
-const TAG_LEN: usize = 16;
-const LEN_LEN: usize = 2;
+const NOISE_PATTERN: &str = "Noise_NNpsk0_25519_AESGCM_SHA256";
+const AEAD_TAG_LEN: usize = 16;
+const RECORD_LENGTH_PREFIX_LEN: usize = 2;
 /// Both ends replace their key after this number of records, which is at most 64 GiB, as Noise does (its specification,
 /// 4.2). AES-GCM would allow many more records under one key.
 const RECORDS_PER_KEY: u64 = 1 << 20;
@@ -72,14 +72,17 @@ impl NoiseInitiator {
     pub fn new(
         prologue: &[u8],
         psk: &LinkPsk,
-    ) -> Result<(NoiseInitiator, [u8; HANDSHAKE_LEN]), SecureChannelError> {
+    ) -> Result<(NoiseInitiator, [u8; NOISE_HANDSHAKE_MESSAGE_LEN]), SecureChannelError> {
         let mut state = builder(prologue, psk)?.build_initiator().map_err(|_| SecureChannelError::Machine)?;
         let message = write(&mut state)?;
         Ok((NoiseInitiator(state), message))
     }
 
     /// Handles the reply.
-    pub fn finish(mut self, reply: &[u8; HANDSHAKE_LEN]) -> Result<SecureChannel, SecureChannelError> {
+    pub fn finish(
+        mut self,
+        reply: &[u8; NOISE_HANDSHAKE_MESSAGE_LEN],
+    ) -> Result<SecureChannel, SecureChannelError> {
         read(&mut self.0, reply)?;
         Ok(SecureChannel::new(self.0))
     }
@@ -90,8 +93,8 @@ impl NoiseInitiator {
 pub fn respond(
     prologue: &[u8],
     psks: &[LinkPsk],
-    message: &[u8; HANDSHAKE_LEN],
-) -> Result<([u8; HANDSHAKE_LEN], SecureChannel), SecureChannelError> {
+    message: &[u8; NOISE_HANDSHAKE_MESSAGE_LEN],
+) -> Result<([u8; NOISE_HANDSHAKE_MESSAGE_LEN], SecureChannel), SecureChannelError> {
     for psk in psks {
         let mut state = builder(prologue, psk)?.build_responder().map_err(|_| SecureChannelError::Machine)?;
         if read(&mut state, message).is_ok() {
@@ -118,10 +121,10 @@ impl RecordSealer {
     /// Appends `plain`, of any length, to `out` in encrypted records. The bytes are copied once and encrypted in place.
     pub fn seal(&mut self, plain: &[u8], out: &mut Vec<u8>) -> Result<(), SecureChannelError> {
         let records = plain.len().div_ceil(MAX_RECORD_PLAIN_LEN);
-        out.reserve(plain.len() + records * (LEN_LEN + TAG_LEN));
+        out.reserve(plain.len() + records * (RECORD_LENGTH_PREFIX_LEN + AEAD_TAG_LEN));
         for piece in plain.chunks(MAX_RECORD_PLAIN_LEN) {
             let nonce = self.0.next_nonce()?;
-            out.extend_from_slice(&((piece.len() + TAG_LEN) as u16).to_le_bytes());
+            out.extend_from_slice(&((piece.len() + AEAD_TAG_LEN) as u16).to_le_bytes());
             let start = out.len();
             out.extend_from_slice(piece);
             let record = out.get_mut(start..).ok_or(SecureChannelError::Machine)?;
@@ -142,11 +145,12 @@ impl RecordOpener {
     /// have arrived.
     pub fn open(&mut self, input: &mut [u8], out: &mut Vec<u8>) -> Result<usize, SecureChannelError> {
         let mut done = 0;
-        while let Some((len, rest)) = input.get_mut(done..).and_then(<[u8]>::split_first_chunk_mut::<LEN_LEN>)
+        while let Some((len, rest)) =
+            input.get_mut(done..).and_then(<[u8]>::split_first_chunk_mut::<RECORD_LENGTH_PREFIX_LEN>)
         {
             let len = u16::from_le_bytes(*len) as usize;
             // Nodes write no empty records, so this one is forged.
-            if len <= TAG_LEN {
+            if len <= AEAD_TAG_LEN {
                 return Err(SecureChannelError::Record);
             }
             let Some(record) = rest.get_mut(..len) else { break };
@@ -157,7 +161,7 @@ impl RecordOpener {
                 .open_in_place(nonce, Aad::empty(), record)
                 .map_err(|_| SecureChannelError::Record)?;
             out.extend_from_slice(plain);
-            done += LEN_LEN + len;
+            done += RECORD_LENGTH_PREFIX_LEN + len;
         }
         Ok(done)
     }
@@ -224,22 +228,25 @@ pub fn prologue(preamble: LinkSecurityPreamble, cluster: &str, binding: &[u8]) -
 }
 
 fn builder<'a>(prologue: &'a [u8], psk: &'a LinkPsk) -> Result<Builder<'a>, SecureChannelError> {
-    let params = PATTERN.parse().map_err(|_| SecureChannelError::Machine)?;
+    let params = NOISE_PATTERN.parse().map_err(|_| SecureChannelError::Machine)?;
     Builder::new(params)
         .prologue(prologue)
         .and_then(|builder| builder.psk(0, psk.as_bytes()))
         .map_err(|_| SecureChannelError::Machine)
 }
 
-fn write(state: &mut HandshakeState) -> Result<[u8; HANDSHAKE_LEN], SecureChannelError> {
-    let mut message = [0; HANDSHAKE_LEN];
+fn write(state: &mut HandshakeState) -> Result<[u8; NOISE_HANDSHAKE_MESSAGE_LEN], SecureChannelError> {
+    let mut message = [0; NOISE_HANDSHAKE_MESSAGE_LEN];
     match state.write_message(&[], &mut message) {
-        Ok(HANDSHAKE_LEN) => Ok(message),
+        Ok(NOISE_HANDSHAKE_MESSAGE_LEN) => Ok(message),
         _ => Err(SecureChannelError::Machine),
     }
 }
 
-fn read(state: &mut HandshakeState, message: &[u8; HANDSHAKE_LEN]) -> Result<(), SecureChannelError> {
+fn read(
+    state: &mut HandshakeState,
+    message: &[u8; NOISE_HANDSHAKE_MESSAGE_LEN],
+) -> Result<(), SecureChannelError> {
     state.read_message(message, &mut []).map(|_| ()).map_err(|_| SecureChannelError::Handshake)
 }
 
@@ -274,7 +281,7 @@ mod tests {
         assert!(matches!(respond(b"blue", &[psk(2), psk(3)], &first), Err(SecureChannelError::Handshake)));
         assert!(matches!(respond(b"blue", &[], &first), Err(SecureChannelError::Handshake)));
         assert!(matches!(respond(b"green", &[psk(1)], &first), Err(SecureChannelError::Handshake)));
-        for position in 0..HANDSHAKE_LEN {
+        for position in 0..NOISE_HANDSHAKE_MESSAGE_LEN {
             let mut changed = first;
             changed[position] ^= 1;
             assert!(respond(b"blue", &[psk(1)], &changed).is_err(), "byte {position}");
@@ -344,7 +351,7 @@ mod tests {
         let (mut a, mut b) = channels();
         let plain: Vec<u8> = (0..200_000_u32).map(|n| n as u8).collect();
         let mut records = sealed(&mut a.sealer, &plain);
-        assert_eq!(records.len(), plain.len() + 4 * (LEN_LEN + TAG_LEN));
+        assert_eq!(records.len(), plain.len() + 4 * (RECORD_LENGTH_PREFIX_LEN + AEAD_TAG_LEN));
         let mut out = Vec::new();
         assert_eq!(b.opener.open(&mut records, &mut out), Ok(records.len()));
         assert!(out == plain);

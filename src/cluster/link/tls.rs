@@ -36,10 +36,10 @@ use crate::pki::revocation::{CertificateId, RevokedCertificates};
 use crate::pki::{PkiFileError, certificate, files, tls_cryptography};
 
 /// The label of the value that both ends derive from a TLS session. It binds the proof of the cookie to the session.
-const BINDING_LABEL: &[u8] = b"EXPORTER-rumormq-link";
+const TLS_CHANNEL_BINDING_LABEL: &[u8] = b"EXPORTER-rumormq-link";
 
 /// Time for a refused peer to read the reason.
-const LINGER: Duration = Duration::from_millis(500);
+const TLS_REFUSAL_LINGER: Duration = Duration::from_millis(500);
 
 /// The files for links with TLS, in PEM.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -185,7 +185,7 @@ impl LinkTls {
             let nobody = ServerName::IpAddress(std::net::Ipv4Addr::UNSPECIFIED.into());
             let stream = self.connector.connect(nobody, stream).await?;
             let session = stream.get_ref().1;
-            let binding = session.export_keying_material([0; 32], BINDING_LABEL, None);
+            let binding = session.export_keying_material([0; 32], TLS_CHANNEL_BINDING_LABEL, None);
             TlsPeerStream::new(TlsStream::Client(stream), binding)
         } else {
             let accepted = self.acceptor.accept(stream).into_fallible().await;
@@ -197,7 +197,7 @@ impl LinkTls {
                 }
             };
             let session = stream.get_ref().1;
-            let binding = session.export_keying_material([0; 32], BINDING_LABEL, None);
+            let binding = session.export_keying_material([0; 32], TLS_CHANNEL_BINDING_LABEL, None);
             TlsPeerStream::new(TlsStream::Server(stream), binding)
         }
     }
@@ -223,7 +223,7 @@ async fn linger<S: AsyncRead + AsyncWrite + Unpin>(mut stream: S) {
         tokio::io::copy(&mut stream.take(UNREAD_MAX), &mut tokio::io::sink()).await
     };
     // The connection ends in either case.
-    let _ = timeout(LINGER, until_closed).await;
+    let _ = timeout(TLS_REFUSAL_LINGER, until_closed).await;
 }
 
 /// Accepts any certificate of the authorities. Nodes are dialled at addresses, before their names are known. The names

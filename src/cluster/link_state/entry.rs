@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 
 /// The cost of a hop without delay and loss, in milliseconds of round trip. It is high, because a node in between is
 /// one more that can fail.
-const HOP: u64 = 100;
+const HOP_BASE_COST_MS: u64 = 100;
 /// The least time in which a transport notices and repairs a lost packet, besides the round trip.
-const REPAIR: Duration = Duration::from_millis(10);
+const PACKET_LOSS_RECOVERY_MIN: Duration = Duration::from_millis(10);
 
 /// The links of one node, by the [numbers](crate::cluster::wire::origin_of) of their other ends.
 pub type LinkEntries = BTreeMap<u64, PublishedLinkQuality>;
@@ -85,7 +85,7 @@ impl PublishedLinkQuality {
     }
 
     pub(super) fn cost(&self) -> u64 {
-        let clean = HOP + u64::from(self.round_trip_ms);
+        let clean = HOP_BASE_COST_MS + u64::from(self.round_trip_ms);
         match self.grade {
             LinkGrade::Good => clean,
             LinkGrade::Lossy => clean * 3 / 2,
@@ -104,7 +104,11 @@ impl PublishedLinkQuality {
             LinkGrade::Poor => 3,
             LinkGrade::Bad => 5,
         };
-        PathDelay { round_trip, repair: (round_trip + REPAIR) * repairs, ..PathDelay::default() }
+        PathDelay {
+            round_trip,
+            repair: (round_trip + PACKET_LOSS_RECOVERY_MIN) * repairs,
+            ..PathDelay::default()
+        }
     }
 }
 

@@ -8,23 +8,23 @@ use std::time::{Duration, Instant};
 
 use super::LinkTransport;
 use super::entry::{LinkGrade, PublishedLinkQuality};
-use super::loss::{CALM, PacketLossMeter};
-use super::round_trips::{COUNT_EVERY, RoundTripEstimator};
+use super::loss::{CLEAR_LOSSY_MARK_AFTER, PacketLossMeter};
+use super::round_trips::{RoundTripEstimator, SAMPLE_ROUND_TRIP_EVERY};
 use crate::backoff::Backoff;
 use rumormq_gossip::probe::NetworkConditions;
 
 /// The most extra time that a slow or lossy link gets to answer a ping, before it counts as silent.
-const SLACK_MAX: Duration = Duration::from_millis(1500);
-/// The share of lost packets from which a link is graded `Poor`, and gets all of `SLACK_MAX` to answer a ping.
-const POOR_FROM: f64 = 0.2;
+const PING_EXTRA_TIMEOUT_MAX: Duration = Duration::from_millis(1500);
+/// The share of lost packets from which a link is graded `Poor`, and gets all of `PING_EXTRA_TIMEOUT_MAX` to answer a ping.
+const POOR_LINK_LOSS_THRESHOLD: f64 = 0.2;
 /// A silence of this length without any datagram is an outage. Its lost packets say nothing about the link.
-const OUTAGE_FROM: Duration = Duration::from_millis(600);
+const OUTAGE_SILENCE_THRESHOLD: Duration = Duration::from_millis(600);
 /// From this age on, a link with too few answered pings uses the round trip that probes have measured on the network.
-const SETTLED_AFTER: Duration = Duration::from_millis(1500);
+const USE_PROBE_ROUND_TRIP_AFTER: Duration = Duration::from_millis(1500);
 /// How long a link that has degraded repeatedly must stay better before its better grade is published.
-const PAUSES: Backoff = Backoff::from_millis(1000, 32_000);
+const LINK_GRADE_RECOVERY_BACKOFF: Backoff = Backoff::from_millis(1000, 32_000);
 /// A link's count of degradations restarts after this long without one.
-const FORGIVEN_AFTER: Duration = Duration::from_secs(120);
+const RESET_LINK_DEGRADATIONS_AFTER: Duration = Duration::from_secs(120);
 
 /// The last proof that a link works in both directions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -134,7 +134,7 @@ impl LinkQualityGauge {
             .filter(|link| link.id == reading.id)
             .unwrap_or_else(|| self.begin(&reading, now));
         self.check_answers(&mut link, &reading, now);
-        if now >= link.counted + COUNT_EVERY / 2 {
+        if now >= link.counted + SAMPLE_ROUND_TRIP_EVERY / 2 {
             self.count_packets(&mut link, &reading, former.is_strained() || self.network.is_strained(), now);
         }
         let measured = match self.loss.certain_share(self.network) {
@@ -142,13 +142,16 @@ impl LinkQualityGauge {
             // The grade stays mild on a congested network, which a detour through another node would cross twice.
             0.05..0.45 if self.network.is_thin => LinkGrade::Lossy,
             0.45.. => LinkGrade::Bad,
-            POOR_FROM.. => LinkGrade::Poor,
+            POOR_LINK_LOSS_THRESHOLD.. => LinkGrade::Poor,
             0.05.. => LinkGrade::Lossy,
             _ => LinkGrade::Good,
         };
         // Two nodes that have just met are busy, and their first probes look like those of a slow network.
-        let network =
-            if now < link.began + SETTLED_AFTER { NetworkConditions::default() } else { self.network };
+        let network = if now < link.began + USE_PROBE_ROUND_TRIP_AFTER {
+            NetworkConditions::default()
+        } else {
+            self.network
+        };
         self.link = Some(link);
         let (grade, round_trip_ms) =
             (self.damper.review(measured, now), self.round_trips.published_ms(network));
@@ -172,8 +175,9 @@ impl LinkQualityGauge {
 
     /// Returns the extra time to wait for the answer to a ping, from the slowest recent answers and the packet loss.
     pub fn slack(&self) -> Duration {
-        let for_loss = SLACK_MAX.mul_f64(self.loss_at_answer.share().max(self.network.loss) / POOR_FROM);
-        (2 * self.round_trips.longest()).max(for_loss).min(SLACK_MAX)
+        let for_loss = PING_EXTRA_TIMEOUT_MAX
+            .mul_f64(self.loss_at_answer.share().max(self.network.loss) / POOR_LINK_LOSS_THRESHOLD);
+        (2 * self.round_trips.longest()).max(for_loss).min(PING_EXTRA_TIMEOUT_MAX)
     }
 
     /// Returns whether the addresses of either end have changed since the last reading.
@@ -198,8 +202,8 @@ impl LinkQualityGauge {
     /// Handles the peer's request to redial with QUIC. The peer sees packet loss, but cannot dial this node.
     pub fn handle_quic_request(&mut self, now: Instant) {
         // This end keeps QUIC for longer than the peer counts the link as lossy, or the peer would ask again.
-        self.loss.mark_lossy(now + 4 * CALM);
-        self.loss_at_answer.mark_lossy(now + 4 * CALM);
+        self.loss.mark_lossy(now + 4 * CLEAR_LOSSY_MARK_AFTER);
+        self.loss_at_answer.mark_lossy(now + 4 * CLEAR_LOSSY_MARK_AFTER);
     }
 
     fn begin(&mut self, reading: &LinkMeasurements<'_>, now: Instant) -> ConnectionMeasurements {
@@ -235,7 +239,7 @@ impl LinkQualityGauge {
             self.loss_at_answer = self.loss;
         }
         link.silent_since = reading.silent_since;
-        if link.silent_since.is_some_and(|since| now >= since + OUTAGE_FROM)
+        if link.silent_since.is_some_and(|since| now >= since + OUTAGE_SILENCE_THRESHOLD)
             && !link.had_outage
             && !reading.is_heard
         {
@@ -271,13 +275,14 @@ impl GradeFlapDamper {
     fn review(&mut self, measured: LinkGrade, now: Instant) -> LinkGrade {
         if measured >= self.grade {
             if measured > self.grade {
-                let is_forgiven = self.last_setback.replace(now).is_none_or(|at| now >= at + FORGIVEN_AFTER);
+                let is_forgiven =
+                    self.last_setback.replace(now).is_none_or(|at| now >= at + RESET_LINK_DEGRADATIONS_AFTER);
                 self.setbacks = if is_forgiven { 1 } else { self.setbacks.saturating_add(1) };
             }
             (self.grade, self.better_since) = (measured, None);
             return self.grade;
         }
-        let pause = PAUSES.pause(self.setbacks.saturating_sub(1));
+        let pause = LINK_GRADE_RECOVERY_BACKOFF.pause(self.setbacks.saturating_sub(1));
         self.grade = match now >= *self.better_since.get_or_insert(now) + pause {
             true => measured,
             false => self.grade.min(LinkGrade::Shaky),

@@ -36,7 +36,7 @@ pub use entry::{LinkEntries, PathDelay, PublishedLinkQuality};
 pub use gauge::{LinkLivenessProof, LinkMeasurements, LinkQualityGauge};
 pub use graph::{LinkStateGraph, Path};
 pub use loss::{FAST, is_slow};
-pub use round_trips::{RESOLUTION, UNMEASURED};
+pub use round_trips::{PROBE_ROUND_TRIP_RESOLUTION, UNMEASURED_PATH_ROUND_TRIP};
 
 /// The protocol under a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

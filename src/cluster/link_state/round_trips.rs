@@ -8,19 +8,19 @@ use rumormq_gossip::probe::NetworkConditions;
 use super::loss::FAST;
 
 /// The round trip that is assumed for a path of which nothing is known (RFC 9002, 6.2.2).
-pub const UNMEASURED: Duration = Duration::from_millis(333);
+pub const UNMEASURED_PATH_ROUND_TRIP: Duration = Duration::from_millis(333);
 /// Probes measure shorter round trips as zero, which also stands for no measurement.
-pub const RESOLUTION: Duration = Duration::from_millis(1);
+pub const PROBE_ROUND_TRIP_RESOLUTION: Duration = Duration::from_millis(1);
 /// The least time between two ping answers that count as separate samples. The packet counters of a link are read twice
 /// as often.
-pub(super) const COUNT_EVERY: Duration = Duration::from_millis(350);
+pub(super) const SAMPLE_ROUND_TRIP_EVERY: Duration = Duration::from_millis(350);
 /// The round trip is the shortest of the last one or two periods of this many answers.
-const ANSWERS_A_PERIOD: u32 = 20;
+const ROUND_TRIP_SAMPLES_PER_PERIOD: u32 = 20;
 /// The ping answers needed before the round trip counts as measured. Fewer may all have been delayed by a busy
 /// processor or a lost packet.
-const ANSWERS_MIN: u32 = 4;
+const ROUND_TRIP_SAMPLES_MIN: u32 = 4;
 /// Shorter round trips are published as zero.
-const DISTANT_FROM_MS: u16 = 8;
+const PUBLISHED_ROUND_TRIP_MIN_MS: u16 = 8;
 
 /// Estimates the round trip of one path from the answers to pings.
 #[derive(Debug, Default)]
@@ -28,7 +28,7 @@ pub struct RoundTripEstimator {
     answers: u32,
     /// When a ping answer last counted as a sample.
     counted: Option<Instant>,
-    /// The shortest round trip in the current period of `ANSWERS_A_PERIOD` answers, and in the period before.
+    /// The shortest round trip in the current period of `ROUND_TRIP_SAMPLES_PER_PERIOD` answers, and in the period before.
     shortest: [Option<Duration>; 2],
     smoothed: Duration,
     longest: Duration,
@@ -39,11 +39,11 @@ impl RoundTripEstimator {
     pub fn handle_answer(&mut self, took: Duration, network: NetworkConditions, now: Instant) {
         // Answers in a burst or under congestion are not counted as samples, because all of them may have waited in a
         // queue.
-        let counts = !network.is_thin && self.counted.is_none_or(|at| now >= at + COUNT_EVERY);
+        let counts = !network.is_thin && self.counted.is_none_or(|at| now >= at + SAMPLE_ROUND_TRIP_EVERY);
         self.counted = counts.then_some(now).or(self.counted);
         self.answers = self.answers.wrapping_add(u32::from(counts));
         let [present, _] = self.shortest;
-        match counts && self.answers.is_multiple_of(ANSWERS_A_PERIOD) {
+        match counts && self.answers.is_multiple_of(ROUND_TRIP_SAMPLES_PER_PERIOD) {
             true => self.shortest = [Some(took), present],
             false => self.shortest[0] = Some(present.map_or(took, |present| present.min(took))),
         }
@@ -58,9 +58,10 @@ impl RoundTripEstimator {
         let shortest =
             if self.is_measured() { self.shortest() } else { network.shortest().min(self.shortest()) };
         let measured = u16::try_from(shortest.as_millis()).unwrap_or(u16::MAX);
-        let is_near = measured.abs_diff(self.published_ms) < (self.published_ms / 2).max(DISTANT_FROM_MS);
+        let is_near =
+            measured.abs_diff(self.published_ms) < (self.published_ms / 2).max(PUBLISHED_ROUND_TRIP_MIN_MS);
         if !is_near {
-            self.published_ms = if measured < DISTANT_FROM_MS { 0 } else { measured };
+            self.published_ms = if measured < PUBLISHED_ROUND_TRIP_MIN_MS { 0 } else { measured };
         }
         self.published_ms
     }
@@ -81,14 +82,14 @@ impl RoundTripEstimator {
     }
 
     pub fn is_measured(&self) -> bool {
-        self.answers >= ANSWERS_MIN
+        self.answers >= ROUND_TRIP_SAMPLES_MIN
     }
 
     /// Returns the conditions on this path: those of `network`, but with the path's own round trip if that is clearly
     /// longer. `guess` stands for the round trip until the first answer.
     pub fn conditions(&self, network: NetworkConditions, guess: Duration) -> NetworkConditions {
         let own = if self.smoothed.is_zero() { guess } else { self.shortest() };
-        let margin = if self.is_measured() { FAST } else { UNMEASURED };
+        let margin = if self.is_measured() { FAST } else { UNMEASURED_PATH_ROUND_TRIP };
         if own <= 2 * network.delay + margin || network.is_thin && !self.is_measured() {
             return network;
         }

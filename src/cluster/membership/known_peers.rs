@@ -10,14 +10,14 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 
-use crate::cluster::sites::MEMBERS_MAX;
+use crate::cluster::sites::MULTI_SITE_MEMBERS_MAX;
 use crate::store::{KnownPeer, MemberDiscoveryHints};
 
 /// Most members in the list, as many as a cluster may have. Beyond that, the one that was met longest ago is removed.
-const MAX_PEERS: usize = MEMBERS_MAX;
+const MAX_PEERS: usize = MULTI_SITE_MEMBERS_MAX;
 
 /// The most addresses kept for a member in each of two lists: those that have worked, and untried ones.
-const HINTS_MAX: usize = 4;
+const MEMBER_ADDRESS_HINTS_MAX: usize = 4;
 
 /// The members that this node has been in contact with, also before a restart, and their addresses.
 #[derive(Debug)]
@@ -88,7 +88,7 @@ impl KnownPeers {
             hints.worked.retain(|address| Some(*address) != dialled);
             if other == name {
                 hints.worked.splice(..0, dialled);
-                hints.worked.truncate(HINTS_MAX);
+                hints.worked.truncate(MEMBER_ADDRESS_HINTS_MAX);
                 hints.was_linked = true;
             }
         }
@@ -99,8 +99,11 @@ impl KnownPeers {
         let Some(KnownPeerEntry { hints, .. }) = self.peers.get_mut(name) else { return };
         hints.is_diskless = is_diskless.unwrap_or(hints.is_diskless);
         if !addresses.is_empty() {
-            hints.untried =
-                addresses.into_iter().filter(|it| !hints.worked.contains(it)).take(HINTS_MAX).collect();
+            hints.untried = addresses
+                .into_iter()
+                .filter(|it| !hints.worked.contains(it))
+                .take(MEMBER_ADDRESS_HINTS_MAX)
+                .collect();
         }
     }
 

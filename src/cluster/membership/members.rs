@@ -13,16 +13,19 @@ use tokio::sync::mpsc;
 
 use crate::cluster::link::{AdvertisedAddresses, LinkHello};
 use crate::cluster::wire::{
-    AWAITED, DECLINED, DISKLESS, DRAINING, FORMER_KEEPER, FOUNDED, FULL, HEIR_OF, KEEPER, KNOWS_ALL, PROCESS,
-    PROTOCOL, REPLICATED, RESUMED, RETURNING, STATUS, WILLS_KEEPER, WORK_LEFT, ZONE, read_origins,
+    AWAITED_KEEPERS_KEY, BACKLOGS_FULL_KEY, BLOCKS_DECLINED_FOR_NODES_KEY, CLUSTER_FOUNDED_AT_KEY,
+    DISKLESS_NODE_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, KEEPER_NAME_KEY, KNOWS_ALL_MEMBERS_KEY,
+    LAST_COMPLETE_REPLICA_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_DRAINING, NODE_STATUS_KEY, NODE_ZONE_KEY,
+    PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED, REPLICATION_WORK_LEFT_KEYS,
+    WILLS_KEEPER_KEY, read_origins,
 };
-use crate::cluster::wire::{EMPTY, INVENTORY};
+use crate::cluster::wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
 use crate::custody::IncarnationEnd;
 use crate::custody::KeeperNames;
 use crate::machine::clock;
 
 /// The time within which a process that has crashed is found dead.
-const DEAD_WITHIN: Duration = Duration::from_secs(10);
+const CRASH_DETECTED_WITHIN: Duration = Duration::from_secs(10);
 
 /// The other members by incarnation. Membership limits their number.
 #[derive(Debug, Default)]
@@ -49,13 +52,13 @@ pub struct MemberInfo {
     pub declined: Vec<String>,
     /// The number of the member's last replica that a keeper has received completely.
     pub replicated: Option<u64>,
-    /// Whether the member has run long enough to know all members; see [`KNOWS_ALL`].
+    /// Whether the member has run long enough to know all members; see [`KNOWS_ALL_MEMBERS_KEY`].
     pub knows_all: bool,
     /// Whether the member has no data directory. `None` until its gossip has arrived.
     pub is_diskless: Option<bool>,
-    /// The thousands of sessions that the member has still to replicate, and to take over; see [`WORK_LEFT`].
+    /// The thousands of sessions that the member has still to replicate, and to take over; see [`REPLICATION_WORK_LEFT_KEYS`].
     pub work_left: [u64; 2],
-    /// Whether the member is alive and has no room for backlogs; see [`FULL`].
+    /// Whether the member is alive and has no room for backlogs; see [`BACKLOGS_FULL_KEY`].
     pub is_full: bool,
     /// The highest link protocol that it speaks, if it says so.
     pub protocol: Option<u16>,
@@ -66,7 +69,7 @@ pub struct MemberInfo {
     /// Whether the sessions of the member's earlier incarnations have routes again. `None` until its gossip has
     /// arrived.
     pub has_sessions: Option<bool>,
-    /// The member's largest named backlogs with their message counts, in JSON; see [`INVENTORY`].
+    /// The member's largest named backlogs with their message counts, in JSON; see [`LARGEST_BACKLOGS_KEY`].
     pub inventory: Option<Arc<str>>,
     /// How this incarnation has ended (for example stopped or crashed), as of the last membership event.
     end: IncarnationEnd,
@@ -83,7 +86,7 @@ pub struct MemberInfo {
 impl MemberInfo {
     /// Returns how the member has ended, assuming that it has. A recently closed link counts as a crash.
     fn end(&self, now: Instant) -> IncarnationEnd {
-        self.end.max(if self.closed_at.is_some_and(|at| now < at + DEAD_WITHIN) {
+        self.end.max(if self.closed_at.is_some_and(|at| now < at + CRASH_DETECTED_WITHIN) {
             IncarnationEnd::Crashed
         } else {
             IncarnationEnd::Silent
@@ -182,30 +185,41 @@ impl MemberTable {
                 http: text("http").or_else(|| before.and_then(|known| known.addresses.http.clone())),
             },
             alive: observation.liveness == Liveness::Alive,
-            draining: text(STATUS).as_deref() == Some(DRAINING),
+            draining: text(NODE_STATUS_KEY).as_deref() == Some(NODE_STATUS_DRAINING),
             keepers: KeeperNames {
-                present: text(KEEPER).filter(|name| !name.is_empty()),
-                former: text(FORMER_KEEPER),
-                of_wills: text(WILLS_KEEPER).filter(|name| !name.is_empty()),
-                awaited: text(AWAITED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
+                present: text(KEEPER_NAME_KEY).filter(|name| !name.is_empty()),
+                former: text(FORMER_KEEPER_KEY),
+                of_wills: text(WILLS_KEEPER_KEY).filter(|name| !name.is_empty()),
+                awaited: text(AWAITED_KEEPERS_KEY)
+                    .unwrap_or_default()
+                    .split_whitespace()
+                    .map(str::to_owned)
+                    .collect(),
             },
-            declined: text(DECLINED).unwrap_or_default().split_whitespace().map(str::to_owned).collect(),
-            replicated: text(REPLICATED)
+            declined: text(BLOCKS_DECLINED_FOR_NODES_KEY)
+                .unwrap_or_default()
+                .split_whitespace()
+                .map(str::to_owned)
+                .collect(),
+            replicated: text(LAST_COMPLETE_REPLICA_KEY)
                 .and_then(|number| number.parse().ok())
                 .max(before.and_then(|it| it.replicated)),
-            work_left: WORK_LEFT.map(|key| text(key).and_then(|left| left.parse().ok()).unwrap_or(0)),
-            is_diskless: text(PROTOCOL).map(|_| text(DISKLESS).is_some()),
-            knows_all: text(KNOWS_ALL).is_some(),
-            is_full: observation.liveness == Liveness::Alive && text(FULL).is_some_and(|it| !it.is_empty()),
-            protocol: text(PROTOCOL).and_then(|number| number.parse().ok()),
-            heir_of: read_origins(&text(HEIR_OF).unwrap_or_default()),
-            founded: text(FOUNDED).and_then(|time| time.parse().ok()),
-            has_sessions: text(PROCESS)
-                .map(|_| text(RETURNING).is_none_or(|it| it.is_empty() || it == RESUMED)),
-            zone: text(ZONE),
-            inventory: text(INVENTORY).map(Into::into),
+            work_left: REPLICATION_WORK_LEFT_KEYS
+                .map(|key| text(key).and_then(|left| left.parse().ok()).unwrap_or(0)),
+            is_diskless: text(LINK_PROTOCOL_KEY).map(|_| text(DISKLESS_NODE_KEY).is_some()),
+            knows_all: text(KNOWS_ALL_MEMBERS_KEY).is_some(),
+            is_full: observation.liveness == Liveness::Alive
+                && text(BACKLOGS_FULL_KEY).is_some_and(|it| !it.is_empty()),
+            protocol: text(LINK_PROTOCOL_KEY).and_then(|number| number.parse().ok()),
+            heir_of: read_origins(&text(HEIR_OF_ORIGINS_KEY).unwrap_or_default()),
+            founded: text(CLUSTER_FOUNDED_AT_KEY).and_then(|time| time.parse().ok()),
+            has_sessions: text(PROCESS_IDENTITY_KEY).map(|_| {
+                text(RECOVERY_STATUS_KEY).is_none_or(|it| it.is_empty() || it == RECOVERY_STATUS_RESUMED)
+            }),
+            zone: text(NODE_ZONE_KEY),
+            inventory: text(LARGEST_BACKLOGS_KEY).map(Into::into),
             end: match before {
-                _ if text(EMPTY).is_some() => IncarnationEnd::Empty,
+                _ if text(STOPS_WITHOUT_BACKLOG_KEY).is_some() => IncarnationEnd::Empty,
                 _ if status(observation) == Status::Stopped => IncarnationEnd::Stopped,
                 Some(before) if observation.liveness != Liveness::Alive => before.end(clock::now()),
                 _ => IncarnationEnd::Silent,
@@ -316,7 +330,7 @@ impl MemberTable {
 pub type Observations = mpsc::Receiver<chitchat::Observation>;
 
 pub(crate) fn status(observation: &chitchat::Observation) -> Status {
-    match observation.keys.get(STATUS).map(String::as_str) {
+    match observation.keys.get(NODE_STATUS_KEY).map(String::as_str) {
         Some("stopped") => Status::Stopped,
         Some("left") => Status::Left,
         _ => Status::Running,

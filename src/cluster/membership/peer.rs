@@ -49,11 +49,11 @@ use route::ActiveRelayPath;
 pub use route::RelayPath;
 
 /// Most bytes of frames that wait for a link's writer. Beyond that, QoS 0 messages to this peer are dropped.
-const QUEUE_MAX: usize = 8 << 20;
+const PEER_QUEUE_BYTES_MAX: usize = 8 << 20;
 /// The longest time for which a publisher waits for a stream that is [blocked](ForwardStream::is_blocked).
-const BLOCKED_MAX: Duration = Duration::from_millis(100);
+const BLOCKED_STREAM_PUBLISH_WAIT_MAX: Duration = Duration::from_millis(100);
 /// Frames of QoS 1 and 2 enter the queue only while it is shorter than this. The others stay in the stream of forwards.
-const FILL_MAX: usize = 1 << 20;
+const QUEUED_FORWARD_BYTES_MAX: usize = 1 << 20;
 
 /// The peers that get a publish, with the shared subscriptions for which each is to choose a member.
 pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<ForwardTargetGroups>>); 4]>;
@@ -208,7 +208,9 @@ impl Peer {
         let PeerState { routed, queue, .. } = &mut *state;
         let queue = routed.as_mut().map_or(queue, |routed| &mut routed.at_most_once);
         let place = ForwardPosition { sequence: 0, publication };
-        if queue.len() > QUEUE_MAX || forward::append(queue, place, application, shares, now).is_err() {
+        if queue.len() > PEER_QUEUE_BYTES_MAX
+            || forward::append(queue, place, application, shares, now).is_err()
+        {
             return self.counters.dropped_link_full.inc();
         }
         if routed.is_some() {
@@ -255,7 +257,7 @@ impl Peer {
         if state.link.as_ref().is_none_or(|link| link.incarnation_id != *incarnation_id) {
             return;
         }
-        if state.queue.len() > 2 * QUEUE_MAX {
+        if state.queue.len() > 2 * PEER_QUEUE_BYTES_MAX {
             // The peer does not read. Frames that are lost here are requested or sent again.
             self.counters.dropped_link_full.inc();
             return;
@@ -272,7 +274,7 @@ impl Peer {
         }
         let PeerState { routed, queue, .. } = &mut *state;
         let queue = routed.as_mut().map_or(queue, |routed| &mut routed.queue);
-        if queue.len() > 2 * QUEUE_MAX {
+        if queue.len() > 2 * PEER_QUEUE_BYTES_MAX {
             return self.counters.dropped_link_full.inc();
         }
         append(queue);
@@ -402,7 +404,7 @@ impl Peer {
         let late = now >= state.answered() + patience || state.stream.is_late();
         let is_blocked = state.stream.is_blocked();
         if (late || is_blocked) && !state.stream.is_full() {
-            let patience = if is_blocked { patience.min(BLOCKED_MAX) } else { patience };
+            let patience = if is_blocked { patience.min(BLOCKED_STREAM_PUBLISH_WAIT_MAX) } else { patience };
             state.stream.confirm_receipts(now, patience, &mut done);
         }
         let reachable = state.is_reachable();
@@ -538,13 +540,13 @@ impl Peer {
             _ => return,
         };
         let before = queue.len();
-        while queue.len() < FILL_MAX
+        while queue.len() < QUEUED_FORWARD_BYTES_MAX
             && let Some(report) = state.share_reports.poll_send(is_relayed)
         {
             append_small(queue, kind::SHARE_REPORT, &report);
             state.told_at = now;
         }
-        while queue.len() < FILL_MAX
+        while queue.len() < QUEUED_FORWARD_BYTES_MAX
             && !is_closed
             && (horizon == u64::MAX || state.stream.peek().is_none_or(|next| next.0 <= horizon))
         {
@@ -638,4 +640,4 @@ impl PeerState {
     }
 }
 
-const _: () = assert!(FILL_MAX < frame::MAX_BODY_LEN);
+const _: () = assert!(QUEUED_FORWARD_BYTES_MAX < frame::MAX_BODY_LEN);

@@ -7,14 +7,14 @@ use std::time::{Duration, Instant};
 use crate::cluster::wire::BytesByPurpose;
 
 /// A ping or a message is late if it waits for this long.
-const LATE: Duration = Duration::from_millis(500);
+const CONGESTION_DELAY_THRESHOLD: Duration = Duration::from_millis(500);
 /// Pings must be late for this long before a link counts as congested. After a mere outage, the late answers arrive
 /// together.
-const LASTS_MIN: Duration = Duration::from_secs(10);
+const CONGESTION_DURATION_MIN: Duration = Duration::from_secs(10);
 /// The number of consecutive late answers to pings from which a link counts as congested.
-const ANSWERS_MIN: usize = 4;
+const CONGESTION_LATE_PINGS_MIN: usize = 4;
 /// The time after which a late answer to a ping no longer counts as a sign of congestion.
-const ANSWER_HOLDS: Duration = Duration::from_secs(60);
+const LATE_PING_EXPIRES_AFTER: Duration = Duration::from_secs(60);
 
 /// The answers to a link's pings since the last one that was in time.
 #[derive(Debug, Default)]
@@ -43,8 +43,8 @@ pub struct BottleneckLink {
 impl LinkCongestionDetector {
     /// Handles the answer to a ping that has spent `delay` in queues. `sent` has the node's bytes so far.
     pub fn handle_answer(&mut self, delay: Duration, sent: BytesByPurpose, now: Instant) {
-        let earlier = self.0.take().filter(|late| now < late.last + ANSWER_HOLDS);
-        self.0 = (delay >= LATE).then(|| match earlier {
+        let earlier = self.0.take().filter(|late| now < late.last + LATE_PING_EXPIRES_AFTER);
+        self.0 = (delay >= CONGESTION_DELAY_THRESHOLD).then(|| match earlier {
             Some(late) => LatePingAnswers { last: now, count: late.count.saturating_add(1), delay, ..late },
             None => LatePingAnswers { first: now, last: now, count: 1, delay, sent },
         });
@@ -52,12 +52,13 @@ impl LinkCongestionDetector {
 
     /// Returns the bottleneck, if the link is one. The oldest message for the link has `waited` for this long.
     pub fn bottleneck(&self, waited: Duration, sent: BytesByPurpose, now: Instant) -> Option<BottleneckLink> {
-        let late = self.0.as_ref().filter(|late| now < late.last + ANSWER_HOLDS)?;
-        let lasts = late.count >= ANSWERS_MIN && late.last >= late.first + LASTS_MIN;
+        let late = self.0.as_ref().filter(|late| now < late.last + LATE_PING_EXPIRES_AFTER)?;
+        let lasts =
+            late.count >= CONGESTION_LATE_PINGS_MIN && late.last >= late.first + CONGESTION_DURATION_MIN;
         let seconds = now.saturating_duration_since(late.first).as_secs().max(1);
         let rates =
             BytesByPurpose(std::array::from_fn(|at| sent.0[at].saturating_sub(late.sent.0[at]) / seconds));
-        (lasts && waited >= LATE).then_some(BottleneckLink { delay: late.delay, rates })
+        (lasts && waited >= CONGESTION_DELAY_THRESHOLD).then_some(BottleneckLink { delay: late.delay, rates })
     }
 }
 

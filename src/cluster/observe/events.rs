@@ -1,6 +1,6 @@
 //! The latest events of the cluster for operators, as text: changes of members, links and sessions.
 //!
-//! The last [`KEPT`] events are kept. They are numbered without gaps, so a reader that asks for the events after a
+//! The last [`CLUSTER_EVENTS_KEPT_MAX`] events are kept. They are numbered without gaps, so a reader that asks for the events after a
 //! certain number can tell whether it missed some. Moves of sessions are summarised, so that a thousand of them do not
 //! push out everything else.
 
@@ -12,12 +12,12 @@ use rumormq_gossip::NodeName;
 use tokio::sync::watch;
 
 /// Number of events that are kept.
-pub const KEPT: usize = 256;
+pub const CLUSTER_EVENTS_KEPT_MAX: usize = 256;
 /// Most combinations of a kind of move and a peer that are summarised at a time. Beyond that, moves are counted under
 /// another peer.
-const MOVES_KEPT: usize = 64;
+const SESSION_MOVE_SUMMARIES_MAX: usize = 64;
 /// Most characters of a client identifier in an event.
-const CLIENT_SHOWN: usize = 64;
+const EVENT_CLIENT_ID_CHARS_MAX: usize = 64;
 
 /// The subject of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -149,8 +149,8 @@ impl ClusterEventLog {
         let key = (how, node.clone());
         if let Some((_, count)) = moves.get_mut(&key) {
             *count += 1;
-        } else if moves.len() < MOVES_KEPT {
-            moves.insert(key, (client.chars().take(CLIENT_SHOWN).collect(), 1));
+        } else if moves.len() < SESSION_MOVE_SUMMARIES_MAX {
+            moves.insert(key, (client.chars().take(EVENT_CLIENT_ID_CHARS_MAX).collect(), 1));
         } else if let Some((_, (_, count))) = moves.iter_mut().find(|((other, _), _)| *other == how) {
             *count += 1;
         }
@@ -193,8 +193,11 @@ impl ClusterEventLog {
 
 impl EventList {
     fn push(&mut self, news: NewClusterEvent, at_ms: u64) {
-        debug_assert!(self.occurrences.len() <= KEPT, "the list of events exceeds its limit");
-        if self.occurrences.len() == KEPT {
+        debug_assert!(
+            self.occurrences.len() <= CLUSTER_EVENTS_KEPT_MAX,
+            "the list of events exceeds its limit"
+        );
+        if self.occurrences.len() == CLUSTER_EVENTS_KEPT_MAX {
             self.occurrences.pop_front();
         }
         let NewClusterEvent { subject, node, text } = news;
@@ -233,16 +236,20 @@ mod tests {
     #[test]
     fn the_last_ones_are_kept_and_have_their_numbers() {
         let events = ClusterEventLog::starting_at(1000);
-        for at in 0..KEPT as u64 + 10 {
+        for at in 0..CLUSTER_EVENTS_KEPT_MAX as u64 + 10 {
             events.note(news(&at.to_string()));
         }
         let all = events.after(0);
-        assert_eq!((all.len(), all[0].number, all[0].text.as_str()), (KEPT, 1011, "10"));
+        assert_eq!((all.len(), all[0].number, all[0].text.as_str()), (CLUSTER_EVENTS_KEPT_MAX, 1011, "10"));
         assert!(all.windows(2).all(|two| two[1].number == two[0].number + 1));
         let last = all.last().unwrap().number;
         assert_eq!(texts(&events, last - 2), ["264", "265"]);
         assert_eq!(events.after(last), []);
-        assert_eq!(events.after(last + 1).len(), KEPT, "the number of another node, or of its future");
+        assert_eq!(
+            events.after(last + 1).len(),
+            CLUSTER_EVENTS_KEPT_MAX,
+            "the number of another node, or of its future"
+        );
     }
 
     #[test]
@@ -286,7 +293,7 @@ mod tests {
         }
         events.sum_up();
         let texts = texts(&events, 0);
-        assert_eq!(texts.len(), MOVES_KEPT);
+        assert_eq!(texts.len(), SESSION_MOVE_SUMMARIES_MAX);
         assert!(texts.iter().all(|text| text.len() < 200));
     }
 }

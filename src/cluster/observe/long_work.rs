@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 
 /// How long work must have run before operators see its progress. Its pace is known by then.
-const SHOWN_AFTER: Duration = Duration::from_secs(2);
+const SHOW_WORK_PROGRESS_AFTER: Duration = Duration::from_secs(2);
 
 /// A kind of long work on many sessions, whose progress operators can see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,7 +58,12 @@ impl LongWork {
 
     /// Returns the work that has lasted for a while.
     pub fn shown(&self, now: Instant) -> Vec<(LongWorkKind, WorkProgress)> {
-        self.0.lock().clone().into_iter().filter(|(_, it)| now >= it.began + SHOWN_AFTER).collect()
+        self.0
+            .lock()
+            .clone()
+            .into_iter()
+            .filter(|(_, it)| now >= it.began + SHOW_WORK_PROGRESS_AFTER)
+            .collect()
     }
 }
 

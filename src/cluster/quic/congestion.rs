@@ -17,26 +17,26 @@ use quinn_proto::RttEstimator;
 
 /// The queueing delay that is tolerated before the minimum congestion window shrinks, in addition to an eighth of the
 /// shortest round trip. Busy nodes answer that much later.
-const QUEUE: Duration = Duration::from_millis(4);
+const TOLERATED_QUEUEING_DELAY: Duration = Duration::from_millis(4);
 /// The multiple of the measured jitter that is added to the tolerated queueing delay.
-const JITTERS: u32 = 4;
+const TOLERATED_JITTER_FACTOR: u32 = 4;
 /// The least time between two adjustments of the minimum congestion window to the round trip.
-const ROUND_MIN: Duration = Duration::from_millis(8);
+const CONGESTION_ROUND_MIN: Duration = Duration::from_millis(8);
 /// From this share of lost bytes on, queueing delay is judged by the quickest acknowledgement of a round trip, because
 /// slower ones may follow a lost one. Below it, the mean is used, because the first packet of a burst passes before the
 /// burst has filled the queue.
-const HEAVY_LOSS: f64 = 0.15;
-/// After this time and this many round trips, the minimum congestion window is halved for [`PAUSE_ROUNDS`]. That drains
+const HEAVY_PACKET_LOSS_THRESHOLD: f64 = 0.15;
+/// After this time and this many round trips, the minimum congestion window is halved for [`MIN_RTT_PROBE_ROUNDS`]. That drains
 /// the connection's own queue, and reveals the true shortest round trip. A connection that began behind a queue would
 /// otherwise never yield to other traffic.
-const PAUSE_AFTER: (Duration, u32) = (Duration::from_secs(1), 10);
-const PAUSE_ROUNDS: u32 = 2;
+const MIN_RTT_PROBE_AFTER: (Duration, u32) = (Duration::from_secs(1), 10);
+const MIN_RTT_PROBE_ROUNDS: u32 = 2;
 /// The smallest congestion window, in packets. With fewer, most losses would be noticed only by a timer.
-const PACKETS_MIN: f64 = 4.0;
+const CONGESTION_WINDOW_PACKETS_MIN: f64 = 4.0;
 /// The cap on the minimum congestion window, in bytes. The stream's flow control allows no more anyway.
-const FLOOR_MAX: f64 = (4 << 20) as f64;
+const CONGESTION_WINDOW_FLOOR_MAX: f64 = (4 << 20) as f64;
 /// The bytes over which losses are counted. If half of them are lost, something drops packets without queueing them.
-const TALLY: u64 = 64 * 1200;
+const PACKET_LOSS_SAMPLE_BYTES: u64 = 64 * 1200;
 
 /// Builds congestion controllers that tolerate random loss: CUBIC with an adaptive minimum window.
 pub(super) struct LossTolerantCubicFactory;
@@ -57,7 +57,7 @@ struct MinimumCongestionWindow {
     paused: (Instant, u32),
     acked: u64,
     lost: u64,
-    /// Whether the last measured share of lost bytes has reached [`HEAVY_LOSS`].
+    /// Whether the last measured share of lost bytes has reached [`HEAVY_PACKET_LOSS_THRESHOLD`].
     is_heavy: bool,
     jitter: RoundTripJitter,
 }
@@ -109,9 +109,9 @@ impl MinimumCongestionWindow {
     fn new(bytes: u64, mtu: u16, now: Instant) -> MinimumCongestionWindow {
         MinimumCongestionWindow {
             bytes: bytes as f64,
-            least: PACKETS_MIN * f64::from(mtu),
+            least: CONGESTION_WINDOW_PACKETS_MIN * f64::from(mtu),
             round: CongestionRound::new(now),
-            paused: (now, PAUSE_ROUNDS),
+            paused: (now, MIN_RTT_PROBE_ROUNDS),
             acked: 0,
             lost: 0,
             is_heavy: false,
@@ -132,18 +132,16 @@ impl MinimumCongestionWindow {
         let took = now.saturating_duration_since(sent);
         self.round.quickest = self.round.quickest.min(took);
         self.jitter.newest = Some(self.jitter.newest.map_or(took, |newest| newest.min(took)));
-        if sent > self.round.began && now >= self.round.began + ROUND_MIN {
+        if sent > self.round.began && now >= self.round.began + CONGESTION_ROUND_MIN {
             let CongestionRound { is_limited, quickest, .. } =
                 std::mem::replace(&mut self.round, CongestionRound::new(now));
-            let most = if is_limited && self.paused.1 > PAUSE_ROUNDS { 2.0 } else { 1.0 };
-            let is_due = now >= self.paused.0 + PAUSE_AFTER.0 && self.paused.1 >= PAUSE_AFTER.1;
+            let most = if is_limited && self.paused.1 > MIN_RTT_PROBE_ROUNDS { 2.0 } else { 1.0 };
+            let is_due =
+                now >= self.paused.0 + MIN_RTT_PROBE_AFTER.0 && self.paused.1 >= MIN_RTT_PROBE_AFTER.1;
             self.paused = if is_due { (now, 0) } else { (self.paused.0, self.paused.1 + 1) };
-            let jitter = (JITTERS * self.jitter.mean).min(shortest * 3 / 4);
-            let room = (shortest + shortest / 8 + QUEUE + jitter).div_duration_f64(if self.is_heavy {
-                quickest
-            } else {
-                mean
-            });
+            let jitter = (TOLERATED_JITTER_FACTOR * self.jitter.mean).min(shortest * 3 / 4);
+            let room = (shortest + shortest / 8 + TOLERATED_QUEUEING_DELAY + jitter)
+                .div_duration_f64(if self.is_heavy { quickest } else { mean });
             self.scale(room.clamp(0.5, most));
             return room < 1.0;
         }
@@ -151,20 +149,21 @@ impl MinimumCongestionWindow {
     }
 
     fn window(&self) -> u64 {
-        (if self.paused.1 < PAUSE_ROUNDS { self.least.max(self.bytes / 2.0) } else { self.bytes }) as u64
+        (if self.paused.1 < MIN_RTT_PROBE_ROUNDS { self.least.max(self.bytes / 2.0) } else { self.bytes })
+            as u64
     }
 
     fn count(&mut self, acked: u64, lost: u64) {
         (self.acked, self.lost) = (self.acked + acked, self.lost + lost);
-        if self.acked + self.lost >= TALLY.max(self.bytes as u64) {
+        if self.acked + self.lost >= PACKET_LOSS_SAMPLE_BYTES.max(self.bytes as u64) {
             self.scale(if self.lost > self.acked { 0.25 } else { 1.0 });
-            self.is_heavy = self.lost as f64 >= HEAVY_LOSS * (self.acked + self.lost) as f64;
+            self.is_heavy = self.lost as f64 >= HEAVY_PACKET_LOSS_THRESHOLD * (self.acked + self.lost) as f64;
             (self.acked, self.lost) = (0, 0);
         }
     }
 
     fn scale(&mut self, factor: f64) {
-        self.bytes = (self.bytes * factor).clamp(self.least, FLOOR_MAX);
+        self.bytes = (self.bytes * factor).clamp(self.least, CONGESTION_WINDOW_FLOOR_MAX);
     }
 }
 

@@ -33,7 +33,7 @@ use rumormq_gossip::chitchat::Datagrams;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
-use crate::cluster::link_state::UNMEASURED;
+use crate::cluster::link_state::UNMEASURED_PATH_ROUND_TRIP;
 use crate::cluster::wakeups::wait_while;
 use crate::machine::socket::{DatagramSocket, PacketCount};
 use crate::machine::{clock, spawn};
@@ -43,9 +43,9 @@ use port::{QuicAddressPermit, QuicAndGossipSocket};
 pub use sender::QuicSender;
 
 /// The longest time for the handshake of a connection that another node opens.
-const OPEN_MAX: Duration = Duration::from_secs(5);
+const QUIC_ACCEPT_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a closing connection may take to deliver its last bytes.
-const LINGER: Duration = Duration::from_millis(500);
+const QUIC_CLOSE_LINGER: Duration = Duration::from_millis(500);
 
 /// The node's QUIC endpoint for links, on the UDP socket that it shares with membership gossip.
 pub struct QuicEndpoint {
@@ -98,7 +98,7 @@ impl QuicEndpoint {
             (self.endpoint().ok_or(io::ErrorKind::NotConnected)?, self.port.expect(address));
         let mut client = self.client.clone();
         client.transport_config(settings::transport(delay));
-        let connecting = endpoint.connect_with(client, address, settings::NAME);
+        let connecting = endpoint.connect_with(client, address, settings::QUIC_ALPN_AND_SERVER_NAME);
         let connection = connecting.map_err(io::Error::other)?.await?;
         Ok(QuicStream::new(connection.open_bi().await?, connection, expected))
     }
@@ -125,13 +125,16 @@ impl QuicEndpoint {
             let connection = incoming.accept_with(Arc::new(server))?.await?;
             Ok(QuicStream::new(connection.accept_bi().await?, connection, expected))
         };
-        Some((address, async move { timeout(OPEN_MAX + 16 * delay.max(UNMEASURED), opening).await? }))
+        Some((address, async move {
+            timeout(QUIC_ACCEPT_HANDSHAKE_TIMEOUT + 16 * delay.max(UNMEASURED_PATH_ROUND_TRIP), opening)
+                .await?
+        }))
     }
 
     /// Waits until the connections whose links have ended are closed.
     pub async fn finish(&self) {
         if self.port.has_connections() {
-            wait_while(clock::now() + 2 * LINGER, || self.port.has_connections()).await;
+            wait_while(clock::now() + 2 * QUIC_CLOSE_LINGER, || self.port.has_connections()).await;
         }
     }
 
@@ -155,11 +158,11 @@ impl QuicStream {
         let ((in_use, ended), delivered, closing) = (oneshot::channel(), write.stopped(), connection.clone());
         spawn(async move {
             let _ = ended.await;
-            let _ = timeout(LINGER, delivered).await;
+            let _ = timeout(QUIC_CLOSE_LINGER, delivered).await;
             closing.close(VarInt::default(), b"");
             // Keep receiving for a while: the peer may miss the CONNECTION_CLOSE, which is repeated in answer to its
             // packets.
-            tokio::time::sleep((3 * closing.rtt()).clamp(LINGER / 50, LINGER)).await;
+            tokio::time::sleep((3 * closing.rtt()).clamp(QUIC_CLOSE_LINGER / 50, QUIC_CLOSE_LINGER)).await;
             drop(expected);
         });
         let write = QuicSender::new(write, connection.clone());
@@ -170,7 +173,7 @@ impl QuicStream {
 impl QuicConnection {
     /// Raises the receive window. Call this once the peer has authenticated as a node.
     pub fn trust(&self) {
-        self.connection.set_receive_window(settings::WINDOW);
+        self.connection.set_receive_window(settings::AUTHENTICATED_RECEIVE_WINDOW);
     }
 
     /// Returns a function that counts the acknowledgements of the other end.

@@ -21,11 +21,11 @@ use tokio::sync::Notify;
 use crate::machine::socket::DatagramSocket;
 
 /// The prefix of all QUIC connection identifiers, which tells QUIC packets from gossip. Gossip has `MQ` at that offset.
-pub(super) const MARK: [u8; 2] = *b"ql";
+pub(super) const QUIC_CONNECTION_ID_PREFIX: [u8; 2] = *b"ql";
 /// The most datagrams, and the most bytes, that wait for the gossip. Further ones are dropped, as by the system.
-const WAITING_MAX: (usize, usize) = (4096, 1 << 20);
+const GOSSIP_INBOX_LIMITS: (usize, usize) = (4096, 1 << 20);
 /// The shortest datagram that can open a connection (RFC 9000, 14.1).
-const OPENING_MIN: usize = 1200;
+const QUIC_INITIAL_DATAGRAM_LEN_MIN: usize = 1200;
 
 /// The UDP socket of the cluster port. It sorts incoming datagrams into QUIC and membership gossip.
 pub(super) struct QuicAndGossipSocket {
@@ -100,7 +100,7 @@ impl QuicAndGossipSocket {
             DatagramKind::Opening | DatagramKind::Quic => self.dropped.inc(),
             DatagramKind::Other => {
                 let mut inbox = self.gossip.lock();
-                if inbox.datagrams.len() < WAITING_MAX.0 && inbox.bytes < WAITING_MAX.1 {
+                if inbox.datagrams.len() < GOSSIP_INBOX_LIMITS.0 && inbox.bytes < GOSSIP_INBOX_LIMITS.1 {
                     inbox.bytes += datagram.len();
                     inbox.datagrams.push_back((from, datagram.to_vec()));
                     self.arrived.notify_one();
@@ -120,9 +120,13 @@ impl DatagramKind {
     fn of(datagram: &[u8]) -> DatagramKind {
         // The first bit marks a long header, and the second is always set (RFC 9000, 17.2 and 17.3).
         match *datagram {
-            [0xc0..=0xcf, 0, 0, 0, 1, ..] if datagram.len() >= OPENING_MIN => DatagramKind::Opening,
+            [0xc0..=0xcf, 0, 0, 0, 1, ..] if datagram.len() >= QUIC_INITIAL_DATAGRAM_LEN_MIN => {
+                DatagramKind::Opening
+            }
             [0xc0..=0xff, 0, 0, 0, 1, ..] => DatagramKind::Quic,
-            [0x40..=0x7f, first, second, ..] if [first, second] == MARK => DatagramKind::Quic,
+            [0x40..=0x7f, first, second, ..] if [first, second] == QUIC_CONNECTION_ID_PREFIX => {
+                DatagramKind::Quic
+            }
             _ => DatagramKind::Other,
         }
     }
@@ -157,7 +161,7 @@ impl AsyncUdpSocket for QuicAndGossipSocket {
 
     /// Never fails. A datagram that the system does not take at once is lost, as on any network.
     fn try_send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
-        // Stateless resets are not sent. They lack the prefix `MARK`, so the receiver would count them as malformed
+        // Stateless resets are not sent. They lack the prefix `QUIC_CONNECTION_ID_PREFIX`, so the receiver would count them as malformed
         // gossip.
         if DatagramKind::of(transmit.contents) != DatagramKind::Other
             && let Err(error) = self.send(transmit)

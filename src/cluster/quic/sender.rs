@@ -8,11 +8,11 @@ use std::task::{Context, Poll};
 use quinn::{Connection, SendStream};
 use tokio::io::AsyncWrite;
 
-use super::settings::WINDOW;
+use super::settings::AUTHENTICATED_RECEIVE_WINDOW;
 use crate::cluster::link_state::FAST;
 
 /// The bytes that the send buffer holds beyond its multiple of the congestion window. A slow path gets an eighth.
-const SPARE: u64 = 32 << 10;
+const SEND_BUFFER_EXTRA_BYTES: u64 = 32 << 10;
 
 /// The writing half of a QUIC stream, with a send buffer that follows the congestion window.
 pub struct QuicSender {
@@ -24,7 +24,7 @@ pub struct QuicSender {
 
 impl QuicSender {
     pub(super) fn new(stream: SendStream, connection: Connection) -> QuicSender {
-        QuicSender { stream, connection, window: WINDOW.into() }
+        QuicSender { stream, connection, window: AUTHENTICATED_RECEIVE_WINDOW.into() }
     }
 }
 
@@ -35,10 +35,10 @@ impl AsyncWrite for QuicSender {
         // arrived.
         let windows = 1.5 + 12.0 * (path.lost_packets as f64 / path.sent_packets.max(1) as f64).sqrt();
         let window = match path.rtt > FAST {
-            true => (path.cwnd as f64 * windows) as u64 + SPARE / 8,
-            false => path.cwnd * 3 / 2 + SPARE,
+            true => (path.cwnd as f64 * windows) as u64 + SEND_BUFFER_EXTRA_BYTES / 8,
+            false => path.cwnd * 3 / 2 + SEND_BUFFER_EXTRA_BYTES,
         };
-        let window = window.min(WINDOW.into());
+        let window = window.min(AUTHENTICATED_RECEIVE_WINDOW.into());
         if window.abs_diff(self.window) > self.window / 8 {
             self.window = window;
             self.connection.set_send_window(window);

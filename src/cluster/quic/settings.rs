@@ -18,27 +18,27 @@ use tokio_rustls::rustls::version::TLS13;
 use tokio_rustls::rustls::{self, DigitallySignedStruct, SignatureScheme};
 
 use super::congestion::LossTolerantCubicFactory;
-use super::port::MARK;
+use super::port::QUIC_CONNECTION_ID_PREFIX;
 use crate::cluster::link_state::FAST;
 use crate::machine::clock;
 use crate::pki::tls_cryptography;
 
 /// The ALPN protocol name, which is also the TLS server name of every node.
-pub(super) const NAME: &str = "rumormq";
+pub(super) const QUIC_ALPN_AND_SERVER_NAME: &str = "rumormq";
 /// The receive window for an authenticated peer, and the largest send buffer, in bytes.
-pub(super) const WINDOW: VarInt = VarInt::from_u32(4 << 20);
+pub(super) const AUTHENTICATED_RECEIVE_WINDOW: VarInt = VarInt::from_u32(4 << 20);
 /// The receive window for a peer that has not authenticated yet, in bytes.
-const STRANGER_WINDOW: VarInt = VarInt::from_u32(64 << 10);
+const UNAUTHENTICATED_RECEIVE_WINDOW: VarInt = VarInt::from_u32(64 << 10);
 /// The most connections that wait to be accepted, and the bytes of their further datagrams.
-const INCOMING_MAX: (usize, u64) = (256, 1 << 20);
+const QUIC_ACCEPT_QUEUE_LIMITS: (usize, u64) = (256, 1 << 20);
 /// The lowest initial estimate of the round trip. The first packet is retransmitted after three times the estimate.
-const FIRST_ROUND_TRIP: Duration = Duration::from_millis(10);
+const INITIAL_ROUND_TRIP_MIN: Duration = Duration::from_millis(10);
 /// The longest time for which an acknowledgement is held back. A lost packet is repeated that much later.
-const ACK_DELAY: Duration = Duration::from_millis(1);
+const QUIC_ACK_DELAY_MAX: Duration = Duration::from_millis(1);
 /// The round trips after which an overtaken packet counts as lost on a long path.
-const LOST_AFTER: f32 = 1.4;
+const PACKET_LOST_AFTER_ROUND_TRIPS: f32 = 1.4;
 /// QUIC's idle timeout. It is long, because the link protocol itself pings idle connections and closes silent ones.
-const IDLE_MAX_MS: VarInt = VarInt::from_u32(300_000);
+const QUIC_IDLE_TIMEOUT_MS: VarInt = VarInt::from_u32(300_000);
 
 pub(super) fn endpoint() -> EndpointConfig {
     let mut config = EndpointConfig::default();
@@ -56,15 +56,16 @@ pub(super) fn server() -> io::Result<ServerConfig> {
     let key = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new())
         .map_err(|_| io::Error::other("no random bytes"))?;
     let key = provider.key_provider.load_private_key(PrivatePkcs8KeyDer::from(key.as_ref().to_vec()).into());
-    let certified = CertifiedKey::new(vec![NAME.as_bytes().into()], key.map_err(io::Error::other)?);
+    let certified =
+        CertifiedKey::new(vec![QUIC_ALPN_AND_SERVER_NAME.as_bytes().into()], key.map_err(io::Error::other)?);
     let builder = rustls::ServerConfig::builder_with_provider(provider).with_protocol_versions(&[&TLS13]);
     let builder = builder.map_err(io::Error::other)?.with_no_client_auth();
     let mut tls = builder.with_cert_resolver(Arc::new(SingleCertAndKey::from(certified)));
-    (tls.alpn_protocols, tls.send_tls13_tickets) = (vec![NAME.into()], 0);
+    (tls.alpn_protocols, tls.send_tls13_tickets) = (vec![QUIC_ALPN_AND_SERVER_NAME.into()], 0);
     let mut config =
         ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(tls).map_err(io::Error::other)?));
     config.migration(false).time_source(Arc::new(MachineClock));
-    config.max_incoming(INCOMING_MAX.0).incoming_buffer_size_total(INCOMING_MAX.1);
+    config.max_incoming(QUIC_ACCEPT_QUEUE_LIMITS.0).incoming_buffer_size_total(QUIC_ACCEPT_QUEUE_LIMITS.1);
     Ok(config)
 }
 
@@ -74,7 +75,8 @@ pub(super) fn client() -> io::Result<ClientConfig> {
     let builder = builder.map_err(io::Error::other)?.dangerous();
     let mut tls =
         builder.with_custom_certificate_verifier(Arc::new(AcceptAnyServerVerifier)).with_no_client_auth();
-    (tls.alpn_protocols, tls.resumption) = (vec![NAME.into()], rustls::client::Resumption::disabled());
+    (tls.alpn_protocols, tls.resumption) =
+        (vec![QUIC_ALPN_AND_SERVER_NAME.into()], rustls::client::Resumption::disabled());
     Ok(ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).map_err(io::Error::other)?)))
 }
 
@@ -82,34 +84,41 @@ pub(super) fn client() -> io::Result<ClientConfig> {
 /// twice that, because QUIC's first packets are ten times as large as probes.
 pub(super) fn transport(delay: Duration) -> Arc<TransportConfig> {
     let (mut config, mut acks) = (TransportConfig::default(), AckFrequencyConfig::default());
-    acks.max_ack_delay(Some(ACK_DELAY));
-    config.initial_rtt(FIRST_ROUND_TRIP.max(2 * delay)).max_idle_timeout(Some(IDLE_MAX_MS.into()));
+    acks.max_ack_delay(Some(QUIC_ACK_DELAY_MAX));
+    config
+        .initial_rtt(INITIAL_ROUND_TRIP_MIN.max(2 * delay))
+        .max_idle_timeout(Some(QUIC_IDLE_TIMEOUT_MS.into()));
     config.max_concurrent_bidi_streams(1_u8.into()).max_concurrent_uni_streams(0_u8.into());
     // On a long path, any number of packets may overtake one, so loss is detected only by time. An unmeasured path may
     // be long.
     if delay > FAST || delay.is_zero() {
-        config.packet_threshold(u32::MAX).time_threshold(LOST_AFTER);
+        config.packet_threshold(u32::MAX).time_threshold(PACKET_LOST_AFTER_ROUND_TRIPS);
         acks.reordering_threshold(0_u8.into());
     }
     config.ack_frequency_config(Some(acks));
     config.datagram_receive_buffer_size(None);
-    config.receive_window(STRANGER_WINDOW).stream_receive_window(WINDOW).send_window(WINDOW.into());
+    config
+        .receive_window(UNAUTHENTICATED_RECEIVE_WINDOW)
+        .stream_receive_window(AUTHENTICATED_RECEIVE_WINDOW)
+        .send_window(AUTHENTICATED_RECEIVE_WINDOW.into());
     // All datagrams have at most 1,200 bytes, which every network carries. Loss would spoil MTU discovery.
     config.mtu_discovery_config(None).congestion_controller_factory(Arc::new(LossTolerantCubicFactory));
     Arc::new(config)
 }
 
-/// Makes connection identifiers that begin with the [`MARK`].
+/// Makes connection identifiers that begin with the [`QUIC_CONNECTION_ID_PREFIX`].
 struct PrefixedConnectionIdGenerator;
 
 impl ConnectionIdGenerator for PrefixedConnectionIdGenerator {
     fn generate_cid(&mut self) -> ConnectionId {
         use std::hash::{BuildHasher, RandomState};
-        ConnectionId::new(&[&MARK[..], &RandomState::new().hash_one(()).to_le_bytes()].concat())
+        ConnectionId::new(
+            &[&QUIC_CONNECTION_ID_PREFIX[..], &RandomState::new().hash_one(()).to_le_bytes()].concat(),
+        )
     }
 
     fn cid_len(&self) -> usize {
-        MARK.len() + size_of::<u64>()
+        QUIC_CONNECTION_ID_PREFIX.len() + size_of::<u64>()
     }
 
     fn cid_lifetime(&self) -> Option<Duration> {

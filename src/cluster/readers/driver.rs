@@ -11,7 +11,7 @@ use tokio::task::coop::consume_budget;
 use super::CatchUpReaders;
 use crate::cluster::host::CatchUpReply;
 use crate::cluster::observe::LongWorkKind;
-use crate::cluster::sets::{PossiblePublishOrigins, ROUTES};
+use crate::cluster::sets::{PossiblePublishOrigins, ROUTES_SET};
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::CatchUpMessage;
 use crate::custody::{
@@ -23,12 +23,12 @@ use crate::message::Message;
 use crate::thin::CollectBTree;
 
 /// The time between two checks of which nodes can supply missed messages, and of sessions that could not take a reply.
-const REVIEW_EVERY: Duration = Duration::from_millis(100);
+const CATCH_UP_REVIEW_EVERY: Duration = Duration::from_millis(100);
 /// How many of the sessions that are catching up are checked in each review for having finished or left.
-const SWEEP: usize = 100;
+const CATCH_UP_SESSIONS_PER_REVIEW: usize = 100;
 /// Operators see the progress of catching up only from this many sessions. Fewer take long only if the node with their
 /// messages is unreachable, which is shown anyway.
-const SHOWN_MIN: usize = 1000;
+const CATCH_UP_SESSIONS_SHOWN_MIN: usize = 1000;
 
 struct CatchUpDriver {
     readers: Arc<CatchUpReaders>,
@@ -80,7 +80,7 @@ pub async fn keep_reading(readers: Arc<CatchUpReaders>) {
             due.insert(origin);
         }
         if clock::now() >= next_review {
-            next_review = wakeups::next(clock::now(), REVIEW_EVERY);
+            next_review = wakeups::next(clock::now(), CATCH_UP_REVIEW_EVERY);
             std::mem::take(&mut driver.departing).into_iter().for_each(|client| drop(driver.look_at(client)));
             driver.sweep();
             due.extend(driver.origins.keys());
@@ -90,7 +90,7 @@ pub async fn keep_reading(readers: Arc<CatchUpReaders>) {
         let behind = readers.table.lock().clients.len();
         readers.context.work.note(
             LongWorkKind::CatchUp,
-            if behind < SHOWN_MIN { 0 } else { behind },
+            if behind < CATCH_UP_SESSIONS_SHOWN_MIN { 0 } else { behind },
             clock::now(),
         );
         let is_idle = driver.origins.is_empty() && behind == 0;
@@ -135,8 +135,9 @@ impl CatchUpDriver {
     }
 
     fn sweep(&mut self) {
-        let next: Vec<_> = self.readers.clients_after(self.swept.as_deref()).take(SWEEP).collect();
-        self.swept = next.get(SWEEP - 1).cloned();
+        let next: Vec<_> =
+            self.readers.clients_after(self.swept.as_deref()).take(CATCH_UP_SESSIONS_PER_REVIEW).collect();
+        self.swept = next.get(CATCH_UP_SESSIONS_PER_REVIEW - 1).cloned();
         next.iter().for_each(|client| self.forget_if_done(client));
     }
 
@@ -227,7 +228,7 @@ impl CatchUpDriver {
                 Some(CatchUpAction::Ask(source, bytes, clients)) => {
                     let read = CatchUpRequest {
                         origin: number,
-                        routes: readers.sets.last_change(ROUTES),
+                        routes: readers.sets.last_change(ROUTES_SET),
                         bytes,
                         streams: Vec::new(),
                     };

@@ -35,7 +35,7 @@ use crate::message::{Message, PortableMessage, PublishId};
 pub use driver::keep_reading;
 
 /// With more known origins than this, those that have ended are forgotten.
-const KNOWN_MAX: usize = 10_000;
+const KNOWN_ORIGINS_MAX: usize = 10_000;
 
 /// Tracks the sessions here that have to fetch missed messages from other nodes. No other lock is taken under its own.
 pub struct CatchUpReaders {
@@ -157,7 +157,7 @@ impl CatchUpReaders {
     pub(super) fn meet_present_origins(&self) {
         let present = self.sets.possible_origins();
         let mut table = self.table.lock();
-        if table.known.len() > KNOWN_MAX {
+        if table.known.len() > KNOWN_ORIGINS_MAX {
             table.known.retain(|origin| present.contains_key(origin));
         }
         table.known.insert(self.streams.number());

@@ -14,7 +14,7 @@ use crate::machine::{clock, spawn};
 use crate::message::PortableMessage;
 
 /// A reply gets no further message once it has this many bytes, whatever the request allows. So it fits into a frame.
-const REPLY_MAX: usize = 4 << 20;
+const CATCH_UP_REPLY_BYTES_MAX: usize = 4 << 20;
 
 impl CatchUpReaders {
     /// Handles a message of the protocol that fetches missed messages. The sender may be this node.
@@ -97,7 +97,7 @@ async fn answer(
         readers.streams.last_position(read.origin, &asker.name),
     );
     let (mut entries, mut room, mut stopped_at) =
-        (Vec::new(), REPLY_MAX.min(read.bytes as usize).max(1), None);
+        (Vec::new(), CATCH_UP_REPLY_BYTES_MAX.min(read.bytes as usize).max(1), None);
     while let Some(entry) =
         scan.next(readers.context.blocks()).await.filter(|it| count.is_none_or(|count| it.number < count))
     {

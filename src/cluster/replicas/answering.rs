@@ -10,7 +10,7 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Observation, Status};
 
 use super::Replicas;
 use crate::backlog::UnclearedLosses;
-use crate::cluster::sets::SESSIONS;
+use crate::cluster::sets::SESSION_CLAIMS_SET;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{CustodyAnswer, WireCustodyAnswer};
 use crate::cluster::wire::origin_of;
@@ -207,7 +207,7 @@ impl Replicas {
 
     fn answer_claims(&self, asker: &IncarnationId) -> ClaimsAnswer {
         let reaches_asker = self.context.is_reachable(asker) && self.context.answers(asker);
-        ClaimsAnswer { last: self.sets.last_change(SESSIONS), reaches_asker }
+        ClaimsAnswer { last: self.sets.last_change(SESSION_CLAIMS_SET), reaches_asker }
     }
 
     /// Returns the replicas of the node `name` for which this node is the responsible keeper.

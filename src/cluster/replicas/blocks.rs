@@ -24,31 +24,31 @@ use super::Replicas;
 use super::questions::PeerQuestionRounds;
 use crate::backlog::UnusedBlock;
 use crate::cluster::wakeups;
-use crate::cluster::wire::DECLINED;
+use crate::cluster::wire::BLOCKS_DECLINED_FOR_NODES_KEY;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::custody::{NeededBlocks, QUIET_ROUNDS, QuestionRoundPauseRange, ReplicaSummary};
+use crate::custody::{EMPTY_QUESTION_ROUNDS_NEEDED, NeededBlocks, QuestionRoundPauseRange, ReplicaSummary};
 use crate::machine::{clock, spawn, spawn_in};
 use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time between two checks whether the asked node still answers.
-const CHECK_EVERY: Duration = Duration::from_millis(200);
+const BLOCK_FETCH_CHECK_EVERY: Duration = Duration::from_millis(200);
 /// The time after which a request for a block is first repeated.
-const ASK_AGAIN: Duration = Duration::from_millis(500);
+const BLOCK_REQUEST_RETRY_AFTER: Duration = Duration::from_millis(500);
 /// The longest time for a block to arrive.
-const ARRIVES_WITHIN: Duration = Duration::from_secs(30);
+const BLOCK_FETCH_TIMEOUT: Duration = Duration::from_secs(30);
 /// The lowest assumed rate of a slow path, in bytes a second. The timeouts of a request for a block grow by the time to
 /// transfer that block, and those queued before it, at this rate.
-const SLOW_RATE: usize = 2000;
+const SLOW_PATH_BYTES_PER_SECOND: usize = 2000;
 /// A block is lost if all members have said for this time that they do not have it.
-const LOST_AFTER: Duration = Duration::from_secs(5);
+const MISSING_BLOCK_LOST_AFTER: Duration = Duration::from_secs(5);
 /// The time between two searches for unused blocks.
-const COLLECT_EVERY: Duration = Duration::from_millis(500);
+const UNUSED_BLOCK_SEARCH_EVERY: Duration = Duration::from_millis(500);
 /// The least time between two questions about unused blocks in a cluster with sites, where they load the WAN links.
-const ASK_SITES_EVERY: Duration = Duration::from_secs(5);
+const UNUSED_BLOCK_WAN_QUERY_EVERY: Duration = Duration::from_secs(5);
 /// No further block is asked for while this many blocks or bytes are on their way.
-const WINDOW: (usize, usize) = (32, 192 << 10);
+const BLOCK_FETCH_IN_FLIGHT_LIMITS: (usize, usize) = (32, 192 << 10);
 /// The most blocks in one question.
-const QUESTION_MAX: usize = 32_768;
+const BLOCKS_PER_QUESTION_MAX: usize = 32_768;
 
 /// The state of block transfers from and to other nodes. No other lock is taken under this one.
 #[derive(Debug, Default)]
@@ -70,12 +70,12 @@ pub(in crate::cluster) async fn fetch_blocks(replicas: Arc<Replicas>) {
     let (blocks, mut source, mut searches) = (replicas.context.blocks(), None, JoinSet::new());
     let (mut under_way, mut denied_since) = (HashMap::<u64, usize>::new(), HashMap::<u64, Instant>::new());
     loop {
-        while under_way.len() < WINDOW.0
-            && under_way.values().sum::<usize>() < WINDOW.1
+        while under_way.len() < BLOCK_FETCH_IN_FLIGHT_LIMITS.0
+            && under_way.values().sum::<usize>() < BLOCK_FETCH_IN_FLIGHT_LIMITS.1
             && let Some(name) = blocks.next_missing()
         {
             while blocks.is_congested() {
-                sleep(CHECK_EVERY / 10).await;
+                sleep(BLOCK_FETCH_CHECK_EVERY / 10).await;
             }
             if under_way.insert(name, blocks.size_of(name)).is_none() {
                 spawn_in(&mut searches, search(replicas.clone(), name, source.clone()));
@@ -101,14 +101,16 @@ pub(in crate::cluster) async fn fetch_blocks(replicas: Arc<Replicas>) {
         let is_repeated = denied_since.contains_key(&name);
         let since = denied_since.entry(name).or_insert(clock::now());
         *since = if have_all_answered { *since } else { clock::now() };
-        if clock::since(*since) >= LOST_AFTER || have_all_answered && replicas.transport.is_cluster_of_one() {
+        if clock::since(*since) >= MISSING_BLOCK_LOST_AFTER
+            || have_all_answered && replicas.transport.is_cluster_of_one()
+        {
             blocks.give_up(name);
             continue;
         }
         blocks.put_off(name);
         if is_repeated {
             // All missing blocks together are asked for again about every second.
-            sleep(5 * CHECK_EVERY / denied_since.len().max(5) as u32).await;
+            sleep(5 * BLOCK_FETCH_CHECK_EVERY / denied_since.len().max(5) as u32).await;
         }
     }
 }
@@ -152,11 +154,11 @@ async fn search(
 pub(in crate::cluster) async fn collect_blocks(replicas: Arc<Replicas>) {
     let (blocks, mut asked_at) = (replicas.context.blocks(), clock::now());
     loop {
-        wakeups::sleep(COLLECT_EVERY).await;
+        wakeups::sleep(UNUSED_BLOCK_SEARCH_EVERY).await;
         let (mut shared, own): (Vec<UnusedBlock>, Vec<_>) =
             blocks.unused().into_iter().partition(|it| it.is_shared);
         blocks.delete(own.iter().map(|block| block.name));
-        let least = if replicas.context.has_sites() { ASK_SITES_EVERY } else { Duration::ZERO };
+        let least = if replicas.context.has_sites() { UNUSED_BLOCK_WAN_QUERY_EVERY } else { Duration::ZERO };
         if shared.is_empty() || clock::since(asked_at) < least.max(8 * replicas.context.round_trip()) {
             continue;
         }
@@ -165,10 +167,10 @@ pub(in crate::cluster) async fn collect_blocks(replicas: Arc<Replicas>) {
         // to fetch.
         let reaches_all = replicas.reaches_all_members(|_| false) && !replicas.sets.has_returning();
         shared.retain(|block| reaches_all || !block.is_lent);
-        for part in shared.chunks(QUESTION_MAX) {
+        for part in shared.chunks(BLOCKS_PER_QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect_set();
             let mut asker = PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::PROMPT);
-            for _ in 0..QUIET_ROUNDS {
+            for _ in 0..EMPTY_QUESTION_ROUNDS_NEEDED {
                 asker.next_round().await;
                 let answers = asker
                     .ask_all::<NeededBlocks>(&CustodyQuestion::Blocks(names.iter().copied().collect()))
@@ -215,20 +217,21 @@ impl Replicas {
         self.blocks.0.lock().asked.insert((name, node.clone()), answered);
         let is_slow = self.context.peer(&node.name).is_some_and(|it| it.is_far() || it.delay().may_be_thin());
         let size = if is_slow { self.context.blocks().size_of(name) } else { 0 };
-        let bytes = (8 * size).min(size + WINDOW.1);
+        let bytes = (8 * size).min(size + BLOCK_FETCH_IN_FLIGHT_LIMITS.1);
         let (mut due, mut way, transfer) =
-            (Duration::ZERO, None, Duration::from_secs((bytes / SLOW_RATE) as u64));
+            (Duration::ZERO, None, Duration::from_secs((bytes / SLOW_PATH_BYTES_PER_SECOND) as u64));
         while self.context.is_understood(node)
             && self.context.answers(node)
-            && clock::since(began) < ARRIVES_WITHIN + transfer
+            && clock::since(began) < BLOCK_FETCH_TIMEOUT + transfer
         {
             // Repeats the request when the path changes, which loses the request or its answer. Otherwise the pauses
             // grow, so that a slow link does not carry the block many times.
             if std::mem::replace(&mut way, self.context.way_to(node)) != way || clock::since(began) >= due {
                 self.context.tell(node, &CustodyMessage::WantBlock(name));
-                due = (4 * due).max(ASK_AGAIN + transfer + 4 * self.context.round_trip_to(node));
+                due = (4 * due)
+                    .max(BLOCK_REQUEST_RETRY_AFTER + transfer + 4 * self.context.round_trip_to(node));
             }
-            if let Ok(answer) = timeout(CHECK_EVERY, &mut answer).await {
+            if let Ok(answer) = timeout(BLOCK_FETCH_CHECK_EVERY, &mut answer).await {
                 return answer.is_ok();
             }
         }
@@ -242,7 +245,7 @@ impl Replicas {
         spawn(async move {
             if replicas.is_forwarded(&to.name, name, clock::now()) {
                 // Delays the answer, so that the other node does not ask again at once.
-                sleep(4 * ASK_AGAIN).await;
+                sleep(4 * BLOCK_REQUEST_RETRY_AFTER).await;
                 return replicas.context.tell(&to, &CustodyMessage::BlockLater(name));
             }
             let blocks = replicas.context.blocks();
@@ -263,8 +266,8 @@ impl Replicas {
     fn is_forwarded(&self, to: &NodeName, name: u64, now: Instant) -> bool {
         let blocks = self.context.peer(to).map(|peer| peer.forwarded_blocks(now)).unwrap_or_default();
         let forwarded = &mut self.blocks.0.lock().forwarded;
-        forwarded.retain(|_, at| now < *at + ARRIVES_WITHIN);
-        forwarded.extend(blocks.iter().take(4 * WINDOW.0).map(|name| (*name, now)));
+        forwarded.retain(|_, at| now < *at + BLOCK_FETCH_TIMEOUT);
+        forwarded.extend(blocks.iter().take(4 * BLOCK_FETCH_IN_FLIGHT_LIMITS.0).map(|name| (*name, now)));
         !blocks.is_empty() && (blocks.contains(&name) || forwarded.contains_key(&name))
     }
 
@@ -274,10 +277,10 @@ impl Replicas {
     }
 
     /// Waits, before this node stops, until no other node needs any of its blocks. Gives up at `deadline`, or without
-    /// one when no block has been fetched for `ARRIVES_WITHIN`.
+    /// one when no block has been fetched for `BLOCK_FETCH_TIMEOUT`.
     pub async fn await_fetches(&self, deadline: Option<Instant>) {
         let began = clock::now();
-        for part in self.context.blocks().names().chunks(QUESTION_MAX) {
+        for part in self.context.blocks().names().chunks(BLOCKS_PER_QUESTION_MAX) {
             let (mut asker, question) = (
                 PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT),
                 CustodyQuestion::Blocks(part.to_vec()),
@@ -287,7 +290,7 @@ impl Replicas {
                 let is_needed =
                     asker.ask_all::<NeededBlocks>(&question).await.all().any(|needed| !needed.0.is_empty());
                 let served_at = self.blocks.0.lock().served_at.unwrap_or(began).max(began);
-                if !is_needed || clock::now() >= deadline.unwrap_or(served_at + ARRIVES_WITHIN) {
+                if !is_needed || clock::now() >= deadline.unwrap_or(served_at + BLOCK_FETCH_TIMEOUT) {
                     break;
                 }
             }
@@ -299,8 +302,8 @@ impl Replicas {
         let nodes =
             replicas.iter().filter(|replica| replica.has_declined).filter_map(|replica| replica.nodes.last());
         let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect_set()).join(" ");
-        if !names.is_empty() || self.transport.has_announced(DECLINED) {
-            self.transport.announce(DECLINED, names);
+        if !names.is_empty() || self.transport.has_announced(BLOCKS_DECLINED_FOR_NODES_KEY) {
+            self.transport.announce(BLOCKS_DECLINED_FOR_NODES_KEY, names);
         }
     }
 

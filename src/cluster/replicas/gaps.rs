@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::Replicas;
-use crate::cluster::link::QUIET_PROTOCOL;
+use crate::cluster::link::FIRST_PROTOCOL_WITH_IDLE_LINKS;
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
     DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicaEvidence, ReplicationEndReason,
@@ -17,7 +17,7 @@ use crate::custody::{
 use crate::machine::{self, clock};
 
 /// The most incarnations about which evidence is kept. The limit is needed because peers can name any number of them.
-const STARTS_MAX: usize = 4096;
+const LOSS_EVIDENCE_INCARNATIONS_MAX: usize = 4096;
 
 /// This node's knowledge of members' incarnations whose last state may be lost.
 #[derive(Default)]
@@ -48,7 +48,7 @@ impl IncarnationLossEvidence {
 
     pub fn note(&self, start: IncarnationId, evidence: IncarnationEvidence) {
         let mut all = self.evidence.lock();
-        if all.len() < STARTS_MAX || all.contains_key(&start) {
+        if all.len() < LOSS_EVIDENCE_INCARNATIONS_MAX || all.contains_key(&start) {
             all.entry(start).or_default().merge(evidence);
         }
     }
@@ -60,7 +60,7 @@ impl IncarnationLossEvidence {
         let before = told.get(&of.name).copied();
         evidence.replica =
             evidence.replica.max(before.filter(|it| it.start == start).map(|it| (it.series, it.end)));
-        if told.len() < STARTS_MAX || before.is_some() {
+        if told.len() < LOSS_EVIDENCE_INCARNATIONS_MAX || before.is_some() {
             let last =
                 before.max(evidence.replica.map(|(series, end)| ReplicaEvidence { start, series, end }));
             told.extend(last.map(|it| (of.name.clone(), it)));
@@ -89,7 +89,7 @@ impl Replicas {
             }
             if asker.name == *self.context.name_of_node() {
                 self.gaps.note(start, evidence);
-            } else if self.context.protocol_of(asker) >= Some(QUIET_PROTOCOL) {
+            } else if self.context.protocol_of(asker) >= Some(FIRST_PROTOCOL_WITH_IDLE_LINKS) {
                 self.context.tell(asker, &CustodyMessage::StartEnded(start, evidence));
             } else if let Some((series, end)) = evidence.replica.filter(|_| self.have_sessions()) {
                 self.context.tell(

@@ -8,7 +8,7 @@ use rumormq_gossip::{Incarnation, IncarnationId};
 use super::Replicas;
 use super::own::ReplicaScope;
 use crate::cluster::observe::LongWorkKind;
-use crate::cluster::wakeups::{ROUND, earliest, next_round, next_slow_round};
+use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_round, next_slow_round};
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
     KeeperDuty, KeeperObservation, KeeperStep, NodePhase, ReplicaId, ReplicaSummary, ReplicaTakeoverStage,
@@ -83,7 +83,7 @@ impl Replicas {
                 .inc_by(now.saturating_duration_since(since).as_secs_f64());
         }
         // A takeover that has used up its time resumes after a short pause, so that other tasks can run.
-        *self.resumes_at.lock() = is_cut_short.then(|| clock::now() + ROUND / 20);
+        *self.resumes_at.lock() = is_cut_short.then(|| clock::now() + BUSY_JOB_TICK_EVERY / 20);
     }
 
     /// Returns when to call [`Replicas::handle_tick`], unless there is activity before.

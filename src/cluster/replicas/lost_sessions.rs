@@ -14,7 +14,7 @@ use crate::custody::{RecoveredIncarnations, StateOnDisk};
 use crate::thin::CollectBTree;
 
 /// The most claims in one message.
-const CLAIMS_MAX: usize = 100;
+const CLAIMS_PER_MESSAGE_MAX: usize = 100;
 
 /// Reports as lost the sessions of a node's incarnations before `start` that no disk or replica in `found` covers.
 pub(super) fn report_lost_before(
@@ -103,7 +103,7 @@ pub(super) fn tell_owners(context: &ClusterContext, sets: &ReplicatedSets, start
     }
     let own = by_owner.remove(&context.me()).unwrap_or_default();
     for (owner, claims) in &by_owner {
-        for part in claims.chunks(CLAIMS_MAX) {
+        for part in claims.chunks(CLAIMS_PER_MESSAGE_MAX) {
             context.tell(owner, &CustodyMessage::LostClaims(part.to_vec()));
         }
     }

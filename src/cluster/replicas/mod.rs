@@ -53,11 +53,11 @@ use crate::cluster::founding::ClusterAge;
 use crate::cluster::handover::Handovers;
 use crate::cluster::heirs::EndedOriginForwarder;
 use crate::cluster::readers::CatchUpReaders;
-use crate::cluster::sets::{ROUTES, ReplicatedSets};
+use crate::cluster::sets::{ROUTES_SET, ReplicatedSets};
 use crate::cluster::shared::SharedMessageStore;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
-use crate::cluster::wire::{PROCESS, RETURNING};
+use crate::cluster::wire::{PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY};
 use crate::custody::{Keeper, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryStage};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
@@ -71,7 +71,7 @@ pub use successors::await_successors;
 pub(super) use waking::watch_pulse;
 
 /// The most members that are being forgotten at one time. A cluster has fewer.
-const GIVEN_UP_MAX: usize = 1000;
+const MEMBERS_BEING_FORGOTTEN_MAX: usize = 1000;
 
 /// Manages the replica of this node on its keeper, and the replicas that this node keeps for other nodes.
 pub struct Replicas {
@@ -107,7 +107,7 @@ pub struct Replicas {
     blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
-    /// A random number that identifies this process. It is gossiped under the key [`PROCESS`].
+    /// A random number that identifies this process. It is gossiped under the key [`PROCESS_IDENTITY_KEY`].
     process: u64,
     life: Mutex<NodeLifecycle>,
     /// Held while steps of the lifecycle state machine are carried out, so that they run in order.
@@ -159,7 +159,7 @@ impl Replicas {
             answers: Default::default(),
             gaps: Default::default(),
             blocks: Default::default(),
-            given_up: Mutex::new(ExpiringMap::new(GIVEN_UP_MAX, WhenFull::ReplaceEarliest)),
+            given_up: Mutex::new(ExpiringMap::new(MEMBERS_BEING_FORGOTTEN_MAX, WhenFull::ReplaceEarliest)),
             process: getrandom::u64().unwrap_or_default(),
             life_steps: Mutex::default(),
             has_rounds: Notify::new(),
@@ -168,9 +168,12 @@ impl Replicas {
 
     /// Returns the keys that the node publishes about itself by gossip.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
-        let returning =
-            (self.settlement() != RecoveryStage::Done).then(|| (RETURNING.to_owned(), "yes".to_owned()));
-        returning.into_iter().chain([(PROCESS.to_owned(), format!("{:016x}", self.process))]).collect()
+        let returning = (self.settlement() != RecoveryStage::Done)
+            .then(|| (RECOVERY_STATUS_KEY.to_owned(), "yes".to_owned()));
+        returning
+            .into_iter()
+            .chain([(PROCESS_IDENTITY_KEY.to_owned(), format!("{:016x}", self.process))])
+            .collect()
     }
 
     /// Returns whether replicas contain sessions and not only wills, going by this node's settings.
@@ -217,7 +220,7 @@ impl Replicas {
             CustodyMessage::AskRoutes => {
                 let has_all = self.settlement() == RecoveryStage::Done && !self.streams.are_held();
                 self.context
-                    .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES))));
+                    .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES_SET))));
             }
             CustodyMessage::Routes(routes) => self.streams.handle_routes(from, routes),
             CustodyMessage::RoomForRecords(bytes) => self.handle_room_for_records(from, bytes),

@@ -7,19 +7,19 @@ use tokio::sync::watch;
 
 use super::Replicas;
 use crate::cluster::handover::{DrainTarget, preferred_node};
-use crate::cluster::link::QUIET_PROTOCOL;
+use crate::cluster::link::FIRST_PROTOCOL_WITH_IDLE_LINKS;
 use crate::cluster::link_state::PathDelay;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaBatchPiece, ReplicaMessage};
-use crate::cluster::wire::{FORMER_KEEPER, KEEPER, REPLICATED, WILLS_KEEPER};
+use crate::cluster::wire::{FORMER_KEEPER_KEY, KEEPER_NAME_KEY, LAST_COMPLETE_REPLICA_KEY, WILLS_KEEPER_KEY};
 use crate::custody::saver::{KeeperPathState, ReplicaPiece};
 use crate::machine::clock;
 
 /// How long a silent keeper is not chosen again.
-const SILENT_FOR: Duration = Duration::from_secs(10);
+const SILENT_KEEPER_COOLDOWN: Duration = Duration::from_secs(10);
 /// The time between two searches for a better keeper than one that works.
-const REVIEW_EVERY: Duration = Duration::from_millis(500);
+const BETTER_KEEPER_SEARCH_EVERY: Duration = Duration::from_millis(500);
 /// The value in place of a count of acknowledged pieces that means that the keeper has refused the replica.
-const REFUSED: u64 = u64::MAX;
+const REPLICA_REFUSED_SENTINEL: u64 = u64::MAX;
 
 /// This node's record of its own replica: which keeper has it, and how complete it is.
 #[derive(Debug, Default)]
@@ -59,8 +59,8 @@ impl ReplicaScope {
     /// Returns the gossip key under which a node names its keeper.
     fn key(self) -> &'static str {
         match self {
-            ReplicaScope::Sessions => KEEPER,
-            ReplicaScope::Wills => WILLS_KEEPER,
+            ReplicaScope::Sessions => KEEPER_NAME_KEY,
+            ReplicaScope::Wills => WILLS_KEEPER_KEY,
         }
     }
 }
@@ -106,7 +106,7 @@ impl ReplicaTarget {
     pub fn answer(&mut self) -> ReplicaAnswer {
         match *self.acknowledged.borrow_and_update() {
             (series, _) if series != self.series => ReplicaAnswer::Pieces(0),
-            (_, REFUSED) => ReplicaAnswer::Refused,
+            (_, REPLICA_REFUSED_SENTINEL) => ReplicaAnswer::Refused,
             (_, pieces) => ReplicaAnswer::Pieces(pieces),
         }
     }
@@ -188,7 +188,7 @@ impl Replicas {
 
     /// Tells a node whose replica is kept here how many bytes of its history records fit on this node.
     pub fn tell_room_for_records(&self, to: &IncarnationId, bytes: usize) {
-        if self.context.protocol_of(to) >= Some(QUIET_PROTOCOL) {
+        if self.context.protocol_of(to) >= Some(FIRST_PROTOCOL_WITH_IDLE_LINKS) {
             self.context.tell(to, &CustodyMessage::RoomForRecords(bytes as u64));
         }
     }
@@ -224,7 +224,7 @@ impl Replicas {
             self.begin_replica_anew();
             // A keeper that refuses is not silent, so it may be chosen again for the next replica.
             self.own.lock().silent = None;
-            self.handle_ack(series, REFUSED, false);
+            self.handle_ack(series, REPLICA_REFUSED_SENTINEL, false);
             self.context.host.want_batch();
         }
     }
@@ -258,13 +258,14 @@ impl Replicas {
         let working = present.as_ref().filter(works);
         if working.is_some() {
             let mut own = self.own.lock();
-            if own.reviewed_at.is_some_and(|reviewed_at| now < reviewed_at + REVIEW_EVERY) {
+            if own.reviewed_at.is_some_and(|reviewed_at| now < reviewed_at + BETTER_KEEPER_SEARCH_EVERY) {
                 return Some(OwnKeeperState::Working);
             }
             own.reviewed_at = Some(now);
         }
         let mut able = self.able_keepers();
-        let silent = silent.filter(|(_, since)| now < *since + SILENT_FOR).map(|(silent, _)| silent);
+        let silent =
+            silent.filter(|(_, since)| now < *since + SILENT_KEEPER_COOLDOWN).map(|(silent, _)| silent);
         able.retain(|target| Some(&target.incarnation_id) != silent.as_ref());
         // On a low-bandwidth network, a keeper that still answers is only slow. It is not replaced, because a new
         // keeper would need all of the state.
@@ -308,9 +309,11 @@ impl Replicas {
 
     /// Announces that the keeper of the sessions does not have everything any more.
     fn withdraw_keeper(&self) {
-        if let Some(former) = self.transport.announced().remove(KEEPER).filter(|name| !name.is_empty()) {
-            self.transport.announce(FORMER_KEEPER, former);
-            self.transport.announce(KEEPER, String::new());
+        if let Some(former) =
+            self.transport.announced().remove(KEEPER_NAME_KEY).filter(|name| !name.is_empty())
+        {
+            self.transport.announce(FORMER_KEEPER_KEY, former);
+            self.transport.announce(KEEPER_NAME_KEY, String::new());
         }
     }
 
@@ -380,7 +383,7 @@ impl Replicas {
         let Some(keeper) = keeper else { return };
         tracing::debug!(%keeper, series, "the replica is complete");
         self.context.tell_all(&CustodyMessage::Complete(series));
-        self.transport.announce(REPLICATED, series.to_string());
+        self.transport.announce(LAST_COMPLETE_REPLICA_KEY, series.to_string());
         self.transport.announce(scope.key(), keeper.name.to_string());
     }
 

@@ -18,9 +18,9 @@ use crate::machine::clock;
 use crate::thin::CollectBTree;
 
 /// The time between two checks whether a change should end the pause between rounds of questions early.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
+const QUESTION_PAUSE_CHECK_EVERY: Duration = Duration::from_secs(1);
 /// The room for unread answers to one question, for each asked node. A question is repeated fewer times than this.
-const REPEATS_MAX: usize = 8;
+const UNREAD_ANSWERS_PER_NODE_MAX: usize = 8;
 
 /// The askers that wait for answers, by the numbers of their questions.
 #[derive(Default)]
@@ -53,14 +53,14 @@ impl<'a> PeerQuestionRounds<'a> {
     pub async fn next_round(&mut self) {
         while let Some(end) = self.poll_pause() {
             // Wakes up early to compute the pause again, because the congestion that lengthened it may be over.
-            sleep_until(end.min(clock::now() + wakeups::SLOW_ROUND).into()).await;
+            sleep_until(end.min(clock::now() + wakeups::WAITING_JOB_TICK_EVERY).into()).await;
         }
     }
 
     /// Like [`PeerQuestionRounds::next_round`], for long pauses. They end when `has_news` returns `true`.
     pub async fn next_round_or_news(&mut self, mut has_news: impl FnMut() -> bool) {
         loop {
-            wakeups::sleep(CHECK_EVERY).await;
+            wakeups::sleep(QUESTION_PAUSE_CHECK_EVERY).await;
             if has_news() {
                 self.rounds.handle_news(clock::now());
             }
@@ -96,7 +96,7 @@ impl<'a> PeerQuestionRounds<'a> {
     ) -> RoundAnswers<A> {
         let Replicas { context, questions, .. } = self.replicas;
         let (number, (sender, mut arrivals)) =
-            (context.number(), mpsc::channel(REPEATS_MAX * nodes.len().max(1)));
+            (context.number(), mpsc::channel(UNREAD_ANSWERS_PER_NODE_MAX * nodes.len().max(1)));
         let send = |to: &IncarnationId| context.tell(to, &CustodyMessage::Ask(number, question.clone()));
         let way_to = |to: &IncarnationId| match context.peers.link_to(&to.name).and(context.way_to(to)) {
             _ if !context.answers(to) || !context.is_understood(to) => QuestionPath::Silent,

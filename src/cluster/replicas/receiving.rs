@@ -6,7 +6,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 
 use super::Replicas;
-use crate::cluster::context::SESSION_MAX;
+use crate::cluster::context::MOVING_SESSION_BYTES_MAX;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaBatchPiece, ReplicaMessage};
 
 /// The progress of the replicas that nodes send here.
@@ -47,7 +47,8 @@ impl Replicas {
             return;
         }
         // A stopping keeper refuses further pieces, because all that it has confirmed must be in its own last save.
-        replica.is_refused |= self.is_stopping() || replica.batch.len() + bytes.len() > SESSION_MAX;
+        replica.is_refused |=
+            self.is_stopping() || replica.batch.len() + bytes.len() > MOVING_SESSION_BYTES_MAX;
         if number == replica.pieces && !replica.is_refused {
             replica.pieces += 1;
             replica.batch.extend_from_slice(bytes);

@@ -10,7 +10,9 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use super::questions::PeerQuestionRounds;
 use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::cluster::wire::{AWAITED, LAST_FOUND, RESUMED, RETURNING, origin_of};
+use crate::cluster::wire::{
+    AWAITED_KEEPERS_KEY, LAST_FOUND_INCARNATION_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED, origin_of,
+};
 use crate::custody::DiskStateCompleteness;
 use crate::custody::{
     LifecycleStep, NodeLifecycle, NodePhase, QuestionRoundPauseRange, RecoveredIncarnations, RecoveryAnswer,
@@ -20,7 +22,7 @@ use crate::machine::clock;
 use crate::topic::TopicFilter;
 
 /// The most names that this node gossips of keepers that it waits for.
-const ANNOUNCED_MAX: usize = 4;
+const GOSSIPED_AWAITED_KEEPERS_MAX: usize = 4;
 
 impl Replicas {
     /// Notes that the node has found its sessions on its disk. Call this before the node communicates with others.
@@ -179,14 +181,16 @@ impl Replicas {
         let Replicas { context, sets, streams, transport, .. } = self;
         match step {
             LifecycleStep::AwaitKeepers(names, begins) => {
-                let text = Vec::from_iter(names.iter().take(ANNOUNCED_MAX).map(NodeName::as_str)).join(" ");
+                let text =
+                    Vec::from_iter(names.iter().take(GOSSIPED_AWAITED_KEEPERS_MAX).map(NodeName::as_str))
+                        .join(" ");
                 if begins {
                     tracing::warn!(
                         keeper = text,
                         "the sessions of this node's last start may be only on a node that is down or unreachable: bring that node back, or forget it"
                     );
                 }
-                transport.announce(AWAITED, text);
+                transport.announce(AWAITED_KEEPERS_KEY, text);
             }
             LifecycleStep::RouteAllTopics(true) => {
                 _ = sets.add_interest(&[TopicFilter::everything().into()], &[], true, now)
@@ -194,7 +198,9 @@ impl Replicas {
             LifecycleStep::RouteAllTopics(false) => {
                 sets.remove_interest(&[TopicFilter::everything().into()], now)
             }
-            LifecycleStep::AnnounceResumed => transport.announce(RETURNING, RESUMED.to_owned()),
+            LifecycleStep::AnnounceResumed => {
+                transport.announce(RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED.to_owned())
+            }
             LifecycleStep::EndRestoredSessions => context.host.end_restored_sessions(),
             LifecycleStep::DropRestoredShares => context.host.drop_restored_shares(&context.live_origins()),
             LifecycleStep::Account(found, has_earlier_start) => {
@@ -205,7 +211,7 @@ impl Replicas {
                 let (me, origins) = (context.me(), context.reachable().iter().map(origin_of).collect());
                 streams.inbound().note_settled(&me, origins);
                 context.tell_all(&CustodyMessage::Settled);
-                transport.announce(RETURNING, String::new());
+                transport.announce(RECOVERY_STATUS_KEY, String::new());
             }
             LifecycleStep::Release(needs) => {
                 streams.inbound().release(&needs);
@@ -233,10 +239,10 @@ impl Replicas {
         self.report_own_starts();
         if !has_earlier_start {
             let last = found.taken.iter().chain(&found.stored).map(|start| start.incarnation.0).max();
-            transport.announce(LAST_FOUND, last.unwrap_or(1).to_string());
+            transport.announce(LAST_FOUND_INCARNATION_KEY, last.unwrap_or(1).to_string());
         }
         if has_earlier_start && found.is_empty() {
-            transport.announce(LAST_FOUND, 0.to_string());
+            transport.announce(LAST_FOUND_INCARNATION_KEY, 0.to_string());
             lost_sessions::tell_origins(context, sets, &self.streams, &me.name);
         }
         match context

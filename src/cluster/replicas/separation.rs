@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use crate::custody::Keeper;
 
 /// The time after a partition heals within which a keeper says which wills it has published.
-const TOLD_WITHIN: Duration = Duration::from_secs(5);
+const PUBLISHED_WILLS_NOTICE_WITHIN: Duration = Duration::from_secs(5);
 
 /// The periods of this node's last partition. Each is extended by the time that keepers need to say what they have
 /// done.
@@ -26,14 +26,14 @@ impl PartitionTimes {
     pub fn handle_minority(&mut self, is_minority: bool, wait: Duration, now: Instant) -> bool {
         self.minority_since = is_minority.then(|| self.minority_since.unwrap_or(now));
         let Some(since) = self.minority_since.filter(|since| now < *since + wait) else { return false };
-        self.cut_off = Some(since..now + TOLD_WITHIN);
+        self.cut_off = Some(since..now + PUBLISHED_WILLS_NOTICE_WITHIN);
         true
     }
 
     /// Notes that a member cannot be reached.
     pub fn handle_apart(&mut self, now: Instant) {
         let since = self.apart.take().filter(|time| now < time.end).map_or(now, |time| time.start);
-        self.apart = Some(since..now + TOLD_WITHIN);
+        self.apart = Some(since..now + PUBLISHED_WILLS_NOTICE_WITHIN);
     }
 
     /// Returns whether this node counts as cut off from the majority, and became so no earlier than `heard`.

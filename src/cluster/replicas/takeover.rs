@@ -12,12 +12,12 @@ use crate::machine::clock;
 use crate::rules::SinkBacklogKeys;
 
 /// The maximum number of sessions that are taken in one round.
-const TAKE_MAX: usize = 2000;
+const TAKEOVER_SESSIONS_PER_ROUND_MAX: usize = 2000;
 /// The maximum time for taking sessions in one round. Other periodic work waits meanwhile, and a node that is late with
 /// it is considered dead.
-const TAKE_TIME: Duration = Duration::from_millis(20);
+const TAKEOVER_ROUND_TIME_MAX: Duration = Duration::from_millis(20);
 /// The most published wills that a keeper lists in one message to their node.
-const WILLS_MAX: usize = 1000;
+const PUBLISHED_WILLS_PER_NOTICE_MAX: usize = 1000;
 
 impl Replicas {
     /// Handles a node's acknowledgement that it knows of the `wills` published from its replica. `is_whole` says
@@ -36,8 +36,8 @@ impl Replicas {
             return false;
         }
         let (host, began) = (&self.context.host, clock::now());
-        for client in host.replicated_clients(replica.id, TAKE_MAX) {
-            if clock::since(began) > TAKE_TIME {
+        for client in host.replicated_clients(replica.id, TAKEOVER_SESSIONS_PER_ROUND_MAX) {
+            if clock::since(began) > TAKEOVER_ROUND_TIME_MAX {
                 return true;
             }
             let Some(replicated) = host.replicated(&client).into_iter().find(|it| it.replica == replica.id)
@@ -90,7 +90,7 @@ impl Replicas {
         let notice = ReplicaTakeoverNotice {
             replica: replica.id,
             of: replica.head.of.clone(),
-            wills: self.context.host.published_wills(replica.id, WILLS_MAX),
+            wills: self.context.host.published_wills(replica.id, PUBLISHED_WILLS_PER_NOTICE_MAX),
             whole: replica.head.has_to_report.then_some((replica.head.delayed_through, outdates)),
             positions: self.context.host.replicated_positions(replica.id),
             shares: replica.head.taken_shares.clone(),

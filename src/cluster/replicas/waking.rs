@@ -7,7 +7,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::Replicas;
 use super::questions::PeerQuestionRounds;
-use crate::cluster::sets::SESSIONS;
+use crate::cluster::sets::SESSION_CLAIMS_SET;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::CustodyQuestion;
 use crate::custody::{QuestionRoundPauseRange, SuspensionDetector, WaitAfterSuspension};
@@ -29,7 +29,7 @@ pub(in crate::cluster) async fn watch_pulse(replicas: Arc<Replicas>) {
         replicas.context.trust_input_until(pulse.trusted_until());
         replicas.context.host.handle_caught_up();
         // A busy node checks more often, because its timers may be late, and that must not look like a suspension.
-        activity.pause(wakeups::ROUND, wakeups::SLOW_ROUND).await;
+        activity.pause(wakeups::BUSY_JOB_TICK_EVERY, wakeups::WAITING_JOB_TICK_EVERY).await;
     }
 }
 
@@ -40,7 +40,7 @@ impl Replicas {
         let (mut asker, began) =
             (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), clock::now());
         let has_claims = |peer: &IncarnationId, last| {
-            self.sets.node().applied(SESSIONS, peer).map_or(0, |head| head.seq) >= last
+            self.sets.node().applied(SESSION_CLAIMS_SET, peer).map_or(0, |head| head.seq) >= last
         };
         let is_connected = |id: &str| self.context.host.connection(id).is_some_and(|(_, is_open)| is_open);
         let has_acted = || !self.handovers.departing().iter().any(|id| is_connected(id));

@@ -5,11 +5,13 @@ use std::sync::Arc;
 use futures_util::future::BoxFuture;
 use parking_lot::RwLock;
 
-use super::request::{InterNodeRequest, RequestClass, UNKNOWN, decode_request, encode_response};
+use super::request::{
+    InterNodeRequest, RequestClass, UNKNOWN_REQUEST_RESPONSE, decode_request, encode_response,
+};
 use crate::machine::spawn_blocking;
 
 /// The longest response, in bytes. It must not hold up the other traffic of a link.
-pub const RESPONSE_MAX: usize = 1 << 20;
+pub const PEER_RESPONSE_BYTES_MAX: usize = 1 << 20;
 
 /// Makes the response to a request. It returns `None` if the node cannot answer now.
 pub type Handler = Arc<dyn Fn(Vec<u8>) -> BoxFuture<'static, Option<Vec<u8>>> + Send + Sync>;
@@ -29,10 +31,12 @@ impl PeerRequestDispatcher {
     ) {
         let server = Arc::downgrade(server);
         let handler = move |bytes: &[u8]| {
-            let Some(mut request) = decode_request::<R>(bytes) else { return Some(UNKNOWN.to_vec()) };
+            let Some(mut request) = decode_request::<R>(bytes) else {
+                return Some(UNKNOWN_REQUEST_RESPONSE.to_vec());
+            };
             loop {
                 let response = encode_response::<R>(&answer(&request, &*server.upgrade()?)?);
-                if response.len() <= RESPONSE_MAX || !request.shrink() {
+                if response.len() <= PEER_RESPONSE_BYTES_MAX || !request.shrink() {
                     return Some(response);
                 }
             }
@@ -50,7 +54,7 @@ impl PeerRequestDispatcher {
         let handler: Handler = Arc::new(move |bytes| {
             let (server, request) = (server.upgrade(), decode_request::<R>(&bytes));
             Box::pin(async move {
-                let Some(request) = request else { return Some(UNKNOWN.to_vec()) };
+                let Some(request) = request else { return Some(UNKNOWN_REQUEST_RESPONSE.to_vec()) };
                 Some(encode_response::<R>(&answer(request, server?).await))
             })
         });

@@ -21,7 +21,7 @@ use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{sleep_until, timeout_at};
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::link::QUIET_PROTOCOL;
+use crate::cluster::link::FIRST_PROTOCOL_WITH_IDLE_LINKS;
 use crate::cluster::membership::Peer;
 use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::transport::ClusterTransport;
@@ -29,21 +29,21 @@ use crate::cluster::wire::forward::append_skippable;
 use crate::cluster::wire::kind;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::{clock, spawn};
-pub use dispatcher::{PeerRequestDispatcher, RESPONSE_MAX};
+pub use dispatcher::{PEER_RESPONSE_BYTES_MAX, PeerRequestDispatcher};
 pub use request::{
     InterNodeRequest, NoResponseReason, RequestClass, RequestFormat, decode_response, encode_request,
 };
 
 /// A request fails when its destination has been unreachable for this long.
-const UNREACHABLE_MAX: Duration = Duration::from_secs(5);
+const REQUEST_UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The assumed bytes per second of the slowest WAN link. A request with a sink's rows is resent after its transfer time
-/// at this rate plus [`UNREACHABLE_MAX`].
-const SLOWEST_RATE: u64 = 1000;
+/// at this rate plus [`REQUEST_UNREACHABLE_TIMEOUT`].
+const SLOWEST_WAN_BYTES_PER_SECOND: u64 = 1000;
 /// How many requests of a class are remembered, so that a repeat is not carried out again, and for how long.
-const REMEMBERED: (usize, Duration) = (1024, Duration::from_secs(600));
+const REQUEST_DEDUP_CACHE_LIMITS: (usize, Duration) = (1024, Duration::from_secs(600));
 /// The longest response that is cached for a repeated request, except for a sink's rows. Other requests with longer
 /// responses only read, so they can safely run again.
-const REMEMBERED_LEN_MAX: usize = 1024;
+const CACHED_RESPONSE_LEN_MAX: usize = 1024;
 
 /// The response of each node, or the reason why there is none.
 pub type Responses<T> = Vec<(NodeName, Result<T, NoResponseReason>)>;
@@ -102,14 +102,20 @@ impl EncodedRequest {
 
     /// Takes an operator's request that is encoded already.
     pub fn of_operator(body: Vec<u8>) -> EncodedRequest {
-        EncodedRequest { body, class: RequestClass::Operator, patience: request::PATIENCE }
+        EncodedRequest {
+            body,
+            class: RequestClass::Operator,
+            patience: request::DEFAULT_PEER_REQUEST_TIMEOUT,
+        }
     }
 
     /// Returns the time after which an unanswered request with a sink's rows is resent on the same path. Returns `None`
     /// for other requests, which do not wait that long.
     fn crossing(&self) -> Option<Duration> {
-        (self.class == RequestClass::Rows)
-            .then(|| UNREACHABLE_MAX + Duration::from_secs(self.body.len() as u64 / SLOWEST_RATE))
+        (self.class == RequestClass::Rows).then(|| {
+            REQUEST_UNREACHABLE_TIMEOUT
+                + Duration::from_secs(self.body.len() as u64 / SLOWEST_WAN_BYTES_PER_SECOND)
+        })
     }
 }
 
@@ -122,7 +128,7 @@ impl InterNodeRequests {
         let classes = RequestClass::PERMITS.map(|(asking, answering)| RequestClassState {
             asking: Semaphore::new(asking),
             answering: Arc::new(Semaphore::new(answering)),
-            recent: Mutex::new(ExpiringMap::new(REMEMBERED.0, WhenFull::ReplaceEarliest)),
+            recent: Mutex::new(ExpiringMap::new(REQUEST_DEDUP_CACHE_LIMITS.0, WhenFull::ReplaceEarliest)),
         });
         InterNodeRequests {
             context,
@@ -211,14 +217,15 @@ impl InterNodeRequests {
         self.pending.lock().insert(pending.key.clone(), sender);
         // A node of protocol 7 detects a repeated request only for a sink's rows, and would run any other request
         // twice.
-        let may_repeat =
-            request.class == RequestClass::Rows || self.context.protocol_of(&to) >= Some(QUIET_PROTOCOL);
+        let may_repeat = request.class == RequestClass::Rows
+            || self.context.protocol_of(&to) >= Some(FIRST_PROTOCOL_WITH_IDLE_LINKS);
         let without_network = deadline.min(clock::now() + request.patience);
         let (mut changes, mut sent_on, mut repeat_at, mut give_up_at) =
             (self.context.changes.subscribe(), None, None, None);
         loop {
             let (now, way) = (clock::now(), peer.way());
-            give_up_at = (!peer.is_reachable_as(&to)).then(|| give_up_at.unwrap_or(now + UNREACHABLE_MAX));
+            give_up_at =
+                (!peer.is_reachable_as(&to)).then(|| give_up_at.unwrap_or(now + REQUEST_UNREACHABLE_TIMEOUT));
             if give_up_at.is_some_and(|at| at <= now) {
                 return Err(NoResponseReason::NoWay);
             }
@@ -253,7 +260,7 @@ impl InterNodeRequests {
     ) {
         let key = (from.clone(), request.id);
         let Some((class, handler)) = self.dispatcher.find(frame, &request.body) else {
-            return respond(peer, &key, Some(request::UNKNOWN));
+            return respond(peer, &key, Some(request::UNKNOWN_REQUEST_RESPONSE));
         };
         let (state, now) = (&self.classes[class as usize], clock::now());
         let mut recent = state.recent.lock();
@@ -265,16 +272,23 @@ impl InterNodeRequests {
                 return respond(peer, &key, response.flatten().as_deref());
             }
         };
-        recent.insert(key.clone(), None, now + REMEMBERED.1, now);
+        recent.insert(key.clone(), None, now + REQUEST_DEDUP_CACHE_LIMITS.1, now);
         let (requests, peer) = (self.clone(), peer.clone());
         spawn(async move {
             let response = handler(request.body.into_vec()).await;
             drop(permit);
             let (recent, now) = (&requests.classes[class as usize].recent, clock::now());
-            match response.as_ref().filter(|it| class == RequestClass::Rows || it.len() <= REMEMBERED_LEN_MAX)
+            match response
+                .as_ref()
+                .filter(|it| class == RequestClass::Rows || it.len() <= CACHED_RESPONSE_LEN_MAX)
             {
                 Some(kept) => {
-                    _ = recent.lock().insert(key.clone(), Some(kept.clone()), now + REMEMBERED.1, now)
+                    _ = recent.lock().insert(
+                        key.clone(),
+                        Some(kept.clone()),
+                        now + REQUEST_DEDUP_CACHE_LIMITS.1,
+                        now,
+                    )
                 }
                 None => _ = recent.lock().remove(&key),
             }
@@ -286,7 +300,7 @@ impl InterNodeRequests {
     pub(crate) fn handle_response(&self, from: &IncarnationId, response: WithRequestId<Option<ByteBuf>>) {
         if let Some(asker) = self.pending.lock().remove(&(from.clone(), response.id)) {
             // The task that has asked may have ended.
-            let _ = asker.send(response.body.filter(|body| body.len() <= RESPONSE_MAX));
+            let _ = asker.send(response.body.filter(|body| body.len() <= PEER_RESPONSE_BYTES_MAX));
         }
     }
 }
@@ -304,6 +318,6 @@ impl Drop for PendingRequestGuard<'_> {
 }
 
 fn respond(peer: &Peer, (to, id): &RequestKey, body: Option<&[u8]>) {
-    let body = body.filter(|body| body.len() <= RESPONSE_MAX).map(Bytes::new);
+    let body = body.filter(|body| body.len() <= PEER_RESPONSE_BYTES_MAX).map(Bytes::new);
     peer.send(to, |out| append_skippable(out, kind::ANSWER, &WithRequestId { id: *id, body }));
 }

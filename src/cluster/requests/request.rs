@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 /// The default time that a node has to answer a request.
-pub(super) const PATIENCE: Duration = Duration::from_secs(2);
+pub(super) const DEFAULT_PEER_REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A request to another node.
 pub trait InterNodeRequest: Serialize + DeserializeOwned + Send + Sync + 'static {
@@ -21,7 +21,7 @@ pub trait InterNodeRequest: Serialize + DeserializeOwned + Send + Sync + 'static
 
     /// Returns the time that the other node may take, without the time on the network.
     fn patience(&self) -> Duration {
-        PATIENCE
+        DEFAULT_PEER_REQUEST_TIMEOUT
     }
 
     /// Changes the request to ask for less, after its response was too long. Returns `false` if that is not possible.
@@ -118,7 +118,7 @@ macro_rules! decode {
 }
 
 /// The response to a request that a node does not know.
-pub(super) const UNKNOWN: &[u8] = b"\"unknown\"";
+pub(super) const UNKNOWN_REQUEST_RESPONSE: &[u8] = b"\"unknown\"";
 
 /// The reason why there is no response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -162,7 +162,7 @@ pub(super) fn encode_response<R: InterNodeRequest>(response: &R::Response) -> Ve
 /// Reads the response to a request.
 pub fn decode_response<R: InterNodeRequest>(bytes: &[u8]) -> Result<R::Response, NoResponseReason> {
     match bytes {
-        UNKNOWN => Err(NoResponseReason::Unknown),
+        UNKNOWN_REQUEST_RESPONSE => Err(NoResponseReason::Unknown),
         _ => decode!(R::RESPONSE_FORMAT, bytes).ok_or(NoResponseReason::Malformed),
     }
 }
@@ -193,7 +193,7 @@ mod tests {
 
     #[test]
     fn only_a_node_that_says_so_is_taken_for_another_release() {
-        assert_eq!(decode_response::<Samples>(UNKNOWN), Err(NoResponseReason::Unknown));
+        assert_eq!(decode_response::<Samples>(UNKNOWN_REQUEST_RESPONSE), Err(NoResponseReason::Unknown));
         for response in ["", r#"{"history":"#, r#"{"history":3}"#, r#"{"count":[1]}"#] {
             assert_eq!(decode_response::<Samples>(response.as_bytes()), Err(NoResponseReason::Malformed));
         }

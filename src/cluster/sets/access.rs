@@ -1,4 +1,4 @@
-//! Operators' changes to users, bans and the like, in the replicated set `ACCESS`. The node that is asked writes a
+//! Operators' changes to users, bans and the like, in the replicated set `ACCESS_CONTROL_SET`. The node that is asked writes a
 //! change, and all nodes pass it to their broker.
 //!
 //! A change is taken back by writing another value, not by clearing the key: a node that was down for long, and returns
@@ -10,11 +10,11 @@ use rumormq_gossip::{IncarnationId, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::ReplicatedSets;
-use super::interest::ACCESS;
+use super::interest::ACCESS_CONTROL_SET;
 use crate::machine::clock;
 
 /// Longest time that an operator waits for a change, such as a ban, to reach other nodes.
-const SPREAD_MAX: Duration = Duration::from_secs(3);
+const ACCESS_REPLICATION_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A position in one node's changes to users, bans and the like. Other nodes can be checked for having reached it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -27,23 +27,24 @@ impl ReplicatedSets {
     /// Waits until every reachable live node has this node's changes to users, bans and the like, or the time is over.
     /// Returns the position of the last change.
     pub async fn spread_access(&self) -> AccessWatermark {
-        let watermark = AccessWatermark { origin: self.context.me(), sequence: self.last_change(ACCESS) };
+        let watermark =
+            AccessWatermark { origin: self.context.me(), sequence: self.last_change(ACCESS_CONTROL_SET) };
         // A timeout is no error: with the watermark, the caller can find the nodes that lack the changes.
-        let _ = tokio::time::timeout(SPREAD_MAX, self.settle_own(ACCESS)).await;
+        let _ = tokio::time::timeout(ACCESS_REPLICATION_TIMEOUT, self.settle_own(ACCESS_CONTROL_SET)).await;
         watermark
     }
 
     /// Sets the value of a key on all nodes. The value is shown to the broker before this returns.
     pub fn write_access(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
-            replication.node.write(ACCESS, key, value, clock::cluster_ms(), now);
+            replication.node.write(ACCESS_CONTROL_SET, key, value, clock::cluster_ms(), now);
             self.show_latest_access(&replication.node, key);
         });
     }
 
     /// Passes the latest value of a key to the broker, after this node has written the key.
     pub(super) fn show_latest_access(&self, node: &rumormq_gossip::Node, key: &[u8]) {
-        node.latest(ACCESS, key).inspect(|latest| self.context.host.show_access(&latest.entry));
+        node.latest(ACCESS_CONTROL_SET, key).inspect(|latest| self.context.host.show_access(&latest.entry));
     }
 
     /// Restores the values that the node had before it was restarted, and shows them. If a peer has a later value for a
@@ -55,8 +56,8 @@ impl ReplicatedSets {
     ) {
         self.with_replication(now, |replication| {
             for (key, value, stamp) in entries {
-                if replication.node.restore(ACCESS, key, Some(value), stamp, now).is_some()
-                    && let Some(latest) = replication.node.latest(ACCESS, key)
+                if replication.node.restore(ACCESS_CONTROL_SET, key, Some(value), stamp, now).is_some()
+                    && let Some(latest) = replication.node.latest(ACCESS_CONTROL_SET, key)
                 {
                     self.context.host.show_access(&latest.entry);
                 }
@@ -69,7 +70,7 @@ impl ReplicatedSets {
     pub fn expire_access<'a>(&self, ended: impl Iterator<Item = (&'a [u8], Stamp)>, now: Instant) {
         self.with_replication(now, |replication| {
             for (key, stamp) in ended {
-                if replication.node.expire(ACCESS, key, stamp, now).is_some() {
+                if replication.node.expire(ACCESS_CONTROL_SET, key, stamp, now).is_some() {
                     self.context.host.hide_access(key);
                 }
             }
@@ -78,13 +79,13 @@ impl ReplicatedSets {
 
     /// Returns whether this node has applied the changes to users, bans and the like up to a watermark.
     pub fn has_access_up_to(&self, watermark: &AccessWatermark) -> bool {
-        let applied = self.node().applied(ACCESS, &watermark.origin);
+        let applied = self.node().applied(ACCESS_CONTROL_SET, &watermark.origin);
         applied.map_or(0, |head| head.seq) >= watermark.sequence
     }
 
     /// Returns the value of a key with its timestamp. The value is empty if an operator has taken the entry back.
     pub fn access_entry(&self, key: &[u8]) -> Option<(Vec<u8>, Stamp)> {
-        let latest = self.node().latest(ACCESS, key)?;
+        let latest = self.node().latest(ACCESS_CONTROL_SET, key)?;
         Some((latest.entry.value()?.to_vec(), latest.entry.stamp()))
     }
 
@@ -92,10 +93,10 @@ impl ReplicatedSets {
     /// beats it.
     pub fn write_access_weakly(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
-            if replication.node.write_next(ACCESS, key, value, now).is_none() {
+            if replication.node.write_next(ACCESS_CONTROL_SET, key, value, now).is_none() {
                 // Of two nodes that write a new key at once, the one that withdraws it wins.
                 replication.node.restore(
-                    ACCESS,
+                    ACCESS_CONTROL_SET,
                     key,
                     Some(value),
                     Stamp(1 + u64::from(value.is_empty())),

@@ -10,7 +10,7 @@ use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::ReplicatedSets;
 use super::claims::Claim;
-use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of, is_transient};
+use super::interest::{ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, filter_of, is_transient};
 use super::replication::SetReplication;
 use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::context::ClusterContext;
@@ -18,9 +18,9 @@ use crate::cluster::membership::Peer;
 use crate::topic::TopicFilter;
 
 /// The time between two checks whether a member that has long been unreachable still owns a persistent session.
-const SEARCH_EVERY: Duration = Duration::from_secs(10);
+const DOWN_NODE_SESSION_CHECK_EVERY: Duration = Duration::from_secs(10);
 /// How long tombstones are kept after the last unreachable member has returned, so that it receives them.
-const CAUGHT_UP_WITHIN: Duration = Duration::from_secs(600);
+const TOMBSTONE_TTL_AFTER_NODE_RETURN: Duration = Duration::from_secs(600);
 
 /// The members that have been unreachable for `forget_after`, but are kept because they may own persistent sessions.
 #[derive(Debug, Default)]
@@ -50,8 +50,8 @@ impl SetReplication {
         incarnation_id: &IncarnationId,
     ) -> impl Iterator<Item = &'a rumormq_gossip::Element> + use<'a> {
         self.node
-            .elements_of(ROUTES, incarnation_id)
-            .chain(self.node.elements_of(LOCAL_ROUTES, incarnation_id))
+            .elements_of(ROUTES_SET, incarnation_id)
+            .chain(self.node.elements_of(SITE_LOCAL_ROUTES_SET, incarnation_id))
     }
 
     /// Forgets the incarnations that have been unreachable for `forget_after`. One that owns a persistent session, or
@@ -79,7 +79,7 @@ impl SetReplication {
             } else if self
                 .awaited
                 .incarnation_ids
-                .insert(incarnation_id.clone(), now + SEARCH_EVERY)
+                .insert(incarnation_id.clone(), now + DOWN_NODE_SESSION_CHECK_EVERY)
                 .is_none()
             {
                 tracing::warn!(
@@ -103,8 +103,8 @@ impl SetReplication {
             && !starts().any(|it| self.node.member_state(it).is_some_and(MemberState::is_live))
             && starts().flat_map(|it| self.routes_of(it)).any(|route| !is_transient(route))
             && starts()
-                .flat_map(|it| self.node.elements_of(SESSIONS, it))
-                .filter_map(|claim| self.node.winner(SESSIONS, claim.key()))
+                .flat_map(|it| self.node.elements_of(SESSION_CLAIMS_SET, it))
+                .filter_map(|claim| self.node.winner(SESSION_CLAIMS_SET, claim.key()))
                 .any(|winner| is_persistent(Claim::of(&winner)))
     }
 
@@ -150,7 +150,8 @@ impl ReplicatedSets {
     pub(in crate::cluster) fn had_long_absence(&self, now: Instant) -> bool {
         let awaited = &self.replication.lock().awaited;
         awaited.has_had_overdue
-            && (awaited.is_any_down || awaited.returned.is_some_and(|at| now < at + CAUGHT_UP_WITHIN))
+            && (awaited.is_any_down
+                || awaited.returned.is_some_and(|at| now < at + TOMBSTONE_TTL_AFTER_NODE_RETURN))
     }
 
     /// Forgets the members that have long been unreachable, unless messages must wait for their sessions. Keeps
@@ -180,10 +181,12 @@ impl ReplicatedSets {
             let was_any_down = std::mem::replace(&mut replication.awaited.is_any_down, is_any_down);
             if is_any_down {
                 // Hold the tombstones far ahead, because the process may be suspended for long before the next call.
-                replication.node.hold_tombstones(now + self.context.config.forward.age.max(CAUGHT_UP_WITHIN));
+                replication.node.hold_tombstones(
+                    now + self.context.config.forward.age.max(TOMBSTONE_TTL_AFTER_NODE_RETURN),
+                );
             } else if was_any_down {
                 replication.awaited.returned = Some(now);
-                replication.node.hold_tombstones(now + CAUGHT_UP_WITHIN);
+                replication.node.hold_tombstones(now + TOMBSTONE_TTL_AFTER_NODE_RETURN);
             }
             awaited
         });

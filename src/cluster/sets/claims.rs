@@ -7,7 +7,7 @@ use rumormq_gossip::{Entry, IncarnationId, NodeName, Stamp, Winner, Written};
 use serde::{Deserialize, Serialize};
 
 use super::ReplicatedSets;
-use super::interest::SESSIONS;
+use super::interest::SESSION_CLAIMS_SET;
 use crate::machine::clock;
 use crate::thin::CollectBTree;
 
@@ -129,7 +129,7 @@ impl ReplicatedSets {
     pub(crate) fn retire_claim(&self, id: &str, claim: Stamp, discard_below: Stamp, now: Instant) {
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
-            let own = node.winner(SESSIONS, key).filter(|winner| winner.entry.stamp() == claim);
+            let own = node.winner(SESSION_CLAIMS_SET, key).filter(|winner| winner.entry.stamp() == claim);
             let Some(own) = own.map(|winner| Claim::of(&winner)) else { return };
             let remark = ClaimValue {
                 discard_below: discard_below.max(own.value.discard_below),
@@ -138,7 +138,7 @@ impl ReplicatedSets {
                 ..ClaimValue::default()
             };
             let remark = remark.write();
-            node.retire_saying(SESSIONS, key, &remark, clock::cluster_ms(), now);
+            node.retire_saying(SESSION_CLAIMS_SET, key, &remark, clock::cluster_ms(), now);
         });
     }
 
@@ -160,9 +160,10 @@ impl ReplicatedSets {
             let key = id.as_bytes();
             // The claim must be later than that of a node to which the client was connected just before.
             replication.node.absorb(at);
-            let former = replication.node.latest(SESSIONS, key).map(|latest| Claim::of(&latest));
+            let former = replication.node.latest(SESSION_CLAIMS_SET, key).map(|latest| Claim::of(&latest));
             let me = replication.node.me();
-            let holder = replication.node.winner(SESSIONS, key).filter(|winner| winner.replica != *me);
+            let holder =
+                replication.node.winner(SESSION_CLAIMS_SET, key).filter(|winner| winner.replica != *me);
             // If no node is known to have the session, there is nothing to wait for.
             let is_let_in = !waits || holder.is_none();
             let value = match (discard, former) {
@@ -171,10 +172,10 @@ impl ReplicatedSets {
                 (false, None) => ClaimValue::default(),
             };
             let (value, node) = (ClaimValue { is_transient, ..value }.write(), &mut replication.node);
-            let written = node.write(SESSIONS, key, &value, at.ms(), now);
+            let written = node.write(SESSION_CLAIMS_SET, key, &value, at.ms(), now);
             let stamp = Stamp(own.0.saturating_add(1));
             if written.stamp < stamp
-                && let Some(seq) = node.restore(SESSIONS, key, Some(&value), stamp, now)
+                && let Some(seq) = node.restore(SESSION_CLAIMS_SET, key, Some(&value), stamp, now)
             {
                 return Written { seq, stamp, ..written };
             }
@@ -189,11 +190,11 @@ impl ReplicatedSets {
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
             let connected =
-                node.winner(SESSIONS, key).map(|it| Claim::of(&it).connected()).unwrap_or_default();
-            let former = node.latest(SESSIONS, key).map(|latest| Claim::of(&latest).value);
+                node.winner(SESSION_CLAIMS_SET, key).map(|it| Claim::of(&it).connected()).unwrap_or_default();
+            let former = node.latest(SESSION_CLAIMS_SET, key).map(|latest| Claim::of(&latest).value);
             let value = ClaimValue { adopts: true, connected, ..former.unwrap_or_default() }.write();
-            let next = node.write_next(SESSIONS, key, &value, now);
-            next.unwrap_or_else(|| node.write(SESSIONS, key, &value, wall_ms, now))
+            let next = node.write_next(SESSION_CLAIMS_SET, key, &value, now);
+            next.unwrap_or_else(|| node.write(SESSION_CLAIMS_SET, key, &value, wall_ms, now))
         })
     }
 
@@ -203,12 +204,12 @@ impl ReplicatedSets {
     pub(in crate::cluster) fn reclaim(&self, id: &str, own: Stamp, connected: Stamp, now: Instant) -> Stamp {
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
-            let former = node.latest(SESSIONS, key).map(|latest| Claim::of(&latest));
+            let former = node.latest(SESSION_CLAIMS_SET, key).map(|latest| Claim::of(&latest));
             let stamp =
                 Stamp(former.as_ref().map_or(own, |former| former.stamp.max(own)).0.saturating_add(1));
             let value =
                 ClaimValue { adopts: true, connected, ..former.map(|it| it.value).unwrap_or_default() };
-            node.restore(SESSIONS, key, Some(&value.write()), stamp, now);
+            node.restore(SESSION_CLAIMS_SET, key, Some(&value.write()), stamp, now);
             stamp
         })
     }
@@ -234,13 +235,13 @@ impl ReplicatedSets {
             ClaimValue { discard_below, adopts: connected != claim, connected, ..ClaimValue::default() }
                 .write();
         self.with_replication(now, |replication| {
-            replication.node.restore(SESSIONS, id.as_bytes(), Some(&value), claim, now);
+            replication.node.restore(SESSION_CLAIMS_SET, id.as_bytes(), Some(&value), claim, now);
         });
     }
 
     /// Returns the last claim on a session, which may have been taken back.
     fn latest_claim(&self, id: &str) -> Option<Claim> {
-        self.node().latest(SESSIONS, id.as_bytes()).map(|latest| Claim::of(&latest))
+        self.node().latest(SESSION_CLAIMS_SET, id.as_bytes()).map(|latest| Claim::of(&latest))
     }
 
     /// Returns the stamp below which a client's sessions have ended, as far as this node knows. Do not call this while
@@ -263,7 +264,7 @@ impl ReplicatedSets {
 
     /// Returns the newest claim on a session, unless it was taken back.
     pub(in crate::cluster) fn session_owner(&self, id: &str) -> Option<Claim> {
-        self.node().winner(SESSIONS, id.as_bytes()).map(|winner| Claim::of(&winner))
+        self.node().winner(SESSION_CLAIMS_SET, id.as_bytes()).map(|winner| Claim::of(&winner))
     }
 
     /// Returns whether another node owns a session. Do not call this while a client is locked.
@@ -282,7 +283,7 @@ impl ReplicatedSets {
     /// Returns the client identifiers of claimed sessions that begin with `prefix`. It reads all claims. Do not call
     /// this while a client is locked.
     pub fn claimed_sessions(&self, prefix: &str) -> Vec<String> {
-        let claims = self.node().winners_page(SESSIONS, prefix.as_bytes(), None, usize::MAX);
+        let claims = self.node().winners_page(SESSION_CLAIMS_SET, prefix.as_bytes(), None, usize::MAX);
         claims.iter().map(|claim| String::from_utf8_lossy(claim.entry.key()).into_owned()).collect()
     }
 
@@ -292,7 +293,7 @@ impl ReplicatedSets {
         let (live, node) = (self.live_names(), self.node());
         let absent = node.replicas().filter(|incarnation_id| !live.contains(&incarnation_id.name));
         let keys = absent
-            .flat_map(|incarnation_id| node.elements_of(SESSIONS, incarnation_id))
+            .flat_map(|incarnation_id| node.elements_of(SESSION_CLAIMS_SET, incarnation_id))
             .map(|claim| claim.key());
         let mut first = BTreeSet::new();
         for key in keys.filter(|key| key.starts_with(prefix.as_bytes())) {
@@ -301,7 +302,7 @@ impl ReplicatedSets {
                 first.pop_last();
             }
         }
-        let claims = first.into_iter().filter_map(|key| node.winner(SESSIONS, key));
+        let claims = first.into_iter().filter_map(|key| node.winner(SESSION_CLAIMS_SET, key));
         claims
             .filter(|claim| !live.contains(&claim.replica.name))
             .map(|claim| {
@@ -327,7 +328,7 @@ impl ReplicatedSets {
     /// Returns roughly how many sessions an incarnation owns. It reads all claims of that incarnation.
     pub fn claims_of(&self, incarnation_id: &IncarnationId) -> usize {
         self.node()
-            .elements_of(SESSIONS, incarnation_id)
+            .elements_of(SESSION_CLAIMS_SET, incarnation_id)
             .filter_map(Entry::read)
             .filter(|it| it.value().is_some())
             .count()
@@ -340,7 +341,7 @@ impl ReplicatedSets {
         incarnation_id: &IncarnationId,
     ) -> Vec<(String, Stamp)> {
         let node = self.node();
-        let claims = node.elements_of(SESSIONS, incarnation_id).filter_map(Entry::read);
+        let claims = node.elements_of(SESSION_CLAIMS_SET, incarnation_id).filter_map(Entry::read);
         let persistent =
             claims.filter(|it| it.value().is_some_and(|value| !ClaimValue::read(value).is_transient));
         persistent.map(|claim| (String::from_utf8_lossy(claim.key()).into_owned(), claim.stamp())).collect()
@@ -362,7 +363,7 @@ impl ReplicatedSets {
     /// Returns the claim that has ended a session which is still here. The session has continued on another node and
     /// has ended there.
     pub(crate) fn end_of(&self, id: &str, own: Stamp) -> Option<Claim> {
-        let latest = self.node().latest(SESSIONS, id.as_bytes())?;
+        let latest = self.node().latest(SESSION_CLAIMS_SET, id.as_bytes())?;
         Some(Claim::of(&latest)).filter(|end| latest.entry.value().is_none() && end.discards(own))
     }
 

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::ReplicatedSets;
-use crate::cluster::sites::MEMBERS_MAX;
+use crate::cluster::sites::MULTI_SITE_MEMBERS_MAX;
 use crate::thin::CollectBTree;
 
 /// The last incarnation of each member that this process has not seen alive, or no longer waits for. The second table
@@ -27,7 +27,7 @@ impl UnseenIncarnations {
 
     /// Adds a node that is still a member, although the replicated sets have dropped its incarnation.
     pub fn insert(&mut self, start: &IncarnationId) {
-        if self.0.len() < MEMBERS_MAX {
+        if self.0.len() < MULTI_SITE_MEMBERS_MAX {
             self.0.insert(start.name.clone(), start.incarnation);
         }
     }
@@ -35,7 +35,7 @@ impl UnseenIncarnations {
     /// Removes a member that is alive, or whose last incarnation has ended.
     pub fn remove(&mut self, name: &NodeName) {
         self.1.extend(self.0.remove_entry(name));
-        if self.1.len() > MEMBERS_MAX {
+        if self.1.len() > MULTI_SITE_MEMBERS_MAX {
             self.1.pop_first();
         }
     }
@@ -115,7 +115,8 @@ impl ReplicatedSets {
         let is_news = unseen.0.get(&start.name) < Some(&start.incarnation)
             && !node.has_left(start)
             && node.replicas().chain([node.me()]).all(|incarnation_id| incarnation_id.name != start.name);
-        if is_news && start.incarnation <= Incarnation::MAX_HEARSAY && unseen.0.len() < MEMBERS_MAX {
+        if is_news && start.incarnation <= Incarnation::MAX_HEARSAY && unseen.0.len() < MULTI_SITE_MEMBERS_MAX
+        {
             replication.unseen.0.insert(start.name.clone(), start.incarnation);
             drop(replication);
             self.transport.readmit_member(&start.name);

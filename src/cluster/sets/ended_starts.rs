@@ -9,22 +9,23 @@ use std::time::Instant;
 use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName};
 
 use super::replication::SetReplication;
-use super::{ACCESS, ReplicatedSets};
+use super::{ACCESS_CONTROL_SET, ReplicatedSets};
 use crate::cluster::context::ClusterContext;
 use crate::custody::{DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicationEndReason};
 
 /// The prefix of the key under which keepers record that they have taken over a node's replicas. The node's name
 /// follows.
-pub const TAKEN: &str = "taken/";
+pub const TAKEOVER_RECORD_KEY_PREFIX: &str = "taken/";
 /// The most incarnations of one node for which a keeper's takeover stays on record.
-const RECEIPTS_MAX: usize = 3;
+const TAKEOVER_RECORDS_PER_NODE_MAX: usize = 3;
 
 /// For each incarnation that a keeper has taken over: the number and the fate of its last replica, and how it ended.
 type Receipts = BTreeMap<Incarnation, (Option<(u64, ReplicationEndReason)>, IncarnationEnd)>;
 
 impl SetReplication {
     fn receipts(&self, of: &NodeName) -> Receipts {
-        let stored = self.node.winner(ACCESS, format!("{TAKEN}{of}").as_bytes());
+        let stored =
+            self.node.winner(ACCESS_CONTROL_SET, format!("{TAKEOVER_RECORD_KEY_PREFIX}{of}").as_bytes());
         stored.and_then(|it| postcard::from_bytes(it.entry.value()?).ok()).unwrap_or_default()
     }
 
@@ -108,10 +109,10 @@ impl ReplicatedSets {
     ) {
         let mut receipts = self.replication.lock().receipts(&of.name);
         receipts.insert(of.incarnation, (evidence.replica, evidence.end));
-        while receipts.len() > RECEIPTS_MAX {
+        while receipts.len() > TAKEOVER_RECORDS_PER_NODE_MAX {
             receipts.pop_first();
         }
         let value = postcard::to_stdvec(&receipts).expect("receipts are plain data");
-        self.write_access(format!("{TAKEN}{}", of.name).as_bytes(), &value, now);
+        self.write_access(format!("{TAKEOVER_RECORD_KEY_PREFIX}{}", of.name).as_bytes(), &value, now);
     }
 }

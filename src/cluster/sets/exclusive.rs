@@ -6,7 +6,7 @@ use std::time::Instant;
 use rumormq_gossip::Stamp;
 
 use super::ReplicatedSets;
-use super::interest::EXCLUSIVE;
+use super::interest::EXCLUSIVE_CLAIMS_SET;
 use crate::machine::clock;
 use crate::topic::TopicFilter;
 
@@ -17,13 +17,19 @@ impl ReplicatedSets {
         let key = filter.as_str().as_bytes();
         self.with_replication(now, |replication| {
             let node = &mut replication.node;
-            let holder = node.winner(EXCLUSIVE, key);
+            let holder = node.winner(EXCLUSIVE_CLAIMS_SET, key);
             let holder = holder.filter(|holder| node.is_visible(&holder.replica));
             match holder {
                 Some(holder) if holder.entry.value() != Some(client_id.as_bytes()) => return false,
                 // This node already has the claim for this client, so there is nothing to write.
                 Some(holder) if holder.replica == *node.me() => {}
-                _ => drop(node.write(EXCLUSIVE, key, client_id.as_bytes(), clock::cluster_ms(), now)),
+                _ => drop(node.write(
+                    EXCLUSIVE_CLAIMS_SET,
+                    key,
+                    client_id.as_bytes(),
+                    clock::cluster_ms(),
+                    now,
+                )),
             }
             true
         })
@@ -34,7 +40,7 @@ impl ReplicatedSets {
     pub fn restore_exclusive(&self, filter: &TopicFilter, client_id: &str, stamp: Stamp, now: Instant) {
         self.with_replication(now, |replication| {
             let (key, value) = (filter.as_str().as_bytes(), client_id.as_bytes());
-            replication.node.restore(EXCLUSIVE, key, Some(value), stamp, now);
+            replication.node.restore(EXCLUSIVE_CLAIMS_SET, key, Some(value), stamp, now);
         });
     }
 
@@ -44,13 +50,13 @@ impl ReplicatedSets {
         let key = filter.as_str().as_bytes();
         self.with_replication(now, |replication| {
             let node = &mut replication.node;
-            let holder = node.winner(EXCLUSIVE, key);
+            let holder = node.winner(EXCLUSIVE_CLAIMS_SET, key);
             let Some(holder) = holder.filter(|holder| holder.entry.value() == Some(client_id.as_bytes()))
             else {
                 return false;
             };
             if holder.replica != *node.me() {
-                node.write(EXCLUSIVE, key, client_id.as_bytes(), clock::cluster_ms(), now);
+                node.write(EXCLUSIVE_CLAIMS_SET, key, client_id.as_bytes(), clock::cluster_ms(), now);
             }
             true
         })
@@ -59,7 +65,12 @@ impl ReplicatedSets {
     /// Gives up a claim of this node, unless another client has the filter by now.
     pub fn release_exclusive(&self, filter: &TopicFilter, now: Instant) {
         self.with_replication(now, |replication| {
-            replication.node.retire(EXCLUSIVE, filter.as_str().as_bytes(), clock::cluster_ms(), now);
+            replication.node.retire(
+                EXCLUSIVE_CLAIMS_SET,
+                filter.as_str().as_bytes(),
+                clock::cluster_ms(),
+                now,
+            );
         });
     }
 }

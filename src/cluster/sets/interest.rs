@@ -15,37 +15,37 @@ use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The replicated set of routes. Its keys are filters as text, with the prefix `$share/NAME/` for shared subscriptions.
 /// Their values are [`GroupMemberCount`]. Those of other routes say whether a session behind them outlives its connection.
-pub const ROUTES: SetId = SetId(0);
+pub const ROUTES_SET: SetId = SetId(0);
 
 /// The owners of sessions. Keys are client identifiers, and the claim with the highest stamp wins. If a node is gone,
 /// its claims are dropped.
-pub const SESSIONS: SetId = SetId(1);
+pub const SESSION_CLAIMS_SET: SetId = SetId(1);
 
 /// Retained messages by topic. They stay when the node that wrote them is gone.
-pub const RETAINED: SetId = SetId(2);
+pub const RETAINED_SET: SetId = SetId(2);
 
 /// The owners of exclusive subscriptions. Keys are filters, and values are client identifiers. If a node is gone, its
 /// claims are dropped. The set also has the [connections of users](super::user_connections) with a limit.
-pub const EXCLUSIVE: SetId = SetId(3);
+pub const EXCLUSIVE_CLAIMS_SET: SetId = SetId(3);
 
 /// The replicated set of users, bans and other changes by operators. Only the broker interprets its keys and values.
 /// They stay when the node that wrote them is gone.
-pub const ACCESS: SetId = SetId(4);
+pub const ACCESS_CONTROL_SET: SetId = SetId(4);
 
 /// Each node's entry for other sites; see [`sites`](crate::cluster::sites).
-pub const SITES: SetId = SetId(5);
-/// Like [`ROUTES`], for topics that stay within their site.
-pub const LOCAL_ROUTES: SetId = SetId(6);
-/// Like [`RETAINED`], for topics that stay within their site.
-pub const LOCAL_RETAINED: SetId = SetId(7);
-/// The bit that marks a sequence number as one of a site-local set: `LOCAL_ROUTES` or `LOCAL_RETAINED`.
-pub const LOCAL: u64 = 1 << 63;
+pub const SITE_DIRECTORY_SET: SetId = SetId(5);
+/// Like [`ROUTES_SET`], for topics that stay within their site.
+pub const SITE_LOCAL_ROUTES_SET: SetId = SetId(6);
+/// Like [`RETAINED_SET`], for topics that stay within their site.
+pub const SITE_LOCAL_RETAINED_SET: SetId = SetId(7);
+/// The bit that marks a sequence number as one of a site-local set: `SITE_LOCAL_ROUTES_SET` or `SITE_LOCAL_RETAINED_SET`.
+pub const SITE_LOCAL_SEQUENCE_BIT: u64 = 1 << 63;
 
 /// Each node's links within its site; see [`mesh`](crate::cluster::mesh).
-pub const LINKS: SetId = SetId(8);
+pub const LINK_STATE_SET: SetId = SetId(8);
 
 /// The replicated sets of a cluster, in the order of their [`SetId`]s.
-pub const SETS: [SetSpec; 9] = [
+pub const REPLICATED_SET_SPECS: [SetSpec; 9] = [
     SetSpec::plain("routes"),
     SetSpec::stamped("sessions", Orphans::Dropped),
     SetSpec::stamped("retained", Orphans::Adopted),
@@ -57,21 +57,21 @@ pub const SETS: [SetSpec; 9] = [
     SetSpec::plain("links"),
 ];
 
-/// Returns whether the status shows a set in which a node has made `seq` changes. The sets from `SITES` on are shown
+/// Returns whether the status shows a set in which a node has made `seq` changes. The sets from `SITE_DIRECTORY_SET` on are shown
 /// only if they are used.
 pub fn is_shown(set: SetId, seq: u64) -> bool {
-    set.0 < SITES.0 || seq > 0
+    set.0 < SITE_DIRECTORY_SET.0 || seq > 0
 }
 
 /// Returns whether a set is replicated to other sites.
 pub fn crosses_wan_links(set: SetId) -> bool {
-    set.0 <= SITES.0
+    set.0 <= SITE_DIRECTORY_SET.0
 }
 
 /// The value of a route that is not for a shared subscription: one member.
-const ONE_MEMBER: &[u8] = &[1];
+const UNSHARED_ROUTE_VALUE: &[u8] = &[1];
 /// The value of an unshared route that has had no subscriber with a persistent session since it was added.
-const TRANSIENT: &[u8] = &[1, 0];
+const NON_PERSISTENT_ROUTE_VALUE: &[u8] = &[1, 0];
 
 /// Counts the local subscribers of each filter. It is under the same lock as the replicated sets, so that subscribers
 /// can come and go in any order.
@@ -100,7 +100,11 @@ impl LocalSubscriberCounts {
     }
 
     fn set_of(&self, filter: &TopicFilter) -> SetId {
-        if self.local_topics.iter().any(|local| local.covers(filter)) { LOCAL_ROUTES } else { ROUTES }
+        if self.local_topics.iter().any(|local| local.covers(filter)) {
+            SITE_LOCAL_ROUTES_SET
+        } else {
+            ROUTES_SET
+        }
     }
 
     /// Adds a local subscriber. `is_persistent` says whether its session outlives its connection.
@@ -126,7 +130,7 @@ impl LocalSubscriberCounts {
             node.insert(
                 self.set_of(filter),
                 filter.as_str().as_bytes(),
-                if is_persistent { ONE_MEMBER } else { TRANSIENT },
+                if is_persistent { UNSHARED_ROUTE_VALUE } else { NON_PERSISTENT_ROUTE_VALUE },
                 now,
             );
         }
@@ -168,21 +172,21 @@ impl LocalSubscriberCounts {
     }
 
     /// Returns the sequence number of the filter's route, whichever subscriber created it. The filter is routed when
-    /// every peer has applied this number. For a route that stays within the site, it is [`LOCAL`].
+    /// every peer has applied this number. For a route that stays within the site, it is [`SITE_LOCAL_SEQUENCE_BIT`].
     pub fn route(&self, node: &Node, filter: &SubscriptionFilter) -> Option<u64> {
-        if self.set_of(&filter.filter) == LOCAL_ROUTES {
-            return Some(LOCAL);
+        if self.set_of(&filter.filter) == SITE_LOCAL_ROUTES_SET {
+            return Some(SITE_LOCAL_SEQUENCE_BIT);
         }
         match &filter.share {
-            None => node.dot(ROUTES, filter.filter.as_str().as_bytes()),
-            Some(_) => node.dot(ROUTES, filter.to_string().as_bytes()),
+            None => node.dot(ROUTES_SET, filter.filter.as_str().as_bytes()),
+            Some(_) => node.dot(ROUTES_SET, filter.to_string().as_bytes()),
         }
     }
 }
 
 /// Returns whether a route is one for plain subscribers whose sessions all end with their connection.
 pub fn is_transient(route: &Element) -> bool {
-    route.value() == TRANSIENT && !route.key().starts_with(b"$share/")
+    route.value() == NON_PERSISTENT_ROUTE_VALUE && !route.key().starts_with(b"$share/")
 }
 
 /// Returns the filter that the key of a route stands for, or `None` if a peer of a later version has keys of another

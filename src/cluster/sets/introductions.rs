@@ -17,10 +17,10 @@ use crate::cluster::wire::forward::append_skippable;
 use crate::cluster::wire::kind;
 
 /// Most members in a message. A cluster has fewer.
-const INTRODUCED_MAX: usize = 1000;
+const INTRODUCTIONS_PER_MESSAGE_MAX: usize = 1000;
 /// The pauses until an introduction is repeated. The peer ignores introductions of members that it has not heard of
 /// yet.
-const RESTS: Backoff = Backoff::from_millis(500, 30_000);
+const MEMBER_INTRODUCTION_BACKOFF: Backoff = Backoff::from_millis(500, 30_000);
 
 /// A member to which the sender has a link.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,7 +52,7 @@ impl SentMemberIntroductions {
         let due = now >= turn.next;
         if due {
             turn.count = turn.count.saturating_add(1);
-            turn.next = now + RESTS.pause(turn.count);
+            turn.next = now + MEMBER_INTRODUCTION_BACKOFF.pause(turn.count);
         }
         due
     }
@@ -111,7 +111,7 @@ impl ReplicatedSets {
     /// get an address, so that a peer cannot invent members.
     pub(crate) fn handle_introductions(&self, introductions: Vec<MemberIntroduction>) {
         let node = self.node();
-        for introduction in introductions.into_iter().take(INTRODUCED_MAX) {
+        for introduction in introductions.into_iter().take(INTRODUCTIONS_PER_MESSAGE_MAX) {
             if node.is_member(&introduction.incarnation_id) {
                 self.context.members.note_introduction(introduction.incarnation_id, introduction.addresses);
             }
@@ -128,7 +128,7 @@ mod tests {
         let (mut introduced, start) = (SentMemberIntroductions::default(), Instant::now());
         let mut said = Vec::new();
         for half_secs in 0..300 {
-            if introduced.take_turn(1, 7, start + RESTS.first * half_secs) {
+            if introduced.take_turn(1, 7, start + MEMBER_INTRODUCTION_BACKOFF.first * half_secs) {
                 said.push(half_secs);
             }
         }

@@ -8,12 +8,12 @@ use std::time::Instant;
 
 use rumormq_gossip::{MemberState, Node};
 
-use super::{ACCESS, ReplicatedSets};
+use super::{ACCESS_CONTROL_SET, ReplicatedSets};
 use crate::backlog::LossReport;
 use crate::machine::clock;
 
 /// The most loss reports of one node, which has one for each incarnation. Further incarnations add to the last report.
-const REPORTS_MAX: usize = 16;
+const LOSS_REPORTS_PER_NODE_MAX: usize = 16;
 
 impl ReplicatedSets {
     /// Adds this node's new message losses to its report in the replicated set, so that all nodes have them.
@@ -27,13 +27,13 @@ impl ReplicatedSets {
             own.retain(|_, report| report.node == me.name.as_str());
             let key = own
                 .keys()
-                .nth(REPORTS_MAX - 1)
+                .nth(LOSS_REPORTS_PER_NODE_MAX - 1)
                 .cloned()
                 .unwrap_or_else(|| format!("{}{me}", LossReport::PREFIX));
             let mut report = LossReport { node: me.name.to_string(), ..own.remove(&key).unwrap_or_default() };
             report.add(losses.take_unshared());
             let value = serde_json::to_vec(&report).expect("a report is plain data");
-            replication.node.write(ACCESS, key.as_bytes(), &value, clock::cluster_ms(), now);
+            replication.node.write(ACCESS_CONTROL_SET, key.as_bytes(), &value, clock::cluster_ms(), now);
             self.show_latest_access(&replication.node, key.as_bytes());
         });
     }
@@ -54,7 +54,7 @@ impl ReplicatedSets {
             let mut sum = self.context.blocks().losses.take_unshared();
             for (key, report) in self.shown_reports(&replication.node) {
                 sum.add(report);
-                replication.node.write_next(ACCESS, key.as_bytes(), &[], now);
+                replication.node.write_next(ACCESS_CONTROL_SET, key.as_bytes(), &[], now);
                 self.show_latest_access(&replication.node, key.as_bytes());
             }
             sum.unseen.messages

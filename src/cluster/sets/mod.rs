@@ -46,23 +46,24 @@ use crate::cluster::wan_link::WanLink;
 use crate::machine::clock;
 pub use access::AccessWatermark;
 pub use claims::{Claim, ClaimValue, OwnClaimResult, RequestedSessionKind};
-pub use ended_starts::TAKEN;
+pub use ended_starts::TAKEOVER_RECORD_KEY_PREFIX;
 pub use health_watch::ClusterStatusWatcher;
-use interest::LOCAL;
+use interest::SITE_LOCAL_SEQUENCE_BIT;
 pub use interest::{
-    ACCESS, LINKS, LOCAL_RETAINED, RETAINED, ROUTES, SESSIONS, SETS, SITES, crosses_wan_links, is_shown,
+    ACCESS_CONTROL_SET, LINK_STATE_SET, REPLICATED_SET_SPECS, RETAINED_SET, ROUTES_SET, SESSION_CLAIMS_SET,
+    SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET, crosses_wan_links, is_shown,
 };
 pub use introductions::{MemberIntroduction, SentMemberIntroductions};
 use presence::EndedOrigins;
 pub(crate) use presence::{PossiblePublishOrigins, UnresolvedOrigins};
 pub use replication::{SetReplication, state_label};
-pub use retained::{RetainedWriteOrder, SILENT};
+pub use retained::{RetainedWriteOrder, SILENT_RETAINED_REMOVAL_MARK};
 pub use status::ClusterStatus;
 use unknown_members::NodesWithUnknownRoutes;
 
 /// How long a node waits for the routes of a session's new owner. After that, it leaves the request that needs them
 /// unanswered.
-const ROUTES_PATIENCE: Duration = Duration::from_secs(2);
+const NEW_OWNER_ROUTES_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The replicated sets.
 pub struct ReplicatedSets {
@@ -121,9 +122,11 @@ impl ReplicatedSets {
     /// Waits until this node knows the routes of `owner` up to `sequence`. Returns `false` if they do not arrive in
     /// time. The routes of a node that is no longer a member do not count.
     pub(in crate::cluster) async fn wait_for_routes_of(&self, owner: &IncarnationId, sequence: u64) -> bool {
-        let deadline = clock::now() + ROUTES_PATIENCE + 8 * self.context.round_trip_to(owner);
+        let deadline = clock::now() + NEW_OWNER_ROUTES_TIMEOUT + 8 * self.context.round_trip_to(owner);
         self.changed
-            .wait_while(deadline, || !self.replication.lock().knows_routes(owner, sequence & !LOCAL))
+            .wait_while(deadline, || {
+                !self.replication.lock().knows_routes(owner, sequence & !SITE_LOCAL_SEQUENCE_BIT)
+            })
             .await
     }
 

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use super::ReplicatedSets;
-use super::interest::{LOCAL, ROUTES};
+use super::interest::{ROUTES_SET, SITE_LOCAL_SEQUENCE_BIT};
 use super::replication::WhenSettled;
 use crate::topic::SubscriptionFilter;
 
@@ -31,7 +31,10 @@ impl ReplicatedSets {
             }
             let routes =
                 granted.iter().filter_map(|filter| replication.interest.route(&replication.node, filter));
-            routes.fold(0, |all, one| (all & !LOCAL).max(one & !LOCAL) | (all | one) & LOCAL)
+            routes.fold(0, |all, one| {
+                (all & !SITE_LOCAL_SEQUENCE_BIT).max(one & !SITE_LOCAL_SEQUENCE_BIT)
+                    | (all | one) & SITE_LOCAL_SEQUENCE_BIT
+            })
         })
     }
 
@@ -69,6 +72,6 @@ impl ReplicatedSets {
     /// Calls `then` when every live peer that can be reached has applied the route `sequence`, or the wait has timed
     /// out. The argument is the number of peers that have not.
     pub fn when_routed(&self, sequence: u64, now: Instant, then: WhenSettled) {
-        self.with_replication(now, |replication| replication.when_settled(ROUTES, sequence, now, then));
+        self.with_replication(now, |replication| replication.when_settled(ROUTES_SET, sequence, now, then));
     }
 }

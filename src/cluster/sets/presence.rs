@@ -14,7 +14,7 @@ use crate::machine::clock;
 use crate::thin::CollectBTree;
 
 /// The time in which gossip brings the changes of a member that this node has just met.
-const CHANGES_WITHIN: Duration = Duration::from_secs(5);
+const NEW_MEMBER_GOSSIP_WITHIN: Duration = Duration::from_secs(5);
 
 /// The other origins of which publishes may still come.
 pub(crate) struct PossiblePublishOrigins {
@@ -167,7 +167,8 @@ impl ReplicatedSets {
     pub(crate) fn has_met_lately(&self, now: Instant) -> bool {
         let met = self.ended.lock().met;
         let is_back = |incarnation_id: &IncarnationId| self.context.answers(incarnation_id);
-        now < met + CHANGES_WITHIN || self.node().members_in(|state| state == MemberState::Dead).any(is_back)
+        now < met + NEW_MEMBER_GOSSIP_WITHIN
+            || self.node().members_in(|state| state == MemberState::Dead).any(is_back)
     }
 
     /// Returns whether any incarnation has ceased to be a member since this time.
@@ -279,7 +280,7 @@ impl ReplicatedSets {
         let knows_all = self.transport.is_ready()
             && self.transport.recent_members(now).iter().all(|name| names.contains(name));
         let origins = self.ended.lock();
-        let is_complete = knows_all && now >= origins.met + CHANGES_WITHIN;
+        let is_complete = knows_all && now >= origins.met + NEW_MEMBER_GOSSIP_WITHIN;
         let mut heirs = BTreeMap::<_, Vec<_>>::new();
         origins
             .heirs

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, Stamp};
 
-use super::{ReplicatedSets, SESSIONS};
+use super::{ReplicatedSets, SESSION_CLAIMS_SET};
 use crate::machine::clock;
 
 impl ReplicatedSets {
@@ -18,13 +18,13 @@ impl ReplicatedSets {
         let claim = self.wills_published(of).map_or(claim, |(former, _)| former.max(claim));
         let remark = postcard::to_stdvec(&(claim, delay)).expect("numbers can be encoded");
         self.with_replication(now, |it| {
-            it.node.clear_saying(SESSIONS, key(of).as_bytes(), &remark, clock::cluster_ms(), now)
+            it.node.clear_saying(SESSION_CLAIMS_SET, key(of).as_bytes(), &remark, clock::cluster_ms(), now)
         });
     }
 
     /// Returns up to which claim and which will delay a keeper has published the wills of the node `of`.
     pub(crate) fn wills_published(&self, of: &IncarnationId) -> Option<(Stamp, Duration)> {
-        postcard::from_bytes(self.node().latest(SESSIONS, key(of).as_bytes())?.entry.remark()).ok()
+        postcard::from_bytes(self.node().latest(SESSION_CLAIMS_SET, key(of).as_bytes())?.entry.remark()).ok()
     }
 }
 

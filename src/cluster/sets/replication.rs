@@ -15,8 +15,9 @@ use tokio::sync::watch;
 use super::awaited_members::LongUnreachableMembers;
 use super::departures::UnseenIncarnations;
 use super::interest::{
-    ACCESS, EXCLUSIVE, LINKS, LOCAL, LOCAL_RETAINED, LOCAL_ROUTES, LocalSubscriberCounts, RETAINED, ROUTES,
-    SESSIONS, SETS, SITES,
+    ACCESS_CONTROL_SET, EXCLUSIVE_CLAIMS_SET, LINK_STATE_SET, LocalSubscriberCounts, REPLICATED_SET_SPECS,
+    RETAINED_SET, ROUTES_SET, SESSION_CLAIMS_SET, SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET,
+    SITE_LOCAL_ROUTES_SET, SITE_LOCAL_SEQUENCE_BIT,
 };
 use super::retained_waiters::RetainedPublishWaiters;
 use super::route_changes::apply_to_routes;
@@ -67,7 +68,7 @@ pub struct SetReplication {
 
 /// The missing routes of a peer.
 struct MissingRoutes {
-    /// The sequence numbers up to which the peer's [`ROUTES`] and [`LOCAL_ROUTES`] have to arrive.
+    /// The sequence numbers up to which the peer's [`ROUTES_SET`] and [`SITE_LOCAL_ROUTES_SET`] have to arrive.
     written: [u64; 2],
     /// Until when publishes wait for the routes.
     patience: Instant,
@@ -79,7 +80,7 @@ const ROUTE_WAIT_COOLDOWN: Duration = Duration::from_secs(10);
 
 /// The routes and claims of a node's earlier incarnation stay for at most this time plus `forget_after` after the next
 /// incarnation is known. They go sooner if the new incarnation says that it no longer needs them.
-const HOLD_MAX: Duration = Duration::from_secs(120);
+const OLD_INCARNATION_EXTRA_HOLD_MAX: Duration = Duration::from_secs(120);
 
 /// Work to do after the lock is released.
 #[derive(Default)]
@@ -102,19 +103,20 @@ struct EffectsAfterUnlock {
 impl SetReplication {
     /// Creates empty sets.
     pub fn new(config: &ClusterConfig, now: Instant) -> SetReplication {
-        let mut node = Node::new(config.gossip.clone(), config.incarnation_id.clone(), &SETS, now);
+        let mut node =
+            Node::new(config.gossip.clone(), config.incarnation_id.clone(), &REPLICATED_SET_SPECS, now);
         node.restore_left(&config.departed);
-        node.limit_lead(crate::cluster::time::LEAD_MAX);
+        node.limit_lead(crate::cluster::time::MEMBER_CLOCK_LEAD_MAX);
         node.handle_wall_clock(clock::cluster_ms());
-        node.hold_earlier_starts(config.gossip.forget_after.saturating_add(HOLD_MAX));
+        node.hold_earlier_starts(config.gossip.forget_after.saturating_add(OLD_INCARNATION_EXTRA_HOLD_MAX));
         node.leave_forgetting_to_caller();
         node.work_in_turns();
-        node.set_link_set(LINKS);
-        // `SITES` comes last, so that another site has a member's routes and claims before it learns the member's
+        node.set_link_set(LINK_STATE_SET);
+        // `SITE_DIRECTORY_SET` comes last, so that another site has a member's routes and claims before it learns the member's
         // state.
         node.set_line_sets(rumormq_gossip::LineSets {
-            urgent: vec![ROUTES, SESSIONS, EXCLUSIVE, SITES],
-            bulk: vec![ACCESS, RETAINED],
+            urgent: vec![ROUTES_SET, SESSION_CLAIMS_SET, EXCLUSIVE_CLAIMS_SET, SITE_DIRECTORY_SET],
+            bulk: vec![ACCESS_CONTROL_SET, RETAINED_SET],
         });
         if config.site.wait_for == WaitFor::Cluster {
             node.wait_for_far_members();
@@ -151,16 +153,16 @@ impl SetReplication {
         self.interest.set_members(&mut self.node, share, host.own_members(share), now);
     }
 
-    /// Calls `then` when other nodes have the change `sequence` of a set. If `sequence` has the [`LOCAL`] bit, they
+    /// Calls `then` when other nodes have the change `sequence` of a set. If `sequence` has the [`SITE_LOCAL_SEQUENCE_BIT`] bit, they
     /// must also have all of this node's site-local routes.
     pub fn when_settled(&mut self, set: SetId, sequence: u64, now: Instant, mut then: WhenSettled) {
-        if sequence & LOCAL != 0 {
-            let last = self.node.applied(LOCAL_ROUTES, self.node.me()).map_or(0, |head| head.seq);
+        if sequence & SITE_LOCAL_SEQUENCE_BIT != 0 {
+            let last = self.node.applied(SITE_LOCAL_ROUTES_SET, self.node.me()).map_or(0, |head| head.seq);
             let first;
             (first, then) = after_both(then);
-            self.when_settled(LOCAL_ROUTES, last, now, first);
+            self.when_settled(SITE_LOCAL_ROUTES_SET, last, now, first);
         }
-        let sequence = sequence & !LOCAL;
+        let sequence = sequence & !SITE_LOCAL_SEQUENCE_BIT;
         self.waiting.entry((set, sequence)).or_default().push(then);
         self.node.await_settled(set, sequence, now);
     }
@@ -169,7 +171,7 @@ impl SetReplication {
     /// `false` if the peer is not admitted.
     pub fn handle_link_up(&mut self, link: &Link, hello: Digest, patience: Instant, now: Instant) -> bool {
         let of_routes = |heads: &[(SetId, Head)]| {
-            [ROUTES, LOCAL_ROUTES]
+            [ROUTES_SET, SITE_LOCAL_ROUTES_SET]
                 .map(|of| heads.iter().find(|(set, _)| *set == of).map_or(0, |(_, head)| head.seq))
         };
         let written: Vec<_> = hello
@@ -213,7 +215,8 @@ impl SetReplication {
     pub(super) fn knows_routes(&self, owner: &IncarnationId, sequence: u64) -> bool {
         let applied = |set| self.node.applied(set, owner).map_or(0, |head| head.seq);
         let local = self.missing_routes.get(owner).map_or(0, |routes| routes.written[1]);
-        !self.node.is_member(owner) || applied(ROUTES) >= sequence && applied(LOCAL_ROUTES) >= local
+        !self.node.is_member(owner)
+            || applied(ROUTES_SET) >= sequence && applied(SITE_LOCAL_ROUTES_SET) >= local
     }
 
     /// Returns whether publishes have to wait for missing routes.
@@ -221,7 +224,7 @@ impl SetReplication {
         let node = &self.node;
         self.missing_routes.retain(|peer, routes| {
             let lacks = |(set, written)| node.applied(set, peer).map_or(0, |head| head.seq) < written;
-            let missing = [ROUTES, LOCAL_ROUTES].into_iter().zip(routes.written).any(lacks);
+            let missing = [ROUTES_SET, SITE_LOCAL_ROUTES_SET].into_iter().zip(routes.written).any(lacks);
             missing && now < routes.patience + ROUTE_WAIT_COOLDOWN
         });
         self.missing_routes.values().any(|routes| now < routes.patience)
@@ -310,19 +313,21 @@ impl SetReplication {
         now: Instant,
     ) {
         let (peers, host, counters) = (&context.peers, &*context.host, &context.counters);
-        effects.changes_topology |=
-            matches!(event, Event::Member { .. } | Event::Changed { set: SITES | LINKS, .. });
+        effects.changes_topology |= matches!(
+            event,
+            Event::Member { .. } | Event::Changed { set: SITE_DIRECTORY_SET | LINK_STATE_SET, .. }
+        );
         match event {
-            Event::Changed { set: SITES, replica: incarnation_id, .. } => {
+            Event::Changed { set: SITE_DIRECTORY_SET, replica: incarnation_id, .. } => {
                 peers.note_sites();
                 self.changed_entries.insert(incarnation_id);
             }
-            Event::Changed { set: LINKS, replica: incarnation_id, .. } => {
+            Event::Changed { set: LINK_STATE_SET, replica: incarnation_id, .. } => {
                 peers.note_site_if_new(&incarnation_id.name, None);
                 self.changed_links.insert(incarnation_id);
             }
             Event::Changed { set, replica: incarnation_id, change } => {
-                if set == LOCAL_ROUTES {
+                if set == SITE_LOCAL_ROUTES_SET {
                     peers.note_site_if_new(&incarnation_id.name, None);
                 }
                 let Some(index) = peers.index_of(&incarnation_id) else {
@@ -333,8 +338,10 @@ impl SetReplication {
                 apply_to_routes(&change, &incarnation_id, index, host);
             }
             Event::Settled { set, seq, missed } => {
-                if let RETAINED | LOCAL_RETAINED = set {
-                    effects.confirmed.extend(self.retained_waiters[usize::from(set != RETAINED)].settle(seq));
+                if let RETAINED_SET | SITE_LOCAL_RETAINED_SET = set {
+                    effects
+                        .confirmed
+                        .extend(self.retained_waiters[usize::from(set != RETAINED_SET)].settle(seq));
                 }
                 for then in self.waiting.remove(&(set, seq)).into_iter().flatten() {
                     effects.routed.push((then, missed.len()));
@@ -398,7 +405,7 @@ impl SetReplication {
                 }
             }
             Event::Diverged { set, replica: incarnation_id } => {
-                let set = SETS[usize::from(set.0)].name;
+                let set = REPLICATED_SET_SPECS[usize::from(set.0)].name;
                 tracing::error!(replica = %incarnation_id, set, "this node's copy of the replica's changes was wrong and is fetched again: you need not do anything, but please report this");
             }
             Event::Conflict { older, newer } => {
@@ -421,12 +428,12 @@ impl SetReplication {
                 }
                 self.begin_incarnation_after(after, now);
             }
-            Event::Propagated { set: ROUTES, elapsed } => {
+            Event::Propagated { set: ROUTES_SET, elapsed } => {
                 counters.propagation_seconds.observe(elapsed.as_secs_f64())
             }
-            Event::Won { set: set @ (RETAINED | LOCAL_RETAINED), winner: changed, .. }
-            | Event::Cleared { set: set @ (RETAINED | LOCAL_RETAINED), replaced: changed }
-                if self.has_local_retained || set == LOCAL_RETAINED =>
+            Event::Won { set: set @ (RETAINED_SET | SITE_LOCAL_RETAINED_SET), winner: changed, .. }
+            | Event::Cleared { set: set @ (RETAINED_SET | SITE_LOCAL_RETAINED_SET), replaced: changed }
+                if self.has_local_retained || set == SITE_LOCAL_RETAINED_SET =>
             {
                 self.has_local_retained = true;
                 match self.latest_retained(changed.entry.key()).map(|latest| latest.entry) {
@@ -436,24 +443,27 @@ impl SetReplication {
                     cleared => host.hide_retained(changed.entry.key(), cleared.map(|entry| entry.stamp())),
                 }
             }
-            Event::Won { set: RETAINED, winner, .. } => {
+            Event::Won { set: RETAINED_SET, winner, .. } => {
                 host.show_retained(&winner.entry, RetainedSource::Learned, self.hybrid_time(now));
             }
-            Event::Cleared { set: RETAINED, replaced } => {
+            Event::Cleared { set: RETAINED_SET, replaced } => {
                 let key = replaced.entry.key();
-                host.hide_retained(key, self.node.latest(RETAINED, key).map(|latest| latest.entry.stamp()));
+                host.hide_retained(
+                    key,
+                    self.node.latest(RETAINED_SET, key).map(|latest| latest.entry.stamp()),
+                );
             }
-            Event::Won { set: SESSIONS, winner, .. } if winner.replica != *self.node.me() => {
+            Event::Won { set: SESSION_CLAIMS_SET, winner, .. } if winner.replica != *self.node.me() => {
                 watcher.upgrade().inspect(|it| it.handle_claim(&winner));
             }
-            Event::Cleared { set: SESSIONS, replaced } => {
-                if let Some(latest) = self.node.latest(SESSIONS, replaced.entry.key()) {
+            Event::Cleared { set: SESSION_CLAIMS_SET, replaced } => {
+                if let Some(latest) = self.node.latest(SESSION_CLAIMS_SET, replaced.entry.key()) {
                     watcher.upgrade().inspect(|it| it.handle_claim_ended(&latest));
                 }
             }
-            Event::Won { set: ACCESS, winner, .. } => host.show_access(&winner.entry),
-            Event::Cleared { set: ACCESS, replaced } => host.hide_access(replaced.entry.key()),
-            Event::Won { set: EXCLUSIVE, winner, replaced } => {
+            Event::Won { set: ACCESS_CONTROL_SET, winner, .. } => host.show_access(&winner.entry),
+            Event::Cleared { set: ACCESS_CONTROL_SET, replaced } => host.hide_access(replaced.entry.key()),
+            Event::Won { set: EXCLUSIVE_CLAIMS_SET, winner, replaced } => {
                 self.user_connections.handle_claim(winner.entry.key(), Some(&winner.replica));
                 let is_lost = replaced.is_some_and(|it| {
                     it.replica == *self.node.me() && winner.entry.value() != it.entry.value()
@@ -463,7 +473,7 @@ impl SetReplication {
                     host.handle_exclusive_lost(filter);
                 }
             }
-            Event::Cleared { set: EXCLUSIVE, replaced } => {
+            Event::Cleared { set: EXCLUSIVE_CLAIMS_SET, replaced } => {
                 self.user_connections.handle_claim(replaced.entry.key(), None)
             }
             Event::Propagated { .. } | Event::Won { .. } | Event::Cleared { .. } => {}

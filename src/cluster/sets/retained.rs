@@ -9,13 +9,13 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Entry, SetId, Stamp, Winner};
 
 use super::ReplicatedSets;
-use super::interest::{LOCAL, LOCAL_RETAINED, RETAINED};
+use super::interest::{RETAINED_SET, SITE_LOCAL_RETAINED_SET, SITE_LOCAL_SEQUENCE_BIT};
 use super::replication::SetReplication;
 use crate::cluster::host::{Host, HybridTime, Receipt, RetainedSource, RetainedWrite, confirm_all};
 use crate::machine::clock;
 
 /// Marks the tombstone of a retained message that was removed without telling subscribers.
-pub const SILENT: &[u8] = b"s";
+pub const SILENT_RETAINED_REMOVAL_MARK: &[u8] = b"s";
 
 /// How a new retained message is ordered against other writes to its topic. The latest write wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,12 +32,12 @@ pub enum RetainedWriteOrder {
 }
 
 impl ReplicatedSets {
-    /// Returns the set for a topic's retained message, and the bit to add to its sequence numbers: `LOCAL` or 0.
+    /// Returns the set for a topic's retained message, and the bit to add to its sequence numbers: `SITE_LOCAL_SEQUENCE_BIT` or 0.
     fn retained_set(&self, topic: &[u8]) -> (SetId, u64) {
         let site = self.context.site();
         let is_local =
             !site.local_topics.is_empty() && std::str::from_utf8(topic).is_ok_and(|it| site.is_local(it));
-        if is_local { (LOCAL_RETAINED, LOCAL) } else { (RETAINED, 0) }
+        if is_local { (SITE_LOCAL_RETAINED_SET, SITE_LOCAL_SEQUENCE_BIT) } else { (RETAINED_SET, 0) }
     }
 
     /// Sets the retained message of a topic, or clears it if `value` is `None`. The new stamp is later than `seen`, the
@@ -78,7 +78,9 @@ impl ReplicatedSets {
         let key = topic.as_bytes();
         let stamp = match at {
             RetainedWriteOrder::Now => return Some(self.retain(topic, value, &[], seen, now)),
-            RetainedWriteOrder::Silently => return Some(self.retain(topic, value, SILENT, seen, now)),
+            RetainedWriteOrder::Silently => {
+                return Some(self.retain(topic, value, SILENT_RETAINED_REMOVAL_MARK, seen, now));
+            }
             RetainedWriteOrder::Next(at_least) => {
                 let latest = self.replication.lock().latest_retained(key).map(|latest| latest.entry.stamp());
                 Stamp(latest.unwrap_or_default().max(seen).max(at_least).0.saturating_add(1))
@@ -114,10 +116,12 @@ impl ReplicatedSets {
     /// Confirms `receipt` when every live node that can be reached has the message, or after `puback_timeout`.
     pub fn when_retained(&self, retained: RetainedWrite, receipt: Receipt, now: Instant) {
         self.with_replication(now, |replication| {
-            let (is_local, sequence) =
-                (usize::from(retained.sequence & LOCAL != 0), retained.sequence & !LOCAL);
+            let (is_local, sequence) = (
+                usize::from(retained.sequence & SITE_LOCAL_SEQUENCE_BIT != 0),
+                retained.sequence & !SITE_LOCAL_SEQUENCE_BIT,
+            );
             replication.retained_waiters[is_local].wait(sequence, receipt, now);
-            replication.node.await_settled([RETAINED, LOCAL_RETAINED][is_local], sequence, now);
+            replication.node.await_settled([RETAINED_SET, SITE_LOCAL_RETAINED_SET][is_local], sequence, now);
         });
     }
 
@@ -125,7 +129,7 @@ impl ReplicatedSets {
     pub fn expire_retained(&self, entries: &[Entry], now: Instant) {
         self.with_replication(now, |replication| {
             for entry in entries {
-                let expired = [RETAINED, LOCAL_RETAINED]
+                let expired = [RETAINED_SET, SITE_LOCAL_RETAINED_SET]
                     .into_iter()
                     .find_map(|set| replication.node.expire(set, entry.key(), entry.stamp(), now));
                 if expired.is_some() {
@@ -201,8 +205,9 @@ impl SetReplication {
     /// Returns a topic's latest retained message or tombstone, from the cluster-wide or the site-local set. Both have
     /// an entry if the topic has not always been site-local.
     pub(super) fn latest_retained(&self, topic: &[u8]) -> Option<Winner> {
-        let local = self.has_local_retained.then(|| self.node.latest(LOCAL_RETAINED, topic)).flatten();
-        self.node.latest(RETAINED, topic).into_iter().chain(local).max_by_key(|it| it.entry.stamp())
+        let local =
+            self.has_local_retained.then(|| self.node.latest(SITE_LOCAL_RETAINED_SET, topic)).flatten();
+        self.node.latest(RETAINED_SET, topic).into_iter().chain(local).max_by_key(|it| it.entry.stamp())
     }
 
     /// Shows the broker the entry that the set has for a topic. Returns whether there is one.

@@ -3,7 +3,7 @@
 use rumormq_gossip::{Config, Incarnation, IncarnationId, Node, NodeName};
 
 use super::ReplicatedSets;
-use super::interest::{ROUTES, SETS};
+use super::interest::{REPLICATED_SET_SPECS, ROUTES_SET};
 use crate::machine::clock;
 
 impl ReplicatedSets {
@@ -12,9 +12,9 @@ impl ReplicatedSets {
         let now = clock::now();
         let name = NodeName::parse(name).expect("a name");
         let incarnation_id = IncarnationId { name, incarnation: Incarnation(1) };
-        let mut peer = Node::new(Config::default(), incarnation_id.clone(), &SETS, now);
+        let mut peer = Node::new(Config::default(), incarnation_id.clone(), &REPLICATED_SET_SPECS, now);
         for route in routes {
-            peer.insert(ROUTES, route.as_bytes(), b"", now);
+            peer.insert(ROUTES_SET, route.as_bytes(), b"", now);
         }
         self.context.peers.find_or_insert(&incarnation_id.name);
         let me = self.context.me();

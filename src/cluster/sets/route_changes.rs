@@ -10,7 +10,7 @@ use crate::cluster::wire::identity_of;
 use crate::router::{PeerGroupMembers, PeerIndex};
 
 /// Most routes that are added together. The router is faster with many, and these take about 1 MiB meanwhile.
-const ROUTES_AT_ONCE: usize = 16_384;
+const ROUTE_INSERT_BATCH_MAX: usize = 16_384;
 
 /// Adds and removes the routes of `incarnation_id`, which has the index `peer`.
 pub(super) fn apply_to_routes(
@@ -22,7 +22,7 @@ pub(super) fn apply_to_routes(
     let identity = identity_of(incarnation_id.name.as_str());
     // Add routes first. A route that has a new value, or was only removed for a moment, must not be missing in between.
     let mut gone: HashSet<&[u8]> = change.removed.iter().map(|(_, element)| element.key()).collect();
-    for added in change.added.chunks(ROUTES_AT_ONCE) {
+    for added in change.added.chunks(ROUTE_INSERT_BATCH_MAX) {
         let mut plain = Vec::with_capacity(added.len());
         for (_, element) in added {
             let Some(filter) = filter_of(element.key()) else { continue };

@@ -9,7 +9,7 @@ use rumormq_gossip::{
 };
 
 use super::ReplicatedSets;
-use super::interest::{LOCAL_ROUTES, ROUTES, member_count};
+use super::interest::{ROUTES_SET, SITE_LOCAL_ROUTES_SET, member_count};
 use crate::machine::clock;
 use crate::router::PeerIndex;
 use crate::thin::CollectBTree;
@@ -48,9 +48,9 @@ impl ClusterStatus {
 
     /// Returns the hash of all visible routes. Nodes with the same hash have the same routes.
     pub fn routes_hash(&self) -> SetHash {
-        let own = self.heads.iter().filter(|(set, _)| *set == ROUTES).map(|(_, head)| head.hash.0);
+        let own = self.heads.iter().filter(|(set, _)| *set == ROUTES_SET).map(|(_, head)| head.hash.0);
         let visible = self.members.iter().filter(|member| member.visible);
-        let lanes = visible.flat_map(|member| &member.lanes).filter(|lane| lane.set == ROUTES);
+        let lanes = visible.flat_map(|member| &member.lanes).filter(|lane| lane.set == ROUTES_SET);
         SetHash(own.chain(lanes.map(|lane| lane.applied.hash.0)).fold(0, u128::wrapping_add))
     }
 }
@@ -126,7 +126,7 @@ impl ReplicatedSets {
     pub fn for_each_route(&self, unreachable: bool, mut visit: impl FnMut(&str, &NodeName, Option<u32>)) {
         let node = self.node();
         for (incarnation_id, element) in
-            node.elements(ROUTES, unreachable).chain(node.elements(LOCAL_ROUTES, unreachable))
+            node.elements(ROUTES_SET, unreachable).chain(node.elements(SITE_LOCAL_ROUTES_SET, unreachable))
         {
             if unreachable && node.is_visible(incarnation_id) {
                 continue;

@@ -8,9 +8,9 @@ use std::time::Instant;
 use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName, SetId};
 
 use super::ReplicatedSets;
-use super::interest::{LOCAL_ROUTES, ROUTES, SESSIONS, filter_of};
+use super::interest::{ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, filter_of};
 use crate::cluster::wakeups::{earliest, next_round, next_slow_round};
-use crate::cluster::wire::{KNOWS_ALL, identity_of};
+use crate::cluster::wire::{KNOWS_ALL_MEMBERS_KEY, identity_of};
 use crate::machine::clock;
 use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 use crate::store::KnownPeer;
@@ -18,7 +18,7 @@ use crate::thin::CollectBTree;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The most shared subscriptions whose messages wait for unknown members.
-const GROUPS_MAX: usize = 10_000;
+const UNKNOWN_MEMBER_GROUPS_MAX: usize = 10_000;
 
 /// The nodes whose routes are not known.
 #[derive(Default)]
@@ -48,7 +48,7 @@ impl ReplicatedSets {
         let members = self.node().members(now);
         members.into_iter().filter(move |member| member.replica.name == *name).filter_map(|member| {
             let is_linked = self.context.has_way_to(&member.replica);
-            let lane = member.lanes.iter().find(|lane| lane.set == ROUTES)?;
+            let lane = member.lanes.iter().find(|lane| lane.set == ROUTES_SET)?;
             (lane.lag_ops() == 0 && (is_linked || lane.applied.seq > 0)).then_some(member.replica)
         })
     }
@@ -57,7 +57,7 @@ impl ReplicatedSets {
     pub(in crate::cluster) fn with_routes_to_come(&self, now: Instant) -> BTreeSet<NodeName> {
         let mut members = self.node().members(now);
         members.retain(|it| {
-            it.lanes.iter().any(|lane| lane.set == ROUTES && lane.applied.seq == 0 && lane.lag_ops() > 0)
+            it.lanes.iter().any(|lane| lane.set == ROUTES_SET && lane.applied.seq == 0 && lane.lag_ops() > 0)
         });
         members.into_iter().map(|member| member.replica.name).collect_set()
     }
@@ -68,7 +68,8 @@ impl ReplicatedSets {
     pub(crate) fn arriving_lanes(&self) -> Vec<((SetId, IncarnationId), u64)> {
         let node = self.node();
         let awaited = node.replicas().filter(|it| self.context.config.known.is_empty() || !node.is_far(it));
-        let lanes = awaited.flat_map(|it| [ROUTES, LOCAL_ROUTES, SESSIONS].map(|set| (set, it)));
+        let lanes = awaited
+            .flat_map(|it| [ROUTES_SET, SITE_LOCAL_ROUTES_SET, SESSION_CLAIMS_SET].map(|set| (set, it)));
         let first = lanes.filter(|(set, it)| node.applied(*set, it).is_some_and(|head| head.seq == 0));
         first.filter_map(|(set, it)| Some(((set, it.clone()), u64::MAX - node.staged(set, it)?))).collect()
     }
@@ -97,7 +98,7 @@ impl ReplicatedSets {
     pub(crate) fn groups_of(&self, name: &NodeName) -> Vec<SubscriptionFilter> {
         let node = self.node();
         let routes =
-            node.replicas().filter(|it| it.name == *name).flat_map(|it| node.elements_of(ROUTES, it));
+            node.replicas().filter(|it| it.name == *name).flat_map(|it| node.elements_of(ROUTES_SET, it));
         routes.filter(|it| it.key().starts_with(b"$share/")).filter_map(|it| filter_of(it.key())).collect()
     }
 
@@ -112,7 +113,7 @@ impl ReplicatedSets {
     pub fn note_former_groups(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
         let NodesWithUnknownRoutes { nodes, groups: known } = &mut *self.unknown.lock();
         for group in groups {
-            if known.len() < GROUPS_MAX && known.insert(group.clone()) {
+            if known.len() < UNKNOWN_MEMBER_GROUPS_MAX && known.insert(group.clone()) {
                 nodes.iter().for_each(|(name, index)| self.add_member(&group, name, *index));
             }
         }
@@ -244,7 +245,7 @@ impl ReplicatedSets {
         earliest([
             expects_routes.then(|| next_round(now)),
             is_any_down.then(|| next_slow_round(now)),
-            knows_all.filter(|_| !self.transport.has_announced(KNOWS_ALL)),
+            knows_all.filter(|_| !self.transport.has_announced(KNOWS_ALL_MEMBERS_KEY)),
         ])
     }
 
@@ -253,8 +254,8 @@ impl ReplicatedSets {
     pub(crate) fn review_unknown_members(&self, now: Instant) {
         let unknown = self.unknown.lock().nodes.clone();
         let has_run = now.saturating_duration_since(self.started) >= self.context.config.gossip.forget_after;
-        if has_run && !self.transport.has_announced(KNOWS_ALL) {
-            self.transport.announce(KNOWS_ALL, "yes".to_owned());
+        if has_run && !self.transport.has_announced(KNOWS_ALL_MEMBERS_KEY) {
+            self.transport.announce(KNOWS_ALL_MEMBERS_KEY, "yes".to_owned());
         }
         if !unknown.is_empty() && self.transport.recent_members(now).is_empty() && !self.context.has_links() {
             self.unroute_earlier_starts();

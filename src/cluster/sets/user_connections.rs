@@ -7,7 +7,7 @@ use std::time::Instant;
 use rumormq_gossip::IncarnationId;
 
 use super::ReplicatedSets;
-use super::interest::EXCLUSIVE;
+use super::interest::EXCLUSIVE_CLAIMS_SET;
 use crate::machine::clock;
 
 /// The node of each claimed connection, by user and by client identifier.
@@ -48,8 +48,8 @@ impl ReplicatedSets {
         let key = key(user, id);
         self.with_replication(now, |replication| {
             let me = replication.node.me().clone();
-            if replication.node.winner(EXCLUSIVE, &key).is_none_or(|holder| holder.replica != me) {
-                replication.node.write(EXCLUSIVE, &key, &[], clock::cluster_ms(), now);
+            if replication.node.winner(EXCLUSIVE_CLAIMS_SET, &key).is_none_or(|holder| holder.replica != me) {
+                replication.node.write(EXCLUSIVE_CLAIMS_SET, &key, &[], clock::cluster_ms(), now);
                 replication.user_connections.handle_claim(&key, Some(&me));
             }
         });
@@ -59,7 +59,7 @@ impl ReplicatedSets {
     pub fn release_connection(&self, user: &str, id: &str, now: Instant) {
         let key = key(user, id);
         self.with_replication(now, |replication| {
-            if replication.node.retire(EXCLUSIVE, &key, clock::cluster_ms(), now).is_some() {
+            if replication.node.retire(EXCLUSIVE_CLAIMS_SET, &key, clock::cluster_ms(), now).is_some() {
                 replication.user_connections.handle_claim(&key, None);
             }
         });

@@ -12,7 +12,7 @@ pub type SiteName = Arc<str>;
 /// The site of a node that has no site configured.
 pub const DEFAULT_SITE: &str = "default";
 /// The most members of a cluster with several sites.
-pub const MEMBERS_MAX: usize = 4000;
+pub const MULTI_SITE_MEMBERS_MAX: usize = 4000;
 
 /// The settings of a node's site.
 #[derive(Clone, Debug)]

@@ -8,9 +8,9 @@ use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 
 /// The bytes by which the messages sent to one node may be ahead of those sent to another node of its site.
-const LEAD: u64 = 128 << 10;
+const SITE_PACING_LEAD_BYTES_MAX: u64 = 128 << 10;
 /// If the messages for one node lag by more than this many bytes, those for the rest of its site do not wait for them.
-const REACH: u64 = 1 << 20;
+const SITE_PACING_LAG_BYTES_MAX: u64 = 1 << 20;
 
 /// Keeps the backlogs for the nodes of another site in step, so that the WAN link can deduplicate their messages. For
 /// each node it has the number of the next publish, and until when the others wait for that node.
@@ -22,11 +22,12 @@ impl SiteStreamPacer {
     /// nodes of its site. `next` and `size` describe the next publish for `of`.
     pub fn horizon(&self, of: &NodeName, (next, size): (u64, usize), now: Instant) -> u64 {
         let size = size.max(1) as u64;
-        let is_near = |theirs: u64| next.saturating_sub(theirs + 1).saturating_mul(size) <= REACH;
+        let is_near =
+            |theirs: u64| next.saturating_sub(theirs + 1).saturating_mul(size) <= SITE_PACING_LAG_BYTES_MAX;
         let streams = self.0.lock();
         let others =
             streams.iter().filter(|(name, (theirs, until))| *name != of && now < *until && is_near(*theirs));
-        others.map(|(_, (theirs, _))| theirs + LEAD / size).min().unwrap_or(u64::MAX)
+        others.map(|(_, (theirs, _))| theirs + SITE_PACING_LEAD_BYTES_MAX / size).min().unwrap_or(u64::MAX)
     }
 
     /// Notes the number of the next publish for the node `of`. If that has not advanced by `until`, the messages for

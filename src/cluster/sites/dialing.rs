@@ -8,15 +8,15 @@ use std::time::{Duration, Instant};
 use crate::backoff::Backoff;
 
 /// The delay between the nodes of a site, which begin to dial another site one after the other.
-const TURN: Duration = Duration::from_secs(2);
+const WAN_DIAL_STAGGER_PER_NODE: Duration = Duration::from_secs(2);
 /// The extra wait of the site with the higher name, which lets the other site dial first.
-const COURTESY: Duration = Duration::from_secs(1);
+const WAN_DIAL_TIE_BREAK_DELAY: Duration = Duration::from_secs(1);
 /// The pauses between attempts while the site cannot be reached at all.
-const RESTS: Backoff = Backoff::from_millis(200, 2000);
-/// The pause between rounds of dialling a site that is reached through a third site. `NEVER_LINKED_PAUSE` applies instead
+const UNREACHABLE_SITE_REDIAL_BACKOFF: Backoff = Backoff::from_millis(200, 2000);
+/// The pause between rounds of dialling a site that is reached through a third site. `NEVER_LINKED_SITE_REDIAL_PAUSE` applies instead
 /// if there has never been a direct WAN link.
-const INDIRECT_REDIAL_PAUSE: Duration = Duration::from_secs(60);
-const NEVER_LINKED_PAUSE: Duration = Duration::from_secs(6 * 3600);
+const RELAYED_SITE_REDIAL_PAUSE: Duration = Duration::from_secs(60);
+const NEVER_LINKED_SITE_REDIAL_PAUSE: Duration = Duration::from_secs(6 * 3600);
 
 /// The facts about another site that decide whether and when this node dials it.
 #[derive(Clone, Copy, Debug)]
@@ -56,12 +56,14 @@ impl SiteDialer {
         let at = (*attempts as usize).checked_rem(target.addresses.len())?;
         let rest = match target.is_reached {
             true if target.rank > 0 => return None,
-            true if at > 0 || *attempts == 0 => RESTS.first,
-            true if self.has_had_wan_link => INDIRECT_REDIAL_PAUSE,
-            true => NEVER_LINKED_PAUSE,
-            false => RESTS.pause(attempts.saturating_add(1)) * (1 + target.rank),
+            true if at > 0 || *attempts == 0 => UNREACHABLE_SITE_REDIAL_BACKOFF.first,
+            true if self.has_had_wan_link => RELAYED_SITE_REDIAL_PAUSE,
+            true => NEVER_LINKED_SITE_REDIAL_PAUSE,
+            false => UNREACHABLE_SITE_REDIAL_BACKOFF.pause(attempts.saturating_add(1)) * (1 + target.rank),
         };
-        let begins = *since + TURN * target.rank + if target.is_second { COURTESY } else { Duration::ZERO };
+        let begins = *since
+            + WAN_DIAL_STAGGER_PER_NODE * target.rank
+            + if target.is_second { WAN_DIAL_TIE_BREAK_DELAY } else { Duration::ZERO };
         let due = self.ended.map_or(begins, |ended| begins.max(ended + rest));
         if self.is_running || now < due {
             self.due = (!self.is_running).then_some(due);

@@ -22,7 +22,9 @@ mod directory;
 mod tests;
 pub(super) mod topology;
 
-pub use config::{DEFAULT_SITE, MEMBERS_MAX, SiteConfig, SiteHandshakeSettings, SiteName, WaitFor};
+pub use config::{
+    DEFAULT_SITE, MULTI_SITE_MEMBERS_MAX, SiteConfig, SiteHandshakeSettings, SiteName, WaitFor,
+};
 pub use convoy::SiteStreamPacer;
 pub use dialing::{SiteDialTarget, SiteDialer};
 pub use directory::{

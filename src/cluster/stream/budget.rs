@@ -9,7 +9,7 @@ use tokio::sync::Notify;
 use crate::backlog::BlockStore;
 
 /// Buffers report their size in steps of this many bytes, so that most messages cause no report.
-const STEP: usize = 64 << 10;
+const FORWARD_BUDGET_STEP_BYTES: usize = 64 << 10;
 
 /// The bytes in all streams, accurate to two steps for each stream. A message that waits for several nodes counts once
 /// for each.
@@ -98,8 +98,8 @@ impl StreamBudgetCharge {
     /// Sets the number of bytes that the stream holds now.
     #[inline]
     pub fn set(&mut self, bytes: usize) {
-        if bytes >= self.charged + 2 * STEP || bytes < self.charged {
-            self.settle(bytes - bytes % STEP);
+        if bytes >= self.charged + 2 * FORWARD_BUDGET_STEP_BYTES || bytes < self.charged {
+            self.settle(bytes - bytes % FORWARD_BUDGET_STEP_BYTES);
         }
     }
 
@@ -128,17 +128,17 @@ mod tests {
 
     #[test]
     fn what_streams_hold_is_known_to_within_two_steps_each() {
-        let budget = Arc::new(ForwardBudget::new(10 * STEP, Arc::default()));
+        let budget = Arc::new(ForwardBudget::new(10 * FORWARD_BUDGET_STEP_BYTES, Arc::default()));
         let mut charges = [0; 3].map(|_| StreamBudgetCharge::new(budget.clone()));
         let mut held = [0usize; 3];
         let mut random = 1u64;
         for _ in 0..10_000 {
             random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             let at = (random >> 60) as usize % 3;
-            held[at] = (random >> 33) as usize % (8 * STEP);
+            held[at] = (random >> 33) as usize % (8 * FORWARD_BUDGET_STEP_BYTES);
             charges[at].set(held[at]);
             let sum: usize = held.iter().sum();
-            assert!(budget.used() <= sum && sum < budget.used() + 6 * STEP);
+            assert!(budget.used() <= sum && sum < budget.used() + 6 * FORWARD_BUDGET_STEP_BYTES);
         }
         drop(charges);
         assert_eq!(budget.used(), 0);

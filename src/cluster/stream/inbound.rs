@@ -14,7 +14,7 @@ use crate::custody::{SessionStreamPosition, StreamRetentionPins};
 use crate::thin::SmallCodeSort;
 
 /// The most streams of ended incarnations whose positions are remembered. Other nodes may still deliver their forwards.
-const ENDED_MAX: usize = 64;
+const ENDED_INBOUND_STREAMS_MAX: usize = 64;
 
 /// The progress of one received stream. It is locked while a forward is delivered to sessions, so that two links of one
 /// origin cannot both deliver it.
@@ -333,7 +333,7 @@ impl InboundStreams {
         let mut ended: Vec<IncarnationId> = self.streams.lock().keys().cloned().collect();
         ended.retain(|origin| !is_present(origin));
         ended.thin_sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
-        for origin in ended.iter().skip(ENDED_MAX) {
+        for origin in ended.iter().skip(ENDED_INBOUND_STREAMS_MAX) {
             self.streams.lock().remove(origin);
         }
     }

@@ -18,7 +18,7 @@ use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, PublishId};
 
 /// How many bytes of one stream's individually stored forwards a new keeper gets with one batch.
-const RESEND_BYTES: usize = 2 << 20;
+const NEW_KEEPER_FORWARD_BATCH_BYTES: usize = 2 << 20;
 
 /// A QoS 1 or 2 message in the stream to another node.
 #[derive(Debug)]
@@ -287,7 +287,7 @@ impl ForwardLog {
         let last = stored.find(|forward| {
             bytes += forward.size();
             save(forward.sequence, Some(forward.saved()));
-            bytes >= RESEND_BYTES
+            bytes >= NEW_KEEPER_FORWARD_BATCH_BYTES
         });
         self.resend.0 = last.map(|last| last.sequence + 1);
         self.resend.0.is_some()

@@ -21,9 +21,9 @@ use crate::message::{JobLeaseId, Message};
 
 /// How many delayed forwards, for which no publisher waits any more, may be in flight. They arrive in a burst, for
 /// example after an outage, and the limit lets subscribers keep up.
-const LATE_WINDOW: u64 = 256;
-/// For each multiple of this time in the path's delay, another `LATE_WINDOW` delayed forwards may be in flight.
-const LATE_WINDOW_TAKES: Duration = Duration::from_millis(10);
+const DELAYED_FORWARDS_WINDOW: u64 = 256;
+/// For each multiple of this time in the path's delay, another `DELAYED_FORWARDS_WINDOW` delayed forwards may be in flight.
+const PATH_DELAY_PER_EXTRA_WINDOW: Duration = Duration::from_millis(10);
 
 /// Forwards of QoS 1 and 2 to one destination, oldest first.
 #[derive(Debug)]
@@ -348,7 +348,7 @@ impl ForwardStream {
             self.pace.handle_full();
             return None;
         }
-        if next - self.first >= LATE_WINDOW
+        if next - self.first >= DELAYED_FORWARDS_WINDOW
             && !self.pace.is_far
             && self.is_late()
             && next - self.first >= self.late_window()
@@ -516,7 +516,8 @@ impl ForwardStream {
     }
 
     fn late_window(&self) -> u64 {
-        LATE_WINDOW * (1 + self.pace.delay.total().div_duration_f64(LATE_WINDOW_TAKES) as u64)
+        DELAYED_FORWARDS_WINDOW
+            * (1 + self.pace.delay.total().div_duration_f64(PATH_DELAY_PER_EXTRA_WINDOW) as u64)
     }
 
     fn note_sent(&mut self, sequence: u64) {

@@ -11,24 +11,24 @@ use std::time::{Duration, Instant};
 use crate::cluster::link_state::PathDelay;
 
 /// The bytes that may be in flight on a new link.
-const START: usize = 64 << 10;
+const INITIAL_SEND_WINDOW_BYTES: usize = 64 << 10;
 /// The smallest window. A link that takes long for so few bytes is slow.
-const MIN: usize = 16 << 10;
+const SEND_WINDOW_BYTES_MIN: usize = 16 << 10;
 /// The smallest window while the network is full. All streams may share one channel.
-const CONGESTED_MIN: usize = 1 << 10;
+const CONGESTED_SEND_WINDOW_MIN: usize = 1 << 10;
 /// The queueing delay that streams aim at on a low-bandwidth network. With less, the channel idles during
 /// retransmissions.
-const THIN_QUEUE: Duration = Duration::from_millis(250);
+const LOW_BANDWIDTH_TARGET_DELAY: Duration = Duration::from_millis(250);
 /// The first window in bytes on a path that may have little bandwidth. A radio link takes seconds to carry the usual
 /// one.
-const THIN_START: usize = 4 << 10;
+const LOW_BANDWIDTH_INITIAL_WINDOW: usize = 4 << 10;
 
 /// The largest window. It is enough for 40 MB/s at 100 ms.
-const MAX: usize = 4 << 20;
+const SEND_WINDOW_BYTES_MAX: usize = 4 << 20;
 /// The window grows while the stream causes less delay than this.
-const GROWS_BELOW: Duration = Duration::from_millis(20);
+const WINDOW_GROWS_BELOW_DELAY: Duration = Duration::from_millis(20);
 /// The window shrinks when the stream causes more delay than this.
-const SHRINKS_ABOVE: Duration = Duration::from_millis(80);
+const WINDOW_SHRINKS_ABOVE_DELAY: Duration = Duration::from_millis(80);
 
 /// Limits the bytes that one stream has in flight on one link, by the delay of the acknowledgements.
 #[derive(Debug)]
@@ -53,7 +53,7 @@ pub struct StreamSendWindow {
 impl Default for StreamSendWindow {
     fn default() -> Self {
         StreamSendWindow {
-            window: START,
+            window: INITIAL_SEND_WINDOW_BYTES,
             quickest: None,
             slowest: Duration::ZERO,
             timed: None,
@@ -78,9 +78,9 @@ impl StreamSendWindow {
 
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
-        debug_assert!(self.window >= CONGESTED_MIN, "the window is below its minimum");
+        debug_assert!(self.window >= CONGESTED_SEND_WINDOW_MIN, "the window is below its minimum");
         if !self.is_tried && !self.is_far && self.delay.may_be_thin() {
-            self.window.min(THIN_START * self.length())
+            self.window.min(LOW_BANDWIDTH_INITIAL_WINDOW * self.length())
         } else {
             self.window
         }
@@ -89,7 +89,7 @@ impl StreamSendWindow {
     /// Returns the factor for the small windows of low-bandwidth paths. It grows with the round trip, because a longer
     /// path holds more bytes.
     fn length(&self) -> usize {
-        1 + self.delay.round_trip.div_duration_f64(THIN_QUEUE) as usize
+        1 + self.delay.round_trip.div_duration_f64(LOW_BANDWIDTH_TARGET_DELAY) as usize
     }
 
     /// Notes that the window is full and there is more to send.
@@ -112,19 +112,23 @@ impl StreamSendWindow {
         // The thresholds allow for retransmissions, which are no sign of a queue: each lost packet delays all later
         // ones by a round trip.
         let PathDelay { round_trip, repair, queue, is_thin } = self.delay;
-        let grows_below = GROWS_BELOW + 4 * round_trip + repair;
-        let shrinks_above = SHRINKS_ABOVE + 10 * round_trip + 3 * repair;
+        let grows_below = WINDOW_GROWS_BELOW_DELAY + 4 * round_trip + repair;
+        let shrinks_above = WINDOW_SHRINKS_ABOVE_DELAY + 10 * round_trip + 3 * repair;
         self.window = self.window();
         self.is_tried |= limited;
         match took - quickest {
-            _ if queue > THIN_QUEUE.max(round_trip) => {
-                self.window = (self.window * 3 / 4).max(CONGESTED_MIN * self.length())
+            _ if queue > LOW_BANDWIDTH_TARGET_DELAY.max(round_trip) => {
+                self.window = (self.window * 3 / 4).max(CONGESTED_SEND_WINDOW_MIN * self.length())
             }
-            caused if caused < grows_below + THIN_QUEUE && limited && is_thin => {
-                self.window = (self.window + self.window / 4).min(MAX)
+            caused if caused < grows_below + LOW_BANDWIDTH_TARGET_DELAY && limited && is_thin => {
+                self.window = (self.window + self.window / 4).min(SEND_WINDOW_BYTES_MAX)
             }
-            caused if caused < grows_below && limited => self.window = (2 * self.window).min(MAX),
-            caused if caused > shrinks_above => self.window = (self.window / 2).max(MIN).min(self.window),
+            caused if caused < grows_below && limited => {
+                self.window = (2 * self.window).min(SEND_WINDOW_BYTES_MAX)
+            }
+            caused if caused > shrinks_above => {
+                self.window = (self.window / 2).max(SEND_WINDOW_BYTES_MIN).min(self.window)
+            }
             _ => {}
         }
     }
@@ -188,17 +192,17 @@ mod tests {
             pace.handle_sent(number, now);
             pace.handle_ack(u64::MAX, now);
         }
-        assert_eq!(pace.window(), START, "so little does not fill it");
+        assert_eq!(pace.window(), INITIAL_SEND_WINDOW_BYTES, "so little does not fill it");
         for number in 1..100 {
             pace.handle_sent(number, now);
             pace.handle_full();
             pace.handle_ack(u64::MAX, now);
         }
-        assert_eq!(pace.window(), MAX);
+        assert_eq!(pace.window(), SEND_WINDOW_BYTES_MAX);
         for number in 1..100 {
             pace.handle_sent(number, now);
             pace.handle_ack(number, now + Duration::from_secs(60));
         }
-        assert_eq!(pace.window(), MIN);
+        assert_eq!(pace.window(), SEND_WINDOW_BYTES_MIN);
     }
 }

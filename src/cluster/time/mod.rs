@@ -21,21 +21,21 @@ use serde::{Deserialize, Serialize};
 
 use crate::backlog::default_at_end;
 use crate::machine::clock;
-pub(super) use vote::VOTERS_MAX;
-use vote::{ClockBallot, SAME_US, vote};
+pub(super) use vote::CLOCK_VOTERS_MAX;
+use vote::{ClockBallot, SAME_TIME_TOLERANCE_US, vote};
 
 /// This node's timestamps follow a member whose time is ahead, but only if it is ahead by at most this much.
-pub const LEAD_MAX: Duration = Duration::from_micros(crate::history::LEAD_MAX);
+pub const MEMBER_CLOCK_LEAD_MAX: Duration = Duration::from_micros(crate::history::CLOCK_LEAD_MICROS_MAX);
 /// A wall clock that differs from the cluster's time by more than this is wrong.
-const WRONG_US: u64 = 10_000_000;
+const WALL_CLOCK_TOLERANCE_US: u64 = 10_000_000;
 /// For this long after a wall clock has jumped, it is left out of the vote on the cluster's time.
-const SETTLES_IN: Duration = Duration::from_secs(30);
+const CLOCK_JUMP_SETTLE_TIME: Duration = Duration::from_secs(30);
 /// How long a reading of a member's clocks counts in the vote on the cluster's time.
-const VOTES_FOR: Duration = Duration::from_secs(20);
+const CLOCK_VOTE_VALID_FOR: Duration = Duration::from_secs(20);
 /// How long a corrected wall clock is still reported as wrong, and how long a member's last clock reading is kept.
-const REMEMBERED: Duration = Duration::from_secs(600);
+const CLOCK_READING_RETENTION: Duration = Duration::from_secs(600);
 /// The latest plausible time, in microseconds since 1970. Later times from a peer are ignored.
-const TIME_MAX: u64 = 1 << 54;
+const PLAUSIBLE_UNIX_MICROS_MAX: u64 = 1 << 54;
 
 /// The clocks of a node, as it tells them to others.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -96,7 +96,7 @@ impl ClusterClock {
         let (known, is_in_doubt, has_moved, lead_us) = Default::default();
         ClusterClock {
             known,
-            last_run_us: last_run_ms.saturating_mul(1000).min(TIME_MAX),
+            last_run_us: last_run_ms.saturating_mul(1000).min(PLAUSIBLE_UNIX_MICROS_MAX),
             started_us: clock::cluster_us(),
             is_in_doubt,
             has_moved,
@@ -122,7 +122,9 @@ impl ClusterClock {
         ClockReading { time_us, state }: ClockReading,
         age: Duration,
     ) -> bool {
-        if !(1..TIME_MAX).contains(&time_us) || state.wall_offset_ms.unsigned_abs() > TIME_MAX / 1000 {
+        if !(1..PLAUSIBLE_UNIX_MICROS_MAX).contains(&time_us)
+            || state.wall_offset_ms.unsigned_abs() > PLAUSIBLE_UNIX_MICROS_MAX / 1000
+        {
             return true;
         }
         let (mut known, at) = (self.known.lock(), clock::now());
@@ -138,9 +140,9 @@ impl ClusterClock {
         let former_lead =
             known.members.get(from).map_or(0, |it| it.ballot.time).min(time + age.as_micros() as i64);
         known.members.insert(from.clone(), MemberClock { ballot, former_lead, at });
-        known.members.retain(|_, it| at < it.at + REMEMBERED);
+        known.members.retain(|_, it| at < it.at + CLOCK_READING_RETENTION);
         self.lead_us.store(known.lead(), Relaxed);
-        time.unsigned_abs() <= SAME_US
+        time.unsigned_abs() <= SAME_TIME_TOLERANCE_US
     }
 
     /// Votes on the cluster's time with the recent clock readings, and adjusts this node's time. `members` is the size
@@ -154,7 +156,7 @@ impl ClusterClock {
         let by;
         (by, known.is_confirmed) =
             vote(&ballots, members, self.last_run_us as i64 - clock::cluster_us() as i64);
-        if by.unsigned_abs() > SAME_US {
+        if by.unsigned_abs() > SAME_TIME_TOLERANCE_US {
             clock::move_cluster_time(by);
             for MemberClock { ballot, former_lead, .. } in known.members.values_mut() {
                 (ballot.time, ballot.wall, *former_lead) =
@@ -192,12 +194,13 @@ impl ClusterClock {
     /// differs from it. Returns `false` shortly after the wall clock has jumped.
     pub(super) fn is_contested(&self) -> bool {
         let state = self.read().state;
-        !state.is_unsettled && (!state.is_confirmed || state.wall_offset_ms.unsigned_abs() > SAME_US / 1000)
+        !state.is_unsettled
+            && (!state.is_confirmed || state.wall_offset_ms.unsigned_abs() > SAME_TIME_TOLERANCE_US / 1000)
     }
 
     /// Returns whether a recent reading of any member agrees with this node's cluster time.
     pub(super) fn has_witness(&self) -> bool {
-        self.known.lock().recent().any(|it| it.time.unsigned_abs() <= WRONG_US)
+        self.known.lock().recent().any(|it| it.time.unsigned_abs() <= WALL_CLOCK_TOLERANCE_US)
     }
 
     /// Returns when this node last received a clock reading from `member`.
@@ -223,29 +226,33 @@ impl KnownClocks {
     /// Returns the state of this node's clocks. Notes a jump of the wall clock, and warns if that clock is wrong.
     fn own_state(&mut self) -> ClockState {
         let (steps, offset, now) = (clock::wall_steps_us(), clock::wall_offset_us(), clock::now());
-        if steps.abs_diff(self.wall_steps.0) > SAME_US {
+        if steps.abs_diff(self.wall_steps.0) > SAME_TIME_TOLERANCE_US {
             self.wall_steps = (steps, Some(now));
         }
-        self.wrong.take_if(|(_, at)| now >= *at + REMEMBERED);
-        if offset.unsigned_abs() > WRONG_US && self.wrong.replace((offset, now)).is_none() {
+        self.wrong.take_if(|(_, at)| now >= *at + CLOCK_READING_RETENTION);
+        if offset.unsigned_abs() > WALL_CLOCK_TOLERANCE_US && self.wrong.replace((offset, now)).is_none() {
             tracing::warn!(
                 ahead_seconds = offset / 1_000_000,
                 "this machine's clock differs from the cluster's time, by which the node goes: check the clocks (NTP)"
             );
         }
-        let is_unsettled = self.wall_steps.1.is_some_and(|at| now < at + SETTLES_IN);
+        let is_unsettled = self.wall_steps.1.is_some_and(|at| now < at + CLOCK_JUMP_SETTLE_TIME);
         ClockState { wall_offset_ms: offset / 1000, is_unsettled, is_confirmed: self.is_confirmed }
     }
 
     fn recent(&self) -> impl Iterator<Item = ClockBallot> {
-        self.members.values().filter(|it| clock::since(it.at) < VOTES_FOR).map(|it| it.ballot)
+        self.members.values().filter(|it| clock::since(it.at) < CLOCK_VOTE_VALID_FOR).map(|it| it.ballot)
     }
 
     fn lead(&self) -> u64 {
         // A member that is far ahead is ignored unless a majority has confirmed its time, because it will soon correct
         // it.
         let most = |it: &MemberClock| {
-            if it.ballot.is_confirmed { LEAD_MAX.as_micros() as i64 } else { SAME_US as i64 }
+            if it.ballot.is_confirmed {
+                MEMBER_CLOCK_LEAD_MAX.as_micros() as i64
+            } else {
+                SAME_TIME_TOLERANCE_US as i64
+            }
         };
         self.members
             .values()

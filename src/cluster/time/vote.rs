@@ -5,11 +5,11 @@
 use std::cmp::Reverse;
 
 /// Times that differ by no more than this count as the same.
-pub const SAME_US: u64 = 1_000_000;
+pub const SAME_TIME_TOLERANCE_US: u64 = 1_000_000;
 /// Wall clocks that differ by no more than this agree.
-const AGREE_US: u64 = 60_000_000;
+const CLOCK_AGREEMENT_TOLERANCE_US: u64 = 60_000_000;
 /// In a cluster with more members, a majority of this many clocks is enough to confirm the time.
-pub const VOTERS_MAX: usize = 7;
+pub const CLOCK_VOTERS_MAX: usize = 7;
 
 /// One member's clocks in the vote on the cluster's time.
 #[derive(Clone, Copy, Debug)]
@@ -30,9 +30,13 @@ pub fn vote(ballots: &[ClockBallot], members: usize, floor: i64) -> (i64, bool) 
     walls.sort_unstable();
     let is_confirmed = ballots.iter().any(|it| it.is_confirmed);
     let rank = |time: &i64| {
-        let same = ballots.iter().filter(|it| it.time.abs_diff(*time) <= SAME_US).count();
+        let same = ballots.iter().filter(|it| it.time.abs_diff(*time) <= SAME_TIME_TOLERANCE_US).count();
         // The earlier time wins a tie, because less data expires by it.
-        (walls.iter().filter(|wall| wall.abs_diff(*time) <= AGREE_US).count(), same, Reverse(*time))
+        (
+            walls.iter().filter(|wall| wall.abs_diff(*time) <= CLOCK_AGREEMENT_TOLERANCE_US).count(),
+            same,
+            Reverse(*time),
+        )
     };
     let credible = ballots.iter().filter(|it| if is_confirmed { it.is_confirmed } else { it.time >= floor });
     let time = credible.map(|it| it.time).max_by_key(rank).unwrap_or(floor);
@@ -40,7 +44,7 @@ pub fn vote(ballots: &[ClockBallot], members: usize, floor: i64) -> (i64, bool) 
     if is_confirmed && !ballots[0].is_confirmed {
         return (time, true);
     }
-    match nearest_agreed(time, &walls, members.min(VOTERS_MAX).max(ballots.len())) {
+    match nearest_agreed(time, &walls, members.min(CLOCK_VOTERS_MAX).max(ballots.len())) {
         Some(agreed) => (agreed, true),
         None if is_confirmed => (time, true),
         None => {
@@ -54,7 +58,7 @@ pub fn vote(ballots: &[ClockBallot], members: usize, floor: i64) -> (i64, bool) 
 fn nearest_agreed(time: i64, sorted: &[i64], voters: usize) -> Option<i64> {
     debug_assert!(sorted.is_sorted(), "the wall clocks must be sorted");
     let majorities = sorted.windows(voters / 2 + 1).map(|walls| (walls[0], walls[walls.len() - 1]));
-    let agreeing = majorities.filter(|(first, last)| first.abs_diff(*last) <= AGREE_US);
+    let agreeing = majorities.filter(|(first, last)| first.abs_diff(*last) <= CLOCK_AGREEMENT_TOLERANCE_US);
     agreeing.fold(None, |found, (first, last)| Some(found.unwrap_or(time).clamp(first, last)))
 }
 

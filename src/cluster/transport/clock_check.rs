@@ -11,18 +11,18 @@ use tokio::time::timeout_at;
 
 use super::ClusterTransport;
 use crate::cluster::link::read_hello;
-use crate::cluster::time::VOTERS_MAX;
+use crate::cluster::time::CLOCK_VOTERS_MAX;
 use crate::machine::{clock, socket, spawn_in};
 use crate::thin::SmallCodeSort;
 
 /// After a longer downtime, a starting node asks two members for the time. The saved time of its last run may be some
 /// minutes older than its real stop.
-const SHORT: Duration = Duration::from_secs(60);
-/// After a longer downtime, a starting node asks up to `VOTERS_MAX` members for the time. Unless one of them confirms
+const CLOCK_CHECK_AFTER_DOWNTIME: Duration = Duration::from_secs(60);
+/// After a longer downtime, a starting node asks up to `CLOCK_VOTERS_MAX` members for the time. Unless one of them confirms
 /// the downtime, nothing expires by it.
-const LONG: Duration = Duration::from_secs(600);
+const CLOCK_VOTE_AFTER_DOWNTIME: Duration = Duration::from_secs(600);
 /// How long a starting node waits for the members' clocks after a long downtime.
-const ANSWER_MAX: Duration = Duration::from_secs(3);
+const STARTUP_CLOCK_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The time for which a node was down, as far as its members can tell.
 #[derive(Clone, Copy, Debug)]
@@ -31,7 +31,7 @@ pub struct Downtime {
     pub until_ms: u64,
     /// The part of the downtime that may be a clock error. It does not count towards any expiry.
     pub skipped: Duration,
-    /// The downtime that counts towards expiry although no member confirms it. Zero unless it exceeds `LONG`.
+    /// The downtime that counts towards expiry although no member confirms it. Zero unless it exceeds `CLOCK_VOTE_AFTER_DOWNTIME`.
     pub unconfirmed: Duration,
 }
 
@@ -46,15 +46,15 @@ impl ClusterTransport {
         let last_ms = Some(config.last_run.time_ms).filter(|it| *it > 0).unwrap_or_else(clock::cluster_ms);
         let (has_members, gap) =
             (!config.known.is_empty(), clock::cluster_ms().checked_sub(last_ms).map(Duration::from_millis));
-        if has_members && gap.is_none_or(|gap| gap > SHORT) {
-            starts = self.ask_members(last_ms, gap.is_none_or(|gap| gap > LONG)).await;
+        if has_members && gap.is_none_or(|gap| gap > CLOCK_CHECK_AFTER_DOWNTIME) {
+            starts = self.ask_members(last_ms, gap.is_none_or(|gap| gap > CLOCK_VOTE_AFTER_DOWNTIME)).await;
         }
         let gap = Duration::from_millis(if time.has_witness() {
             0
         } else {
             clock::cluster_ms().saturating_sub(last_ms)
         });
-        let skipped = if has_members && gap > LONG {
+        let skipped = if has_members && gap > CLOCK_VOTE_AFTER_DOWNTIME {
             tracing::warn!(
                 seconds = gap.as_secs(),
                 "no member confirms this node's downtime, so nothing expires by it: check the clock (NTP)"
@@ -66,12 +66,14 @@ impl ClusterTransport {
             gap.min(Duration::from_millis(config.last_run.wall_offset_ms.max(0) as u64))
         };
         Downtime {
-            until_ms: starts
-                .into_iter()
-                .filter(|_| has_replica)
-                .fold(clock::cluster_time().saturating_sub(LONG).as_millis() as u64, u64::min),
+            until_ms: starts.into_iter().filter(|_| has_replica).fold(
+                clock::cluster_time().saturating_sub(CLOCK_VOTE_AFTER_DOWNTIME).as_millis() as u64,
+                u64::min,
+            ),
             skipped,
-            unconfirmed: Some(gap - skipped).filter(|rest| *rest > LONG).unwrap_or_default(),
+            unconfirmed: Some(gap - skipped)
+                .filter(|rest| *rest > CLOCK_VOTE_AFTER_DOWNTIME)
+                .unwrap_or_default(),
         }
     }
 
@@ -82,7 +84,11 @@ impl ClusterTransport {
         let mut members: Vec<_> = known.iter().map(|it| (self.context.is_far(&it.name), it)).collect();
         members.thin_sort_by_key(|(is_far, member)| (*is_far, Reverse(member.last_seen_ms)));
         let needs_witness = is_long && members.iter().any(|(is_far, _)| !is_far);
-        let (count, patience) = if is_long { (VOTERS_MAX, ANSWER_MAX) } else { (2, ANSWER_MAX / 6) };
+        let (count, patience) = if is_long {
+            (CLOCK_VOTERS_MAX, STARTUP_CLOCK_CHECK_TIMEOUT)
+        } else {
+            (2, STARTUP_CLOCK_CHECK_TIMEOUT / 6)
+        };
         let (mut questions, mut starts) = (JoinSet::new(), Vec::new());
         for (_, member) in members.into_iter().take(count) {
             let (address, credentials) = (member.address.clone(), self.credentials());

@@ -13,41 +13,41 @@ use rumormq_gossip::probe::MemberLiveness;
 use rumormq_gossip::{IncarnationId, MemberState, Node, NodeName};
 
 use super::ClusterTransport;
-use crate::cluster::link_state::{LinkTransport, RESOLUTION, TransportChoice};
+use crate::cluster::link_state::{LinkTransport, PROBE_ROUND_TRIP_RESOLUTION, TransportChoice};
 use crate::cluster::membership::Link;
 use crate::machine::clock;
 pub use attempts::DialTargetStatus;
 use attempts::{DialAttempts, DialUrgency};
-use connect::CONNECT_MAX;
+use connect::DIAL_CONNECT_TIMEOUT;
 pub use connect::{Dial, DialPlan};
 
 /// The node with the lower name dials at once. The other one waits for this time first.
-const COURTESY: Duration = Duration::from_millis(500);
+const HIGHER_NAME_DIAL_DELAY: Duration = Duration::from_millis(500);
 /// Attempts to dial are not spaced out if the network's pause for background traffic is shorter than this.
-const UNPACED: Duration = Duration::from_millis(20);
+const DIAL_PACING_THRESHOLD: Duration = Duration::from_millis(20);
 /// If no ping was answered on a link for this long, the peer is dialled again. A longer time makes an outage last
 /// longer after the network is back.
-const MUTE_AFTER: Duration = Duration::from_secs(2);
+const REDIAL_SILENT_LINK_AFTER: Duration = Duration::from_secs(2);
 /// A QUIC link that is silent for this long is redialled, even without a sign of life from the peer: UDP may be blocked
 /// while TCP still works.
-const QUIC_MUTE_AFTER: Duration = Duration::from_millis(1500);
+const REDIAL_SILENT_QUIC_AFTER: Duration = Duration::from_millis(1500);
 /// A silent TCP link is redialled only after this long if the peer's datagrams have kept arriving. That means packet
 /// loss and no outage: TCP usually recovers sooner than a new connection would, and another path takes over meanwhile.
 /// The redial helps if a firewall has forgotten the connection.
-const LOSSY_AFTER: Duration = Duration::from_secs(7);
+const REDIAL_LOSSY_TCP_AFTER: Duration = Duration::from_secs(7);
 /// For this long a datagram shows that its sender can be reached.
-const DATAGRAM_VALID_FOR: Duration = Duration::from_secs(2);
+const REACHABLE_AFTER_DATAGRAM_FOR: Duration = Duration::from_secs(2);
 /// For this long after a change of addresses, a silent link counts as broken, and the new addresses are tried often.
-const ADDRESS_CHANGE_PERIOD: Duration = Duration::from_secs(10);
+const ADDRESS_CHANGE_REDIAL_PERIOD: Duration = Duration::from_secs(10);
 
 /// After no other site was reachable for this long, the seeds are dialled again. A seed may be the only address that
 /// leads to another site.
-const CUT_OFF_AFTER: Duration = Duration::from_secs(8);
+const ISOLATED_SITE_DIAL_SEEDS_AFTER: Duration = Duration::from_secs(8);
 /// After a member of the site has been out of reach for this time, the seeds are dialled again.
-const LACKING_AFTER: Duration = Duration::from_secs(3);
+const MISSING_MEMBER_DIAL_SEEDS_AFTER: Duration = Duration::from_secs(3);
 
 /// After so many failed attempts, the last round trip to a member no longer counts.
-const FAILURES_MAX: u32 = 3;
+const FORGET_RTT_AFTER_DIAL_FAILURES: u32 = 3;
 
 /// The result of an attempt to dial a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -89,15 +89,16 @@ pub(crate) enum NodeDialTarget {
 }
 
 /// How seeds are dialled: at once, whatever is known about them.
-pub(crate) const SEED: DialTargetStatus =
+pub(crate) const SEED_DIAL_STATUS: DialTargetStatus =
     DialTargetStatus { urgency: DialUrgency::Seed, heard: false, held: false, courtesy: Duration::ZERO };
 
 impl NodeDialer {
     /// Creates a dialer that has not dialled any node yet.
     pub fn new(seeds: &[String]) -> NodeDialer {
         let now = clock::now();
-        let targets =
-            seeds.iter().map(|seed| (NodeDialTarget::Seed(seed.clone()), DialAttempts::new(SEED, now)));
+        let targets = seeds
+            .iter()
+            .map(|seed| (NodeDialTarget::Seed(seed.clone()), DialAttempts::new(SEED_DIAL_STATUS, now)));
         NodeDialer {
             targets: Mutex::new(targets.collect()),
             outcomes: Mutex::default(),
@@ -136,10 +137,10 @@ impl NodeDialer {
         let (pause, last) = &mut *self.pace.lock();
         attempts.pause = *pause;
         match target {
-            NodeDialTarget::Seed(_) => attempts.begin(status, CONNECT_MAX, now),
+            NodeDialTarget::Seed(_) => attempts.begin(status, DIAL_CONNECT_TIMEOUT, now),
             NodeDialTarget::Member(_) if last.is_some_and(|at| now < at + *pause) => None,
             NodeDialTarget::Member(_) => {
-                attempts.begin(status, CONNECT_MAX, now).inspect(|_| *last = Some(now))
+                attempts.begin(status, DIAL_CONNECT_TIMEOUT, now).inspect(|_| *last = Some(now))
             }
         }
     }
@@ -147,7 +148,7 @@ impl NodeDialer {
     /// Sets the least time between attempts to dial members, from the network's `pause` for background traffic. It is
     /// zero on a fast network.
     pub(crate) fn set_pause(&self, pause: Duration) {
-        self.pace.lock().0 = 2 * pause.saturating_sub(UNPACED);
+        self.pace.lock().0 = 2 * pause.saturating_sub(DIAL_PACING_THRESHOLD);
     }
 
     /// Returns the next time at which an attempt may become due.
@@ -215,16 +216,18 @@ impl ClusterTransport {
         let (context, has_links) = (&self.context, self.context.has_links());
         if !context.has_sites() {
             return match has_links {
-                true => (lacking_for > LACKING_AFTER).then(|| context.config.seeds.clone()),
+                true => (lacking_for > MISSING_MEMBER_DIAL_SEEDS_AFTER).then(|| context.config.seeds.clone()),
                 false => Some(self.seeds()),
             };
         }
         // Seeds are dialled sparingly: one may be in another site, and the new WAN link would replace the working one.
         let (near, knows_sites) = (self.gossip_seeds(), !context.peers.far_nodes().is_empty());
-        let is_due =
-            !knows_sites || cut_off_for > if near.is_empty() { Duration::ZERO } else { CUT_OFF_AFTER };
+        let is_due = !knows_sites
+            || cut_off_for > if near.is_empty() { Duration::ZERO } else { ISOLATED_SITE_DIAL_SEEDS_AFTER };
         match (has_links, is_due) {
-            (true, _) => (is_due && cut_off_for > COURTESY).then(|| context.config.seeds.clone()),
+            (true, _) => {
+                (is_due && cut_off_for > HIGHER_NAME_DIAL_DELAY).then(|| context.config.seeds.clone())
+            }
             (false, true) => Some(self.seeds()),
             (false, false) => Some(near),
         }
@@ -239,7 +242,7 @@ impl ClusterTransport {
         let urgency = if self.context.has_links() { DialUrgency::Reached } else { DialUrgency::Seed };
         let stranger = MemberDialTarget {
             address: None,
-            status: DialTargetStatus { urgency, ..SEED },
+            status: DialTargetStatus { urgency, ..SEED_DIAL_STATUS },
             plan: self.seed_plan(),
         };
         let mut members = BTreeMap::from_iter(found.into_iter().map(|name| (name, stranger)));
@@ -298,10 +301,10 @@ impl ClusterTransport {
             .locator
             .book()
             .changed(&incarnation_id.name)
-            .is_some_and(|at| now < at + ADDRESS_CHANGE_PERIOD);
+            .is_some_and(|at| now < at + ADDRESS_CHANGE_REDIAL_PERIOD);
         let spell = self
             .heard(incarnation_id, now)
-            .filter(|spell| now.saturating_duration_since(spell.last) < DATAGRAM_VALID_FOR);
+            .filter(|spell| now.saturating_duration_since(spell.last) < REACHABLE_AFTER_DATAGRAM_FOR);
         let (me, peer) =
             (&self.context.config.incarnation_id.name, self.context.peers.find(&incarnation_id.name));
         let link = peer.as_ref().and_then(|peer| peer.link());
@@ -314,19 +317,19 @@ impl ClusterTransport {
         let may_lack_udp = |link: &Link| {
             link.transport == LinkTransport::Quic
                 && self.health(incarnation_id).is_some_and(|health| health != MemberLiveness::Alive)
-                && now > link.heard() + COURTESY + 4 * network.delay
+                && now > link.heard() + HIGHER_NAME_DIAL_DELAY + 4 * network.delay
         };
         let needs_link = |link: &Link| {
             may_lack_udp(link)
                 || silent_since(link).is_some_and(|since| match link.transport {
-                    LinkTransport::Tcp if has_moved => now > since + MUTE_AFTER,
+                    LinkTransport::Tcp if has_moved => now > since + REDIAL_SILENT_LINK_AFTER,
                     LinkTransport::Tcp => is_mute(since, vouched, spell, now),
-                    LinkTransport::Quic => now > since + QUIC_MUTE_AFTER,
+                    LinkTransport::Quic => now > since + REDIAL_SILENT_QUIC_AFTER,
                 })
         };
         let held = link.as_ref().is_some_and(|link| link.dialled_by == *me);
         let courtesy = if *me > incarnation_id.name && !(held && link.as_deref().is_some_and(may_lack_udp)) {
-            COURTESY + (8 * network.pause()).min(16 * COURTESY)
+            HIGHER_NAME_DIAL_DELAY + (8 * network.pause()).min(16 * HIGHER_NAME_DIAL_DELAY)
         } else {
             Duration::ZERO
         };
@@ -368,9 +371,9 @@ impl ClusterTransport {
     /// longer.
     pub(crate) fn round_trip_to(&self, name: &NodeName) -> Option<Duration> {
         let (peer, network) = (self.context.peers.find(name)?, self.conditions());
-        let is_known = self.dialer.failures(name) < FAILURES_MAX;
+        let is_known = self.dialer.failures(name) < FORGET_RTT_AFTER_DIAL_FAILURES;
         let round_trips = &peer.gauge.lock().round_trips;
-        let delay = round_trips.conditions(network, Duration::ZERO).delay.max(RESOLUTION);
+        let delay = round_trips.conditions(network, Duration::ZERO).delay.max(PROBE_ROUND_TRIP_RESOLUTION);
         (is_known && !round_trips.shortest().is_zero()).then_some(delay)
     }
 
@@ -388,9 +391,9 @@ impl ClusterTransport {
 /// reached, the present link may as well wait.
 fn is_mute(answered: Instant, vouched: bool, spell: Option<Spell>, now: Instant) -> bool {
     let silence = now.saturating_duration_since(answered);
-    let there = vouched || spell.is_some_and(|spell| spell.last > answered + MUTE_AFTER / 2);
+    let there = vouched || spell.is_some_and(|spell| spell.last > answered + REDIAL_SILENT_LINK_AFTER / 2);
     let lossy = spell.is_some_and(|spell| spell.since <= answered);
-    there && silence > if lossy { LOSSY_AFTER } else { MUTE_AFTER }
+    there && silence > if lossy { REDIAL_LOSSY_TCP_AFTER } else { REDIAL_SILENT_LINK_AFTER }
 }
 
 #[cfg(test)]

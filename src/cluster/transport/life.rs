@@ -16,14 +16,14 @@ use super::ClusterTransport;
 use crate::cluster::membership::Observations;
 use crate::cluster::sites::DEFAULT_SITE;
 use crate::cluster::wakeups::while_progressing;
-use crate::cluster::wire::{DRAINING, STATUS, frame, kind};
+use crate::cluster::wire::{NODE_STATUS_DRAINING, NODE_STATUS_KEY, frame, kind};
 use crate::machine::spawn;
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
-const SOON: Duration = Duration::from_secs(1);
+const LOG_SILENT_SEEDS_AFTER: Duration = Duration::from_secs(1);
 /// Longest time that a starting node waits for links to all members that its first peer can reach. One of them may
 /// never be reachable.
-const MEET_MAX: Duration = Duration::from_secs(2);
+const STARTUP_MEMBER_LINKS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The lifecycle state of a node: joining, ready for clients, or stopped.
 #[derive(Debug, Default)]
@@ -159,7 +159,7 @@ impl ClusterTransport {
             let known = &self.context.config.known;
             let is_only = !known.is_empty() && known.iter().all(|it| self.context.is_far(&it.name));
             return if is_only {
-                now > *self.life.began.get_or_init(|| now) + MEET_MAX
+                now > *self.life.began.get_or_init(|| now) + STARTUP_MEMBER_LINKS_TIMEOUT
             } else {
                 self.dialer.is_alone()
             };
@@ -186,7 +186,8 @@ impl ClusterTransport {
         };
         node.converged()
             && (met_all() && has_met_sites()
-                || now.saturating_duration_since(first) > MEET_MAX + 4 * self.context.round_trip())
+                || now.saturating_duration_since(first)
+                    > STARTUP_MEMBER_LINKS_TIMEOUT + 4 * self.context.round_trip())
     }
 
     /// Announces the node to others. Call this only when no other node is known to have its name. Otherwise the other
@@ -266,7 +267,7 @@ impl ClusterTransport {
     /// Logs that the node goes on trying if no seed answers soon. Otherwise it would seem to hang until `join_grace` is
     /// over.
     async fn log_awaited_seeds(&self) -> Infallible {
-        tokio::time::sleep(SOON).await;
+        tokio::time::sleep(LOG_SILENT_SEEDS_AFTER).await;
         if !self.context.has_links() && !self.context.config.seeds.is_empty() {
             let seeds = self.context.config.seeds.join(", ");
             tracing::info!(%seeds, at_most = ?self.context.config.join_grace, "no seed has answered yet: trying again, before clients are let in");
@@ -316,7 +317,7 @@ impl ClusterTransport {
                 });
             }
         }
-        self.announce(STATUS, "stopped".to_owned());
+        self.announce(NODE_STATUS_KEY, "stopped".to_owned());
     }
 
     /// Gossips this node's last values, and then closes all links and ends all tasks.
@@ -360,6 +361,6 @@ impl ClusterTransport {
 
     /// Tells the other nodes not to send clients and sessions here any more. Everything else continues.
     pub fn announce_drain(&self) {
-        self.announce(STATUS, DRAINING.to_owned());
+        self.announce(NODE_STATUS_KEY, NODE_STATUS_DRAINING.to_owned());
     }
 }

@@ -11,9 +11,9 @@ use rumormq_gossip::{Node, NodeName};
 use super::ClusterTransport;
 
 /// A link that is only needed for publishes is kept for this long after the last one.
-const KEPT: Duration = Duration::from_secs(60);
+const ON_DEMAND_LINK_IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Most links at a time that are only needed for publishes.
-const LINKS_MAX: usize = 64;
+const ON_DEMAND_LINKS_MAX: usize = 64;
 
 /// Tracks which peers have lately been sent publishes, and so need a direct link. Limited by the number of peers.
 #[derive(Debug, Default)]
@@ -38,16 +38,18 @@ impl DirectLinkDemand {
         for (name, forwards) in forwards {
             let known = before.remove(&name);
             let last = known.and_then(|known| match known.forwards == forwards {
-                true => known.last.filter(|last| now.saturating_duration_since(*last) < KEPT),
+                true => known
+                    .last
+                    .filter(|last| now.saturating_duration_since(*last) < ON_DEMAND_LINK_IDLE_TIMEOUT),
                 false => Some(now),
             });
             uses.insert(name, PeerForwardActivity { forwards, last });
         }
         let mut used: Vec<(Instant, NodeName)> =
             uses.iter().filter_map(|(name, known)| Some((known.last?, name.clone()))).collect();
-        if used.len() > LINKS_MAX {
+        if used.len() > ON_DEMAND_LINKS_MAX {
             used.sort_unstable();
-            for (_, name) in &used[..used.len() - LINKS_MAX] {
+            for (_, name) in &used[..used.len() - ON_DEMAND_LINKS_MAX] {
                 uses.entry(name.clone()).and_modify(|known| known.last = None);
             }
         }
@@ -109,13 +111,14 @@ mod tests {
     #[test]
     fn the_longest_unused_peer_is_replaced() {
         let (demand, start) = (DirectLinkDemand::default(), Instant::now());
-        let count =
-            |moved: usize| (0..LINKS_MAX + 2).map(move |number| (name(number), u64::from(number < moved)));
+        let count = |moved: usize| {
+            (0..ON_DEMAND_LINKS_MAX + 2).map(move |number| (name(number), u64::from(number < moved)))
+        };
         demand.note(count(0), start);
         demand.note(count(2), start + Duration::from_secs(1));
         assert!(demand.is_for(&name(0)) && demand.is_for(&name(1)));
-        demand.note(count(LINKS_MAX + 2), start + Duration::from_secs(2));
+        demand.note(count(ON_DEMAND_LINKS_MAX + 2), start + Duration::from_secs(2));
         assert!(!demand.is_for(&name(0)) && !demand.is_for(&name(1)));
-        assert!((2..LINKS_MAX + 2).all(|number| demand.is_for(&name(number))));
+        assert!((2..ON_DEMAND_LINKS_MAX + 2).all(|number| demand.is_for(&name(number))));
     }
 }

@@ -14,7 +14,7 @@ use crate::cluster::addresses::{
 };
 use crate::cluster::context::ClusterContext;
 use crate::cluster::link::{AdvertisedAddresses, LinkHello};
-use crate::cluster::wire::{LISTENS_AT, REACHED_AT};
+use crate::cluster::wire::{LISTEN_ADDRESSES_KEY, MEMBER_NAT_ADDRESSES_KEY};
 use crate::thin::CollectBTree;
 
 /// Tracks the current addresses of this node and of its members, and redirects gossip to them.
@@ -54,7 +54,8 @@ impl NodeAddressTracker {
         let AdvertisedAddresses { mqtt, http, .. } = self.advertised();
         let own = self.context.config.addressing.announces.then(|| write_addresses(self.book().own()));
         let outer = Some(self.book().outer.announcement()).filter(|text| !text.is_empty());
-        let all = [("mqtt", mqtt), ("http", http), (LISTENS_AT, own), (REACHED_AT, outer)];
+        let all =
+            [("mqtt", mqtt), ("http", http), (LISTEN_ADDRESSES_KEY, own), (MEMBER_NAT_ADDRESSES_KEY, outer)];
         all.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?)))
     }
 
@@ -70,10 +71,10 @@ impl NodeAddressTracker {
     /// Records the addresses in a member's gossip: its own, and the public addresses that it sees of members behind
     /// NAT.
     pub(crate) fn handle_observation(&self, observation: &Observation, now: Instant) {
-        if let Some(text) = observation.keys.get(REACHED_AT) {
+        if let Some(text) = observation.keys.get(MEMBER_NAT_ADDRESSES_KEY) {
             self.book().outer.handle_announcement(text, now);
         }
-        if let Some(text) = observation.keys.get(LISTENS_AT) {
+        if let Some(text) = observation.keys.get(LISTEN_ADDRESSES_KEY) {
             self.book().handle_announced(&observation.replica, read_addresses(text), now);
         }
     }

@@ -8,12 +8,12 @@ use rumormq_gossip::NodeName;
 
 use super::ClusterTransport;
 use crate::cluster::link::LinkHello;
-use crate::cluster::wire::REACHED_AT;
+use crate::cluster::wire::MEMBER_NAT_ADDRESSES_KEY;
 use crate::store::MemberDiscoveryHints;
 use crate::thin::CollectBTree;
 
 /// The time after which two nodes behind NAT are assumed to have tried each other's public addresses.
-const TRIED_WITHIN: Duration = Duration::from_secs(15);
+const NAT_TRAVERSAL_TIMEOUT: Duration = Duration::from_secs(15);
 
 impl ClusterTransport {
     /// Notes a complete handshake with a member, even if another link to it is preferred.
@@ -25,7 +25,7 @@ impl ClusterTransport {
         if book.outer.handle_link(name, &hello.listens_at, remote, dialled) {
             let text = book.outer.announcement();
             drop(book);
-            self.announce(REACHED_AT, text);
+            self.announce(MEMBER_NAT_ADDRESSES_KEY, text);
         }
     }
 
@@ -88,7 +88,7 @@ impl ClusterTransport {
     /// Returns the live members of this site to which this node has never had a link, because both are behind NAT.
     pub fn unlinked_by_nat(&self, now: Instant) -> Vec<NodeName> {
         let is_tried = |name: &NodeName| {
-            self.locator.book().outer.told_at(name).is_some_and(|at| now > at + TRIED_WITHIN)
+            self.locator.book().outer.told_at(name).is_some_and(|at| now > at + NAT_TRAVERSAL_TIMEOUT)
         };
         let mut names = Vec::from_iter(self.context.reachable().into_iter().map(|it| it.name));
         names.retain(|name| {

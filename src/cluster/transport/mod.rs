@@ -42,7 +42,7 @@ use crate::thin::CollectBTree;
 pub use clock_check::Downtime;
 use dialer::NodeDialer;
 pub use dialer::{Dial, DialOutcome, DialPlan, MemberDialTarget};
-pub(crate) use dialer::{NodeDialTarget, SEED};
+pub(crate) use dialer::{NodeDialTarget, SEED_DIAL_STATUS};
 pub use handshakes::Handshakes;
 pub use invited::InvitationHandler;
 pub use life::NameTaken;

@@ -9,16 +9,16 @@ use parking_lot::Mutex;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Time between two warnings about the same peer and reason.
-const INTERVAL: Duration = Duration::from_secs(60);
+const REFUSAL_WARNING_EVERY: Duration = Duration::from_secs(60);
 /// Most warnings that are remembered. Beyond that, the oldest is forgotten and can be repeated sooner.
-const MAX: usize = 256;
+const REMEMBERED_REFUSALS_MAX: usize = 256;
 
 /// Refusals count as temporary for this long. That lets nodes find a member whose former address now belongs to another
 /// cluster.
-const PASSING: Duration = Duration::from_secs(20);
+const REFUSAL_TEMPORARY_FOR: Duration = Duration::from_secs(20);
 
 /// A refusal that recurs for this time is no accident of a restart.
-const RECURS_FOR: Duration = Duration::from_secs(5);
+const REFUSAL_IS_CONFLICT_AFTER: Duration = Duration::from_secs(5);
 
 /// A misconfiguration that makes nodes refuse links until an operator fixes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,9 +44,9 @@ pub(crate) struct RefusalLog {
 impl Default for RefusalLog {
     fn default() -> RefusalLog {
         RefusalLog {
-            logged: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)),
-            since: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)),
-            conflicts: Mutex::new(ExpiringMap::new(MAX, WhenFull::ReplaceEarliest)),
+            logged: Mutex::new(ExpiringMap::new(REMEMBERED_REFUSALS_MAX, WhenFull::ReplaceEarliest)),
+            since: Mutex::new(ExpiringMap::new(REMEMBERED_REFUSALS_MAX, WhenFull::ReplaceEarliest)),
+            conflicts: Mutex::new(ExpiringMap::new(REMEMBERED_REFUSALS_MAX, WhenFull::ReplaceEarliest)),
         }
     }
 }
@@ -58,7 +58,11 @@ impl RefusalLog {
         let first = conflicts.get(&subject, now).map_or(now, |(_, first, _)| *first);
         // A conflict with another cluster is remembered longer, because that cluster dials a missing member only now
         // and then.
-        let lasts = if conflict == LinkConfigConflict::SameName { PASSING } else { 2 * INTERVAL };
+        let lasts = if conflict == LinkConfigConflict::SameName {
+            REFUSAL_TEMPORARY_FOR
+        } else {
+            2 * REFUSAL_WARNING_EVERY
+        };
         conflicts.insert(subject, (conflict, first, now), now + lasts, now);
     }
 
@@ -67,12 +71,12 @@ impl RefusalLog {
         self.conflicts.lock().remove(subject);
     }
 
-    /// Returns the hosts or node names whose refusals have recurred over at least `RECURS_FOR` plus `delay`.
+    /// Returns the hosts or node names whose refusals have recurred over at least `REFUSAL_IS_CONFLICT_AFTER` plus `delay`.
     pub(super) fn conflicts(&self, of: LinkConfigConflict, delay: Duration, now: Instant) -> Vec<String> {
         let conflicts = self.conflicts.lock();
-        let recurring = conflicts
-            .iter(now)
-            .filter(|(_, (it, first, last))| *it == of && *last >= *first + RECURS_FOR + delay);
+        let recurring = conflicts.iter(now).filter(|(_, (it, first, last))| {
+            *it == of && *last >= *first + REFUSAL_IS_CONFLICT_AFTER + delay
+        });
         recurring.map(|(subject, _)| subject.clone()).collect()
     }
 
@@ -80,8 +84,8 @@ impl RefusalLog {
     pub(super) fn persists(&self, host: IpAddr, now: Instant) -> bool {
         let mut refused = self.since.lock();
         let since = refused.get(&host, now).copied().unwrap_or(now);
-        refused.insert(host, since, now + PASSING, now);
-        now >= since + PASSING
+        refused.insert(host, since, now + REFUSAL_TEMPORARY_FOR, now);
+        now >= since + REFUSAL_TEMPORARY_FOR
     }
 
     /// Returns whether to log that the peer at `address` was refused for `reason`.
@@ -95,7 +99,8 @@ impl RefusalLog {
         // A peer that connects to this node has another port each time.
         let peer = if dialled { address } else { SocketAddr::new(address.ip(), 0) };
         let mut logged = self.logged.lock();
-        logged.get(&(peer, reason), now).is_none() && logged.insert((peer, reason), (), now + INTERVAL, now)
+        logged.get(&(peer, reason), now).is_none()
+            && logged.insert((peer, reason), (), now + REFUSAL_WARNING_EVERY, now)
     }
 }
 
@@ -135,11 +140,11 @@ mod tests {
         assert!(!refusal_log.is_news(at(7), true, "a", start));
         assert!(refusal_log.is_news(at(7), true, "b", start) && refusal_log.is_news(at(8), true, "a", start));
         assert!(refusal_log.is_news(at(50_001), false, "a", start));
-        assert!(!refusal_log.is_news(at(50_002), false, "a", start + INTERVAL / 2));
-        assert!(refusal_log.is_news(at(50_003), false, "a", start + INTERVAL));
+        assert!(!refusal_log.is_news(at(50_002), false, "a", start + REFUSAL_WARNING_EVERY / 2));
+        assert!(refusal_log.is_news(at(50_003), false, "a", start + REFUSAL_WARNING_EVERY));
         for port in 0..1000 {
-            refusal_log.is_news(at(port), true, "c", start + INTERVAL);
+            refusal_log.is_news(at(port), true, "c", start + REFUSAL_WARNING_EVERY);
         }
-        assert_eq!(refusal_log.logged.lock().count(), MAX);
+        assert_eq!(refusal_log.logged.lock().count(), REMEMBERED_REFUSALS_MAX);
     }
 }

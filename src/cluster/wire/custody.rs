@@ -18,9 +18,9 @@ use crate::custody::{
 };
 use crate::message::PortableMessage;
 
-const PIECE: u8 = 15;
-const ACK: u8 = 16;
-pub(crate) const CUSTODY: u8 = 18;
+const REPLICA_PIECE_TAG: u8 = 15;
+const REPLICA_ACK_TAG: u8 = 16;
+pub(crate) const CUSTODY_MESSAGE_TAG: u8 = 18;
 
 /// A message that carries a node's replica to its keeper, or acknowledges a piece of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -154,7 +154,7 @@ pub struct ReplicaTakeoverNotice {
 impl CustodyMessage {
     /// Reads the body of a frame. Returns `None` if it is not a valid message about custody.
     pub fn read(body: &[u8]) -> Option<CustodyMessage> {
-        postcard::from_bytes(body.strip_prefix(&[CUSTODY])?).ok()
+        postcard::from_bytes(body.strip_prefix(&[CUSTODY_MESSAGE_TAG])?).ok()
     }
 }
 
@@ -162,8 +162,8 @@ impl<'a> ReplicaMessage<'a> {
     /// Reads the body of a frame. Returns `None` if it is not a valid message about a replica.
     pub fn read(body: &'a [u8]) -> Option<ReplicaMessage<'a>> {
         match body.split_first()? {
-            (&PIECE, rest) => postcard::from_bytes(rest).map(Self::Piece).ok(),
-            (&ACK, rest) => postcard::take_from_bytes(rest)
+            (&REPLICA_PIECE_TAG, rest) => postcard::from_bytes(rest).map(Self::Piece).ok(),
+            (&REPLICA_ACK_TAG, rest) => postcard::take_from_bytes(rest)
                 .map(|((series, pieces), rest)| Self::Ack(series, pieces, rest == [1]))
                 .ok(),
             _ => None,
@@ -174,9 +174,9 @@ impl<'a> ReplicaMessage<'a> {
 impl Serialize for ReplicaMessage<'_> {
     fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         match self {
-            Self::Piece(piece) => (PIECE, piece).serialize(to),
-            Self::Ack(series, pieces, false) => (ACK, series, pieces).serialize(to),
-            Self::Ack(series, pieces, true) => (ACK, series, pieces, true).serialize(to),
+            Self::Piece(piece) => (REPLICA_PIECE_TAG, piece).serialize(to),
+            Self::Ack(series, pieces, false) => (REPLICA_ACK_TAG, series, pieces).serialize(to),
+            Self::Ack(series, pieces, true) => (REPLICA_ACK_TAG, series, pieces, true).serialize(to),
         }
     }
 }

@@ -17,14 +17,14 @@ pub const MAX_BODY_LEN: usize = 16 * 1024 * 1024;
 pub const HEAD_LEN: usize = 6;
 
 /// The bytes by which a `LETTER` frame may exceed the size limit. It wraps a whole frame, and so has two headers.
-const LETTER_ROOM: usize = 1024;
+const RELIABLE_FRAME_EXTRA_BYTES: usize = 1024;
 
 /// Marks frames that a peer may skip if it does not know their type. Without this flag, a frame of unknown type ends
 /// the link. Other bits are reserved for later versions and ignored.
 const SKIP_IF_UNKNOWN: u8 = 1;
 /// Marks forwards that have waited, and that no publisher waits for any more. They may be acknowledged as slowly as
 /// their subscribers take them.
-const LATE: u8 = 2;
+const DELAYED_FORWARD_FLAG: u8 = 2;
 
 /// A frame, borrowed from the receive buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,7 +60,8 @@ impl<'a> LinkFrame<'a> {
         }
         let frame = rest.get(..len).map(|body| {
             let skip_if_unknown = flags & SKIP_IF_UNKNOWN != 0;
-            let frame = LinkFrame { kind: *kind, skip_if_unknown, late: flags & LATE != 0, body };
+            let frame =
+                LinkFrame { kind: *kind, skip_if_unknown, late: flags & DELAYED_FORWARD_FLAG != 0, body };
             (frame, HEAD_LEN + len)
         });
         Ok(frame)
@@ -78,7 +79,7 @@ impl<'a> LinkFrame<'a> {
 
 fn max_body_len(kind: u8) -> usize {
     match kind {
-        kind::LETTER => MAX_BODY_LEN + LETTER_ROOM,
+        kind::LETTER => MAX_BODY_LEN + RELIABLE_FRAME_EXTRA_BYTES,
         _ => MAX_BODY_LEN,
     }
 }
@@ -108,7 +109,7 @@ pub fn append(
 /// Marks the frame at the beginning of `frame` as a forward that was delayed.
 pub fn mark_late(frame: &mut [u8]) {
     if let Some(flags) = frame.get_mut(HEAD_LEN - 1) {
-        *flags |= LATE;
+        *flags |= DELAYED_FORWARD_FLAG;
     }
 }
 

@@ -93,7 +93,7 @@ pub enum HandoverMessage {
     Unused4,
     /// A former owner of sessions asks the current owner whether origins must still keep publishes for the sessions.
     AskNeeded {
-        /// The pins in question, at most [`PINS_MAX`]. Each names a session, and an origin that keeps publishes for it.
+        /// The pins in question, at most [`STREAM_PINS_PER_REQUEST_MAX`]. Each names a session, and an origin that keeps publishes for it.
         pins: Vec<StreamRetentionPinId>,
     },
     /// Tells a former owner of sessions that origins need no longer keep publishes for them.
@@ -104,7 +104,7 @@ pub enum HandoverMessage {
 }
 
 /// The most pins (pairs of a moved session and an origin that keeps publishes for it) in one `AskNeeded`.
-pub const PINS_MAX: usize = 1000;
+pub const STREAM_PINS_PER_REQUEST_MAX: usize = 1000;
 
 /// A message about one offer of a session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -13,9 +13,9 @@ use serde::{Deserialize, Serialize};
 use super::{kind, relay};
 
 /// The most bytes that are kept for one node. Beyond that, the oldest letters are not repeated.
-const BYTES_MAX: usize = 32 << 20;
+const RELIABLE_OUTBOX_BYTES_MAX: usize = 32 << 20;
 /// An unconfirmed frame is dropped after this time, because no task waits for its effect any more.
-const AGE_MAX: Duration = Duration::from_secs(15);
+const UNCONFIRMED_FRAME_AGE_MAX: Duration = Duration::from_secs(15);
 
 /// The header of a [`LETTER`](kind::LETTER), a numbered frame that is repeated until confirmed. The wrapped frame
 /// follows.
@@ -61,7 +61,7 @@ impl ReliableFrameSender {
             self.forget_while(|_| true);
             self.to = Some(to.clone());
         }
-        self.forget_while(|letters| letters.bytes > BYTES_MAX);
+        self.forget_while(|letters| letters.bytes > RELIABLE_OUTBOX_BYTES_MAX);
         self.bytes += frame.len();
         self.log.push_back((now, frame));
     }
@@ -102,7 +102,9 @@ impl ReliableFrameSender {
 
     /// Drops the letters that are too old.
     pub fn expire(&mut self, now: Instant) {
-        self.forget_while(|letters| letters.waiting_since().is_some_and(|since| now >= since + AGE_MAX));
+        self.forget_while(|letters| {
+            letters.waiting_since().is_some_and(|since| now >= since + UNCONFIRMED_FRAME_AGE_MAX)
+        });
     }
 
     /// Returns when the oldest unconfirmed frame was queued.
@@ -201,8 +203,8 @@ mod tests {
             (ReliableFrameSender::default(), ReliableFrameReceiver::default(), Instant::now());
         out.push(&incarnation_id(1), vec![1], now);
         assert_eq!(carry(&mut out, &mut to, || false), [0; 0]);
-        out.expire(now + AGE_MAX);
-        out.push(&incarnation_id(1), vec![2], now + AGE_MAX);
+        out.expire(now + UNCONFIRMED_FRAME_AGE_MAX);
+        out.push(&incarnation_id(1), vec![2], now + UNCONFIRMED_FRAME_AGE_MAX);
         assert_eq!(carry(&mut out, &mut to, || true), [2]);
         // The sender has forgotten the node, and meets it again.
         let mut anew = ReliableFrameSender::default();

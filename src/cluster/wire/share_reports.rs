@@ -10,9 +10,9 @@ use crate::message::SharedDeliveryOutcome;
 
 /// The maximum number of reports that one origin has not confirmed. Beyond that the oldest are forgotten. The
 /// origin then keeps its copy for longer, and may choose another member for the message when this node is gone.
-const MAX: usize = 1 << 20;
+const UNCONFIRMED_SHARE_REPORTS_MAX: usize = 1 << 20;
 /// The maximum number of reports in one frame.
-const FRAME_MAX: usize = 4096;
+const SHARE_REPORTS_PER_FRAME_MAX: usize = 4096;
 
 /// Tells an origin the outcomes of its messages for shared subscriptions, such as acknowledged or returned.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,7 +71,7 @@ impl SharedDeliveryReportOutbox {
             }
         }
         self.log.push_back((copy, outcome));
-        if self.log.len() <= MAX {
+        if self.log.len() <= UNCONFIRMED_SHARE_REPORTS_MAX {
             return 0;
         }
         self.forget_first();
@@ -107,7 +107,8 @@ impl SharedDeliveryReportOutbox {
         if self.sent == self.log.len() || (is_lossy && self.sent > 0) {
             return None;
         }
-        let outcomes: Vec<_> = self.log.range(self.sent..).take(FRAME_MAX).copied().collect();
+        let outcomes: Vec<_> =
+            self.log.range(self.sent..).take(SHARE_REPORTS_PER_FRAME_MAX).copied().collect();
         let first = self.heard + self.sent as u64 + 1;
         self.sent += outcomes.len();
         Some(SharedDeliveryReport { first, outcomes })

@@ -9,13 +9,13 @@ use toml_edit::{ArrayOfTables, DocumentMut, Item, Table};
 use crate::config::table_edit::{JsonTable, lines_of};
 
 /// The text in place of something that may be secret.
-const HIDDEN: &str = "***";
+const REDACTED_PLACEHOLDER: &str = "***";
 /// The keys of sinks and bridges that have addresses.
-const ADDRESSES: [&str; 5] = ["http", "influxdb", "kafka", "postgres", "address"];
+const SINK_AND_BRIDGE_ADDRESS_KEYS: [&str; 5] = ["http", "influxdb", "kafka", "postgres", "address"];
 /// The name of `[access] acl` for people.
-const ACCESS_RULES: &str = "the access rules";
+const ACCESS_RULES_LABEL: &str = "the access rules";
 /// The most names in a description of changes, for each of its three lists.
-const NAMED_MAX: usize = 8;
+const CHANGE_SUMMARY_NAMES_MAX: usize = 8;
 
 /// The settings and tables in which two texts differ, by their names for people.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -34,7 +34,9 @@ impl TextChanges {
                 None => changes.added.push(name),
                 Some(before) if before == value => {}
                 Some(before) => {
-                    changes.removed.extend(removed_rules(&before, &value).filter(|_| name == ACCESS_RULES));
+                    changes
+                        .removed
+                        .extend(removed_rules(&before, &value).filter(|_| name == ACCESS_RULES_LABEL));
                     changes.changed.push(name);
                 }
             }
@@ -48,7 +50,7 @@ impl fmt::Display for TextChanges {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let lists = [("removes", &self.removed), ("changes", &self.changed), ("adds", &self.added)];
         let described = lists.into_iter().filter(|(_, names)| !names.is_empty()).map(|(verb, names)| {
-            let (named, others) = names.split_at(names.len().min(NAMED_MAX));
+            let (named, others) = names.split_at(names.len().min(CHANGE_SUMMARY_NAMES_MAX));
             let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
             format!("{verb} {}{more}", named.join(", "))
         });
@@ -75,7 +77,11 @@ fn parts(text: &str) -> BTreeMap<String, Value> {
 }
 
 fn setting_name(section: &str, key: &str) -> String {
-    if (section, key) == ("access", "acl") { ACCESS_RULES.to_owned() } else { format!("[{section}] {key}") }
+    if (section, key) == ("access", "acl") {
+        ACCESS_RULES_LABEL.to_owned()
+    } else {
+        format!("[{section}] {key}")
+    }
 }
 
 fn table_name(list: &str, name: Option<&str>) -> String {
@@ -123,7 +129,7 @@ fn with_parts(text: &str, stays: &dyn Fn(String) -> bool) -> Option<String> {
 fn removed_rules(former: &Value, next: &Value) -> Option<String> {
     let former = rules(former.as_str()?);
     let gone = former.difference(&rules(next.as_str()?)).count();
-    (gone > 0).then(|| format!("{gone} of the {} lines of {ACCESS_RULES}", former.len()))
+    (gone > 0).then(|| format!("{gone} of the {} lines of {ACCESS_RULES_LABEL}", former.len()))
 }
 
 /// Returns the lines of access rules, each after the `user`, `client` or `role` line to which it belongs.
@@ -147,10 +153,10 @@ pub fn widenings(former: &str, next: &str) -> Vec<String> {
     let (former, next) = (parts(former), parts(next));
     let widens = |name: &&String| match (former.get(*name), next.get(*name)) {
         (one, other) if one == other => false,
-        (Some(Value::String(one)), Some(Value::String(other))) if *name == ACCESS_RULES => {
+        (Some(Value::String(one)), Some(Value::String(other))) if *name == ACCESS_RULES_LABEL => {
             may_allow_more(one, other)
         }
-        (one, _) if name.starts_with("[access]") || *name == ACCESS_RULES => one.is_some(),
+        (one, _) if name.starts_with("[access]") || *name == ACCESS_RULES_LABEL => one.is_some(),
         (_, other) => name.starts_with("[[grant]]") && other.is_some(),
     };
     former
@@ -257,7 +263,7 @@ fn place(table: &mut Table, position: Option<isize>) {
 
 /// Returns a text without all that may be secret: its comments, the values of headers, and all of an address but its host.
 pub fn without_secrets(text: &str) -> String {
-    let Ok(whole) = toml::from_str::<JsonTable>(text) else { return format!("# {HIDDEN}\n") };
+    let Ok(whole) = toml::from_str::<JsonTable>(text) else { return format!("# {REDACTED_PLACEHOLDER}\n") };
     let mut tables = Vec::new();
     for (section, value) in whole {
         let (header, own) = match value {
@@ -279,8 +285,8 @@ fn hide(key: &str, value: &mut Value) {
     match value {
         Value::Array(values) => values.iter_mut().for_each(|value| hide(key, value)),
         Value::Object(table) => table.values_mut().for_each(|value| hide(key, value)),
-        Value::String(address) if ADDRESSES.contains(&key) => *address = host_of(address),
-        _ if is_secret => *value = HIDDEN.into(),
+        Value::String(address) if SINK_AND_BRIDGE_ADDRESS_KEYS.contains(&key) => *address = host_of(address),
+        _ if is_secret => *value = REDACTED_PLACEHOLDER.into(),
         _ => {}
     }
 }
@@ -289,14 +295,15 @@ fn hide(key: &str, value: &mut Value) {
 fn host_of(address: &str) -> String {
     let (scheme, rest) = address.split_at(address.find("://").map_or(0, |at| at + 3));
     let (host, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
-    let (login, host) =
-        host.rsplit_once('@').map_or((String::new(), host), |(_, host)| (format!("{HIDDEN}@"), host));
+    let (login, host) = host
+        .rsplit_once('@')
+        .map_or((String::new(), host), |(_, host)| (format!("{REDACTED_PLACEHOLDER}@"), host));
     let is_plain = |text: &str| text.chars().all(|it| it.is_alphanumeric() || ".-_:[]/+".contains(it));
     // A password may have a slash, and PostgreSQL also takes `key=value`.
     match is_plain(scheme) && is_plain(host) && !path.contains('@') {
-        true if path.len() > 1 => format!("{scheme}{login}{host}/{HIDDEN}"),
+        true if path.len() > 1 => format!("{scheme}{login}{host}/{REDACTED_PLACEHOLDER}"),
         true => format!("{scheme}{login}{host}{path}"),
-        false => HIDDEN.to_owned(),
+        false => REDACTED_PLACEHOLDER.to_owned(),
     }
 }
 
@@ -383,8 +390,8 @@ mod tests {
         }
         let shown = parts(&without_secrets(TEXT));
         assert_eq!(
-            (&shown["[[sink]] two"]["http"], &shown[ACCESS_RULES]),
-            (&"http://h/***".into(), &parts(TEXT)[ACCESS_RULES])
+            (&shown["[[sink]] two"]["http"], &shown[ACCESS_RULES_LABEL]),
+            (&"http://h/***".into(), &parts(TEXT)[ACCESS_RULES_LABEL])
         );
     }
 }

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 /// The shortest pause between the starts of two attempts after an error. The pause is also at least four times as long
 /// as the failed attempt took, because it takes seconds to open a large file again.
-const RETRY_AFTER: Duration = Duration::from_secs(1);
+const DISK_RETRY_PAUSE_MIN: Duration = Duration::from_secs(1);
 
 /// Schedules the writes and syncs of batches of changes. Each stage stores the number of its oldest non-empty batch.
 #[derive(Debug, Default)]
@@ -129,8 +129,9 @@ impl DiskWriteScheduler {
             (DiskJob::Sync, false) => self.unsynced = first.or(self.unsynced),
         }
         if !has_succeeded {
-            self.state =
-                DiskState::Failing(began + RETRY_AFTER.max(4 * now.saturating_duration_since(began)));
+            self.state = DiskState::Failing(
+                began + DISK_RETRY_PAUSE_MIN.max(4 * now.saturating_duration_since(began)),
+            );
         }
     }
 }

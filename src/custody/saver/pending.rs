@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 /// The most values in the queue. A further value is merged into the last one, which then waits for the later batch.
-const VALUES_MAX: usize = 64;
+const PENDING_SAVE_ENTRIES_MAX: usize = 64;
 
 /// A queue of values that each wait until a numbered batch of changes is saved, oldest first.
 #[derive(Debug)]
@@ -21,7 +21,7 @@ impl<T> PendingByBatch<T> {
     /// Adds the value of a batch.
     pub fn push(&mut self, batch: u64, value: T) {
         assert!(self.values.back().is_none_or(|(last, _)| *last <= batch), "batches are out of order");
-        match self.values.get_mut(VALUES_MAX - 1) {
+        match self.values.get_mut(PENDING_SAVE_ENTRIES_MAX - 1) {
             Some((last, earlier)) => {
                 *last = batch;
                 (self.append)(earlier, value);

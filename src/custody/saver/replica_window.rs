@@ -7,33 +7,33 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 /// The most bytes of changes in one frame (a piece) to the keeper.
-const PIECE_MAX: usize = 256 << 10;
+const REPLICA_PIECE_BYTES_MAX: usize = 256 << 10;
 /// The most bytes in one frame (a piece) to the keeper on a low-bandwidth network, where other frames wait behind it.
-const THIN_PIECE_MAX: usize = 1200;
+const LOW_BANDWIDTH_REPLICA_PIECE_MAX: usize = 1200;
 /// The smallest window of unacknowledged frames to the keeper on a low-bandwidth network.
-const THIN_WINDOW_MIN: u64 = 2;
+const LOW_BANDWIDTH_REPLICA_WINDOW_MIN: u64 = 2;
 /// The extra time that a responsive keeper gets to acknowledge changes on a low-bandwidth network.
-const THIN_SLACK: Duration = Duration::from_secs(10);
+const LOW_BANDWIDTH_KEEPER_ACK_GRACE: Duration = Duration::from_secs(10);
 /// The most unacknowledged parts (groups of batches) while clients wait for the keeper. Otherwise the limit is one.
 /// Further batches are merged into the next part.
-const PARTS_MAX: usize = 4;
+const UNACKED_BATCH_GROUPS_MAX: usize = 4;
 /// The most bytes of changes that wait for a silent keeper. Beyond that, its replica begins anew.
-const UNSENT_MAX: usize = 64 << 20;
+const REPLICA_UNSENT_BYTES_MAX: usize = 64 << 20;
 /// The most bytes of changes that wait for an unreachable keeper behind a slow connection, before the replica is begun
 /// anew. That is cheaper: the changes contain each waiting message twice, and a new replica omits delivered messages.
-const SLOW_UNSENT_MAX: usize = 512 << 10;
+const SLOW_LINK_REPLICA_UNSENT_MAX: usize = 512 << 10;
 /// Pieces that are not acknowledged are sent again after this time and two round trips.
-const RETRY: Duration = Duration::from_millis(500);
+const REPLICA_RETRANSMIT_AFTER: Duration = Duration::from_millis(500);
 /// How many times the retransmission timeout doubles while the keeper acknowledges nothing.
-const DOUBLINGS_MAX: u32 = 4;
+const RETRANSMIT_DOUBLINGS_MAX: u32 = 4;
 /// The most transfer time that timeouts allow for a group of batches on a low-bandwidth link within the site.
-const TRANSFER_MAX: Duration = Duration::from_secs(8);
+const REPLICA_TRANSFER_ALLOWANCE_MAX: Duration = Duration::from_secs(8);
 /// A keeper that does not answer for this long counts as silent. Until then, clients' acknowledgements wait for it.
-const SILENCE_MAX: Duration = Duration::from_millis(1500);
+const KEEPER_SILENT_AFTER: Duration = Duration::from_millis(1500);
 
 /// The number of round trips added to the timeouts for a keeper's answer. A link repairs packet loss within that time,
 /// so nothing is sent on it again earlier.
-const ROUND_TRIPS: u32 = 8;
+const KEEPER_TIMEOUT_ROUND_TRIPS: u32 = 8;
 
 /// The send window for a node's replica: the changes that the keeper has not acknowledged yet.
 #[derive(Debug)]
@@ -207,12 +207,17 @@ impl ReplicaSendWindow {
     /// Notes whether the network has low bandwidth (`is_thin`) and is congested (`is_full`). With low bandwidth, frames
     /// are small and paced by acknowledgements, so that the network's queue stays short.
     pub fn handle_network(&mut self, is_thin: bool, is_full: bool) {
-        self.thin = is_thin.then(|| (self.thin.map_or(THIN_WINDOW_MIN, |(window, _)| window), is_full));
+        self.thin = is_thin
+            .then(|| (self.thin.map_or(LOW_BANDWIDTH_REPLICA_WINDOW_MIN, |(window, _)| window), is_full));
     }
 
     /// Returns whether so much waits for a silent keeper that the replica has to begin anew.
     pub fn is_overflown(&self) -> bool {
-        let most = if self.is_slow && self.is_unreachable { SLOW_UNSENT_MAX } else { UNSENT_MAX };
+        let most = if self.is_slow && self.is_unreachable {
+            SLOW_LINK_REPLICA_UNSENT_MAX
+        } else {
+            REPLICA_UNSENT_BYTES_MAX
+        };
         self.state == ReplicaSyncState::Silent && self.unsent.as_ref().is_some_and(|it| it.1.len() > most)
     }
 
@@ -233,7 +238,7 @@ impl ReplicaSendWindow {
     }
 
     pub(super) fn has_room(&self) -> bool {
-        self.parts.len() < if self.state.is_awaited() { PARTS_MAX } else { 1 }
+        self.parts.len() < if self.state.is_awaited() { UNACKED_BATCH_GROUPS_MAX } else { 1 }
     }
 
     pub(super) fn handle_batch(&mut self, batch: u64, for_keeper: BatchChangesForKeeper, now: Instant) {
@@ -262,7 +267,7 @@ impl ReplicaSendWindow {
         }
         if let Some((window, is_full)) = &mut self.thin {
             let grown = *window + u64::from(self.sent < self.made && pieces.is_multiple_of(4));
-            *window = if *is_full { THIN_WINDOW_MIN.max(*window - 1) } else { grown };
+            *window = if *is_full { LOW_BANDWIDTH_REPLICA_WINDOW_MIN.max(*window - 1) } else { grown };
         }
         (self.acknowledged, self.sent) = (pieces, self.sent.max(pieces));
         (self.heard_at, self.lacks_blocks, self.repeats) = (now, lacks_blocks, 0);
@@ -301,19 +306,25 @@ impl ReplicaSendWindow {
         // Allow much time for a keeper in another site: no client waits for it, and a slow WAN link must not carry data
         // twice.
         let transfer = Duration::from_millis(oldest.bytes.len() as u64 / 4);
-        let crossing = way.wan_link.map(|round_trip| 10 * RETRY + 8 * round_trip + transfer);
-        let transfer = way.link.map_or(Duration::ZERO, |_| transfer.min(TRANSFER_MAX));
+        let crossing =
+            way.wan_link.map(|round_trip| 10 * REPLICA_RETRANSMIT_AFTER + 8 * round_trip + transfer);
+        let transfer = way.link.map_or(Duration::ZERO, |_| transfer.min(REPLICA_TRANSFER_ALLOWANCE_MAX));
         // Wait longer on a low-bandwidth network, because a replacement keeper would need all of the state again.
-        let thin = self.thin.map_or(Duration::ZERO, |_| THIN_SLACK);
+        let thin = self.thin.map_or(Duration::ZERO, |_| LOW_BANDWIDTH_KEEPER_ACK_GRACE);
         let slack = thin
-            + ROUND_TRIPS * way.round_trip
+            + KEEPER_TIMEOUT_ROUND_TRIPS * way.round_trip
             + if self.state.is_awaited() { Duration::ZERO } else { transfer };
-        let patience = SILENCE_MAX + if way.answers { crossing.unwrap_or(slack) } else { Duration::ZERO };
+        let patience =
+            KEEPER_SILENT_AFTER + if way.answers { crossing.unwrap_or(slack) } else { Duration::ZERO };
         if !way.is_reachable || now >= self.heard_at + patience {
             self.state = ReplicaSyncState::Silent;
         }
         let retry = crossing.unwrap_or(
-            (RETRY + way.link.map_or(2 * way.round_trip, |_| thin + ROUND_TRIPS * way.round_trip) + transfer)
+            (REPLICA_RETRANSMIT_AFTER
+                + way
+                    .link
+                    .map_or(2 * way.round_trip, |_| thin + KEEPER_TIMEOUT_ROUND_TRIPS * way.round_trip)
+                + transfer)
                 * (1 << self.repeats),
         );
         if std::mem::replace(&mut self.link, way.link) != way.link || !way.is_reachable {
@@ -323,7 +334,7 @@ impl ReplicaSendWindow {
             // too, and clients are waiting until then.
             let backs_off = way.link.is_some() || self.state == ReplicaSyncState::Silent;
             (self.sent, self.repeats) =
-                (self.acknowledged, DOUBLINGS_MAX.min(self.repeats + u32::from(backs_off)));
+                (self.acknowledged, RETRANSMIT_DOUBLINGS_MAX.min(self.repeats + u32::from(backs_off)));
         }
     }
 
@@ -343,11 +354,11 @@ impl ReplicaSendWindow {
             if self.parts.is_empty() {
                 self.heard_at = now;
             }
-            let piece_len = self.thin.map_or(PIECE_MAX, |_| THIN_PIECE_MAX);
+            let piece_len = self.thin.map_or(REPLICA_PIECE_BYTES_MAX, |_| LOW_BANDWIDTH_REPLICA_PIECE_MAX);
             let pieces = self.made..self.made + bytes.len().div_ceil(piece_len).max(1) as u64;
             self.made = pieces.end;
             self.parts.push_back(ReplicaBatchGroup { first_batch, pieces, piece_len, bytes });
-            debug_assert!(self.parts.len() <= PARTS_MAX, "too many parts are unacknowledged");
+            debug_assert!(self.parts.len() <= UNACKED_BATCH_GROUPS_MAX, "too many parts are unacknowledged");
         }
         assert!([self.acknowledged, self.sent, self.made].is_sorted(), "pieces are counted wrongly");
     }

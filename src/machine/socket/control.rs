@@ -11,7 +11,7 @@ use super::{SimulatedStream, SocketStream, SocketWriter};
 
 /// The most bytes that wait in the system before they are sent. Later ones can still be overtaken.
 #[cfg(target_os = "linux")]
-const UNSENT_MAX: u32 = 8 << 10;
+const KERNEL_UNSENT_BYTES_MAX: u32 = 8 << 10;
 
 /// A second handle of a connection, which stays open as long as this exists. On a simulated machine it only counts packets.
 pub struct SocketControl(Option<Socket>, Option<Weak<dyn SimulatedStream>>);
@@ -68,7 +68,7 @@ impl SocketControl {
     pub fn keep_short(&self, is_short: bool) {
         #[cfg(target_os = "linux")]
         if let Some(socket) = &self.0 {
-            let _ = socket.set_tcp_notsent_lowat(if is_short { UNSENT_MAX } else { 0 });
+            let _ = socket.set_tcp_notsent_lowat(if is_short { KERNEL_UNSENT_BYTES_MAX } else { 0 });
         }
     }
 

@@ -12,7 +12,7 @@ use tokio::net::UdpSocket;
 use crate::machine::simulated;
 
 /// The size of the system's buffers that is asked for. The system may grant less.
-const BUFFER: usize = 4 << 20;
+const UDP_SOCKET_BUFFER_BYTES: usize = 4 << 20;
 
 /// A bound UDP port.
 pub struct DatagramSocket {
@@ -49,7 +49,10 @@ impl DatagramSocket {
         let socket = std::net::UdpSocket::from(socket);
         let state = UdpSocketState::new((&socket).into())?;
         let options = SockRef::from(&socket);
-        if let Err(error) = options.set_recv_buffer_size(BUFFER).and(options.set_send_buffer_size(BUFFER)) {
+        if let Err(error) = options
+            .set_recv_buffer_size(UDP_SOCKET_BUFFER_BYTES)
+            .and(options.set_send_buffer_size(UDP_SOCKET_BUFFER_BYTES))
+        {
             tracing::debug!(%error, "the UDP socket keeps its small buffers");
         }
         Ok(DatagramSocket {

@@ -10,7 +10,7 @@ use super::{SocketStream, connect, resolve};
 use crate::thin::SmallCodeSort;
 
 /// The next address is tried after this time, while the earlier attempts go on.
-const HEAD_START: Duration = Duration::from_millis(250);
+const NEXT_ADDRESS_CONNECT_DELAY: Duration = Duration::from_millis(250);
 
 /// Opens a TCP connection to the first address of `HOST:PORT` that accepts one.
 pub async fn connect_by_name(host: &str) -> io::Result<SocketStream> {
@@ -45,7 +45,7 @@ pub async fn connect_to_any<T, F: Future<Output = io::Result<T>>>(
                 Some(Err(error)) => failure = error,
                 None => return Err(failure),
             },
-            () = tokio::time::sleep(HEAD_START), if untried.len() > 0 => {}
+            () = tokio::time::sleep(NEXT_ADDRESS_CONNECT_DELAY), if untried.len() > 0 => {}
         }
     }
 }

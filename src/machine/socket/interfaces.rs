@@ -13,9 +13,9 @@ use super::own_addresses;
 use crate::machine::{clock, simulated};
 
 /// `RTMGRP_LINK`, `RTMGRP_IPV4_IFADDR` and `RTMGRP_IPV6_IFADDR`.
-const GROUPS: u32 = 0x1 | 0x10 | 0x100;
+const NETLINK_INTERFACE_GROUPS: u32 = 0x1 | 0x10 | 0x100;
 /// The time between two comparisons on a machine without notifications.
-const COMPARE_EVERY: Duration = Duration::from_millis(500);
+const INTERFACE_POLL_EVERY: Duration = Duration::from_millis(500);
 
 /// A subscription to changes of interfaces and their addresses. Create it before reading the addresses.
 pub struct InterfaceWatch {
@@ -46,7 +46,7 @@ impl InterfaceWatch {
             return;
         }
         loop {
-            sleep_until((self.compared + COMPARE_EVERY).into()).await;
+            sleep_until((self.compared + INTERFACE_POLL_EVERY).into()).await;
             self.compared = clock::now();
             if own_addresses().is_ok_and(|present| present != known) {
                 return;
@@ -71,7 +71,7 @@ fn subscribe() -> io::Result<UdpSocket> {
     let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
     // The default protocol is `NETLINK_ROUTE`.
     let socket = rustix::net::socket_with(AddressFamily::NETLINK, SocketType::RAW, flags, None)?;
-    rustix::net::bind(&socket, &SocketAddrNetlink::new(0, GROUPS))?;
+    rustix::net::bind(&socket, &SocketAddrNetlink::new(0, NETLINK_INTERFACE_GROUPS))?;
     // Tokio has no type for netlink. This one receives the datagrams of any socket.
     UdpSocket::from_std(socket.into())
 }

@@ -25,12 +25,12 @@ pub use interfaces::InterfaceWatch;
 pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
 
 /// Most connections that the kernel queues before they are accepted.
-const BACKLOG: i32 = 4096;
+const TCP_LISTEN_BACKLOG: i32 = 4096;
 /// The largest TCP segment of a connection to another machine, in both directions. Tunnels and mobile networks often drop larger
 /// packets without a notice. With its headers, this fits the 1,280 bytes that every network with IPv6 carries.
-pub const SEGMENT_MAX: usize = 1200;
+pub const TCP_SEGMENT_BYTES_MAX: usize = 1200;
 /// The beginnings of the names of interfaces that usually lead only to containers and virtual machines.
-const INNER_BRIDGES: [&str; 7] = ["br-", "cni", "docker", "lxcbr", "lxdbr", "podman", "virbr"];
+const VIRTUAL_INTERFACE_PREFIXES: [&str; 7] = ["br-", "cni", "docker", "lxcbr", "lxdbr", "podman", "virbr"];
 
 /// A bound TCP port.
 #[derive(Debug)]
@@ -73,7 +73,7 @@ impl SocketListener {
         socket.set_tcp_nodelay(true)?; // Accepted sockets inherit the option.
         limit_segments(&socket, address);
         socket.bind(&address.into())?;
-        socket.listen(BACKLOG)?;
+        socket.listen(TCP_LISTEN_BACKLOG)?;
         let listener = TcpListener::from_std(socket.into())?;
         Ok(SocketListener { address: listener.local_addr()?, port: ListenerBackend::System(listener) })
     }
@@ -117,10 +117,10 @@ fn take_both_families(socket: &Socket, address: SocketAddr) -> io::Result<()> {
     if address.is_ipv6() && address.ip().is_unspecified() { socket.set_only_v6(false) } else { Ok(()) }
 }
 
-/// Applies [`SEGMENT_MAX`] to a socket that is about to listen on an address, or to connect to it.
+/// Applies [`TCP_SEGMENT_BYTES_MAX`] to a socket that is about to listen on an address, or to connect to it.
 fn limit_segments(socket: &Socket, address: SocketAddr) {
     if !address.ip().is_loopback()
-        && let Err(error) = socket.set_tcp_mss(SEGMENT_MAX as u32)
+        && let Err(error) = socket.set_tcp_mss(TCP_SEGMENT_BYTES_MAX as u32)
     {
         tracing::debug!(%error, "the size of segments cannot be limited");
     }
@@ -134,7 +134,7 @@ pub fn own_addresses() -> io::Result<Vec<IpAddr>> {
     let mut interfaces = if_addrs::get_if_addrs()?;
     // A link-local address of IPv6 means nothing without the name of the peer's own interface.
     interfaces.retain(|it| !(it.is_loopback() || it.ip().is_ipv6() && it.is_link_local()));
-    let is_inner = |name: &str| INNER_BRIDGES.iter().any(|prefix| name.starts_with(prefix));
+    let is_inner = |name: &str| VIRTUAL_INTERFACE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
     let temporary = interfaces::temporary_addresses();
     interfaces.thin_sort_by_key(|it| {
         (

@@ -8,7 +8,7 @@ use bytes::BytesMut;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::{
-    CLOSE_PUT_OFF_MAX, ConnectionPhase, ConnectionTask, READ, READS_PER_POLL, SHORT_READ, try_write,
+    CLOSE_DEFERRALS_MAX, ConnectionPhase, ConnectionTask, READ, READS_PER_POLL, USUAL_READ_BYTES, try_write,
     wake_after_others,
 };
 use crate::broker::client::{BrokerCloseReason, write_out};
@@ -24,7 +24,7 @@ use crate::observation::trace::{self, Happening};
 use crate::session::outbox::Outbox;
 
 /// Time for sending the last packets.
-const LINGER: Duration = Duration::from_secs(1);
+const CLOSE_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl<T: ClientTransport> ConnectionTask<T> {
     /// Returns the close that another task has requested, if it is to be handled now.
@@ -41,7 +41,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             return false;
         };
         let puts_off =
-            open.close_put_off < CLOSE_PUT_OFF_MAX && !open.client.client.lock().reserve_for_connection();
+            open.close_put_off < CLOSE_DEFERRALS_MAX && !open.client.client.lock().reserve_for_connection();
         open.close_put_off += u8::from(puts_off);
         puts_off
     }
@@ -155,7 +155,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         self.phase = ConnectionPhase::Closing { rest: Box::new(rest), shut: false };
         self.partial = BytesMut::new();
         let _ = self.hold();
-        self.timer.as_mut().reset((clock::now() + LINGER).into());
+        self.timer.as_mut().reset((clock::now() + CLOSE_FLUSH_TIMEOUT).into());
     }
 
     /// Refuses a CONNECT. The server reference is included if it fits.
@@ -201,7 +201,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         }
         READ.with_borrow_mut(|memory| {
             for _ in 0..READS_PER_POLL {
-                let mut buffer = ReadBuf::new(&mut memory[..SHORT_READ]);
+                let mut buffer = ReadBuf::new(&mut memory[..USUAL_READ_BYTES]);
                 match Pin::new(&mut *transport).poll_read(cx, &mut buffer) {
                     Poll::Pending => return Poll::Pending,
                     Poll::Ready(Ok(())) if !buffer.filled().is_empty() => {}

@@ -22,9 +22,9 @@ use crate::net::transport::ClientTransport;
 
 /// Most bytes after CONNECT that are read before it is answered. If a client has sent more, the driver notices later
 /// that it has closed the connection.
-const BEHIND_CONNECT_MAX: usize = 4 << 10;
+const READ_AHEAD_AFTER_CONNECT_MAX: usize = 4 << 10;
 /// Length of the shortest CONNACK of 5.0.
-const CONNACK_MIN: u32 = 5;
+const V5_CONNACK_BYTES_MIN: u32 = 5;
 
 impl<T: ClientTransport> ConnectionTask<T> {
     pub(super) fn handle_connect(
@@ -50,7 +50,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), ReadStopReason> {
         let version = connect.version;
-        if connect.properties.maximum_packet_size.is_some_and(|size| size.get() < CONNACK_MIN) {
+        if connect.properties.maximum_packet_size.is_some_and(|size| size.get() < V5_CONNACK_BYTES_MIN) {
             return Err(ReadStopReason::Lost); // No CONNACK would fit [MQTT-3.1.2-24].
         }
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
@@ -145,8 +145,8 @@ impl<T: ClientTransport> ConnectionTask<T> {
         cx: &mut Context<'_>,
         batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), ReadStopReason> {
-        while !self.has_ended && self.partial.len() < BEHIND_CONNECT_MAX {
-            let room = BEHIND_CONNECT_MAX - self.partial.len();
+        while !self.has_ended && self.partial.len() < READ_AHEAD_AFTER_CONNECT_MAX {
+            let room = READ_AHEAD_AFTER_CONNECT_MAX - self.partial.len();
             let read = READ.with_borrow_mut(|memory| {
                 let mut buffer = ReadBuf::new(&mut memory[..room]);
                 let read = Pin::new(&mut self.transport).poll_read(cx, &mut buffer);

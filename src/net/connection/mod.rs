@@ -89,18 +89,18 @@ struct OpenConnectionState {
 }
 
 /// Size of the buffer for reads, and the most bytes that one poll reads into it.
-const READ_BUFFER: usize = READS_PER_POLL * SHORT_READ;
+const READ_BUFFER: usize = READS_PER_POLL * USUAL_READ_BYTES;
 /// Size of most reads. Of small packets, this is more than a turn handles.
-const SHORT_READ: usize = 64 << 10;
+const USUAL_READ_BYTES: usize = 64 << 10;
 /// Reads in one poll before other tasks run.
 const READS_PER_POLL: usize = 4;
 /// How long a publisher's matches are kept after its last packet.
-const MATCHES_KEPT: Duration = Duration::from_secs(60);
+const MATCH_CACHE_IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// How often a close waits until other tasks have written to the socket, and how long each time.
-const CLOSE_PUT_OFF_MAX: u8 = 100;
-const CLOSE_AGAIN: Duration = Duration::from_millis(2);
+const CLOSE_DEFERRALS_MAX: u8 = 100;
+const DEFERRED_CLOSE_RETRY_DELAY: Duration = Duration::from_millis(2);
 /// How often a silent client's connection checks whether the node is still cut off.
-const CUT_OFF_CHECK: Duration = Duration::from_secs(1);
+const NODE_ISOLATION_CHECK_EVERY: Duration = Duration::from_secs(1);
 /// Long enough to never be reached.
 const NEVER: Duration = Duration::from_secs(3600 * 24 * 365);
 
@@ -144,7 +144,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         if let Some(why) = self.due_close() {
             if self.puts_off_close(why) {
                 batch.flush();
-                self.timer.as_mut().reset((clock::now() + CLOSE_AGAIN).into());
+                self.timer.as_mut().reset((clock::now() + DEFERRED_CLOSE_RETRY_DELAY).into());
                 if self.timer.as_mut().poll(cx).is_ready() {
                     cx.waker().wake_by_ref();
                 }
@@ -220,7 +220,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                     return self.poll_closing(cx);
                 }
             }
-            let has_read_enough = batch.bytes_in as usize + SHORT_READ > READ_BUFFER;
+            let has_read_enough = batch.bytes_in as usize + USUAL_READ_BYTES > READ_BUFFER;
             if !batch.flush_some() || batch.is_used_up() || has_read_enough {
                 break;
             }
@@ -258,7 +258,9 @@ impl<T: ClientTransport> ConnectionTask<T> {
         let ConnectionPhase::Open(open) = &mut self.phase else { return };
         if !open.remembers && open.client.remembers_matches() {
             open.remembers = true;
-            let due = open.silence_max.map_or(MATCHES_KEPT, |silence| silence.min(MATCHES_KEPT));
+            let due = open
+                .silence_max
+                .map_or(MATCH_CACHE_IDLE_TIMEOUT, |silence| silence.min(MATCH_CACHE_IDLE_TIMEOUT));
             self.timer.as_mut().reset((self.last_read + due).into());
         }
     }
@@ -343,7 +345,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             // The time of the batch is too early: the timer may have fired after the batch began.
             let now = clock::now();
             if due <= now && self.broker.context.is_cut_off_from(self.last_read, now) {
-                self.timer.as_mut().reset((now + CUT_OFF_CHECK).into());
+                self.timer.as_mut().reset((now + NODE_ISOLATION_CHECK_EVERY).into());
                 continue;
             }
             if due <= now {
@@ -354,7 +356,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 batch.flush();
                 return self.poll_closing(cx);
             }
-            let quiet = self.last_read + MATCHES_KEPT;
+            let quiet = self.last_read + MATCH_CACHE_IDLE_TIMEOUT;
             if quiet <= now {
                 open.client.forget_matches();
             }

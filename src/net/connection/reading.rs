@@ -8,7 +8,7 @@ use std::task::{Context, Poll};
 use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt, ReadBuf};
 
-use super::{ConnectionPhase, ConnectionTask, READ, READ_BUFFER, SHORT_READ};
+use super::{ConnectionPhase, ConnectionTask, READ, READ_BUFFER, USUAL_READ_BYTES};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{ConnectRefused, PendingConnect};
 use crate::codec::packet::{Packet, ProtocolVersion, ReasonCode};
@@ -18,10 +18,10 @@ use crate::net::stop::ReadStopReason;
 use crate::net::transport::ClientTransport;
 
 /// Larger packets are read into their own memory.
-const LARGE_FRAME: usize = SHORT_READ / 2;
+const LARGE_PACKET_THRESHOLD_BYTES: usize = USUAL_READ_BYTES / 2;
 /// Packets of these sizes cost little beside their system calls, so a poll reads and passes on all of them at once. That
 /// gives a fifth more messages of 8 KiB a second.
-const BULK_FRAMES: RangeInclusive<usize> = 4 << 10..=LARGE_FRAME;
+const BULK_READ_PACKET_SIZES: RangeInclusive<usize> = 4 << 10..=LARGE_PACKET_THRESHOLD_BYTES;
 
 impl<T: ClientTransport> ConnectionTask<T> {
     pub(super) fn poll_read(
@@ -38,7 +38,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             return Poll::Ready(Err(ReadStopReason::Lost));
         }
         if !self.partial.is_empty()
-            && self.frame_len(&self.partial)?.is_some_and(|length| length > LARGE_FRAME)
+            && self.frame_len(&self.partial)?.is_some_and(|length| length > LARGE_PACKET_THRESHOLD_BYTES)
         {
             return self.poll_read_large(cx, batch);
         }
@@ -71,11 +71,11 @@ impl<T: ClientTransport> ConnectionTask<T> {
     /// Returns how much of the thread's buffer the next read may fill.
     fn read_size(&self, batch: &FlushAndMetricsBatch) -> usize {
         if !self.sends_bulk {
-            return SHORT_READ;
+            return USUAL_READ_BYTES;
         }
         // The packets of one read must not fill the outbox of a subscriber that keeps up.
         let outbox_room = self.limits.session.max_outbox_bytes / 4;
-        READ_BUFFER.saturating_sub(batch.bytes_in as usize).min(outbox_room).max(SHORT_READ)
+        READ_BUFFER.saturating_sub(batch.bytes_in as usize).min(outbox_room).max(USUAL_READ_BYTES)
     }
 
     /// Continues to read a packet that is too large for the thread's buffer. It is read in place, so that its payload
@@ -135,7 +135,11 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 input = rest;
                 continue;
             }
-            match self.handle_frame(frame, memory.filter(|_| frame.len() > LARGE_FRAME), batch) {
+            match self.handle_frame(
+                frame,
+                memory.filter(|_| frame.len() > LARGE_PACKET_THRESHOLD_BYTES),
+                batch,
+            ) {
                 Err(ReadStopReason::Wait) => {
                     self.held_back = true;
                     break;
@@ -271,7 +275,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 if let Some(pace) = &mut open.pace {
                     pace.count(frame, batch.now);
                 }
-                self.sends_bulk = BULK_FRAMES.contains(&frame.len()) && open.pace.is_none();
+                self.sends_bulk = BULK_READ_PACKET_SIZES.contains(&frame.len()) && open.pace.is_none();
                 open.client.handle_packet(&self.broker, packet, backing, batch).map_err(ReadStopReason::End)
             }
             ConnectionPhase::Pending(pending) if pending.awaits_auth() => {

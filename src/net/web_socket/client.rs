@@ -11,8 +11,8 @@ use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::tungstenite::{ClientRequestBuilder, Error, Message};
 use tokio_tungstenite::{WebSocketStream, client_async_with_config};
 
-use super::FRAME_MAX;
-use crate::http_client::AGENT;
+use super::WEBSOCKET_SENT_PAYLOAD_MAX;
+use crate::http_client::HTTP_USER_AGENT;
 use crate::net::packet_stream::Stream;
 
 /// A WebSocket to a broker.
@@ -24,10 +24,13 @@ pub struct WebSocketClient {
 impl WebSocketClient {
     /// Asks the server at the other end of the stream for a WebSocket with MQTT.
     pub async fn open(url: hyper::Uri, stream: Box<dyn Stream>) -> io::Result<WebSocketClient> {
-        let request =
-            ClientRequestBuilder::new(url).with_sub_protocol("mqtt").with_header("User-Agent", AGENT);
+        let request = ClientRequestBuilder::new(url)
+            .with_sub_protocol("mqtt")
+            .with_header("User-Agent", HTTP_USER_AGENT);
         let config = WebSocketConfig::default().read_buffer_size(8 << 10).write_buffer_size(0);
-        let config = config.max_message_size(Some(FRAME_MAX)).max_frame_size(Some(FRAME_MAX));
+        let config = config
+            .max_message_size(Some(WEBSOCKET_SENT_PAYLOAD_MAX))
+            .max_frame_size(Some(WEBSOCKET_SENT_PAYLOAD_MAX));
         let (socket, _) = client_async_with_config(request, stream, Some(config)).await.map_err(to_io)?;
         Ok(WebSocketClient { socket, unread: Bytes::new() })
     }

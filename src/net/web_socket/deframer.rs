@@ -7,9 +7,9 @@ use tokio_tungstenite::tungstenite::protocol::frame::FrameHeader;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::{CloseCode, Control, Data, OpCode};
 
 /// Longest header of a frame.
-const HEAD_MAX: usize = 14;
+const WEBSOCKET_HEADER_BYTES_MAX: usize = 14;
 /// Longest payload of a control frame.
-const CONTROL_MAX: u64 = 125;
+const WEBSOCKET_CONTROL_PAYLOAD_MAX: u64 = 125;
 
 type ControlPayload = SmallVec<[u8; 16]>;
 
@@ -17,7 +17,7 @@ type ControlPayload = SmallVec<[u8; 16]>;
 #[derive(Debug, Default)]
 pub(super) struct WebSocketDeframer {
     /// The beginning of an incomplete header.
-    head: SmallVec<[u8; HEAD_MAX]>,
+    head: SmallVec<[u8; WEBSOCKET_HEADER_BYTES_MAX]>,
     frame: Option<WebSocketFrame>,
     /// Whether a message has begun whose last frame has not.
     in_message: bool,
@@ -91,7 +91,7 @@ impl WebSocketDeframer {
     /// Reads bytes of a header, and returns their number.
     fn handle_head(&mut self, bytes: &[u8]) -> Result<usize, CloseCode> {
         let begun = self.head.len();
-        let fresh = bytes.len().min(HEAD_MAX - begun);
+        let fresh = bytes.len().min(WEBSOCKET_HEADER_BYTES_MAX - begun);
         self.head.extend_from_slice(bytes.get(..fresh).unwrap_or_default());
         let mut cursor = Cursor::new(&self.head[..]);
         let Some((head, length)) = FrameHeader::parse(&mut cursor).map_err(|_| CloseCode::Protocol)? else {
@@ -110,7 +110,7 @@ impl WebSocketDeframer {
             return Err(CloseCode::Protocol);
         }
         let control = match head.opcode {
-            OpCode::Control(control) if head.is_final && length <= CONTROL_MAX => {
+            OpCode::Control(control) if head.is_final && length <= WEBSOCKET_CONTROL_PAYLOAD_MAX => {
                 Some((control, ControlPayload::new()))
             }
             OpCode::Data(Data::Binary) if !self.in_message => None,

@@ -29,10 +29,10 @@ use super::opening_error::TransportHandshakeError;
 use super::origins::AllowedWebOrigins;
 use super::transport::ClientTransport;
 use crate::pki::revocation::VerifiedClientCertificate;
-use crate::session::outbox::MAX_SLICES;
+use crate::session::outbox::VECTORED_WRITE_SLICES_MAX;
 
 /// Largest payload of a frame that is sent. Receivers may store a whole frame before they read it.
-const FRAME_MAX: usize = 1 << 20;
+const WEBSOCKET_SENT_PAYLOAD_MAX: usize = 1 << 20;
 
 /// The server's side of a WebSocket over a stream.
 pub struct WebSocket<S> {
@@ -183,7 +183,8 @@ impl<S: ClientTransport> AsyncWrite for WebSocket<S> {
     ) -> Poll<io::Result<usize>> {
         let this = &mut *self;
         if this.frame_left == 0 {
-            let length = slices.iter().map(|slice| slice.len()).sum::<usize>().min(FRAME_MAX);
+            let length =
+                slices.iter().map(|slice| slice.len()).sum::<usize>().min(WEBSOCKET_SENT_PAYLOAD_MAX);
             if length == 0 {
                 return Poll::Ready(Ok(0));
             }
@@ -192,7 +193,7 @@ impl<S: ClientTransport> AsyncWrite for WebSocket<S> {
             this.frame_left = length;
         }
         loop {
-            let mut all: SmallVec<[IoSlice<'_>; MAX_SLICES + 1]> = SmallVec::new();
+            let mut all: SmallVec<[IoSlice<'_>; VECTORED_WRITE_SLICES_MAX + 1]> = SmallVec::new();
             let own = this.own.get(this.control_written..).unwrap_or_default();
             if !own.is_empty() {
                 all.push(IoSlice::new(own));

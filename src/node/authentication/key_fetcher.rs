@@ -11,19 +11,20 @@ use crate::backoff::Backoff;
 use crate::http_client::{HttpClient, HttpRequestLimits, ServiceEndpoint};
 use crate::machine::spawn;
 
-const LIMITS: HttpRequestLimits = HttpRequestLimits { time: Duration::from_secs(10), length: 1 << 20 };
+const JWKS_REQUEST_LIMITS: HttpRequestLimits =
+    HttpRequestLimits { time: Duration::from_secs(10), length: 1 << 20 };
 
 /// How long keys are kept if the issuer does not say it.
-const AGE: Duration = Duration::from_secs(300);
+const JWKS_CACHE_TTL_DEFAULT: Duration = Duration::from_secs(300);
 /// Least and most time that keys are kept, whatever the issuer says.
-const AGE_MIN: Duration = Duration::from_secs(60);
-const AGE_MAX: Duration = Duration::from_secs(3600);
+const JWKS_CACHE_TTL_MIN: Duration = Duration::from_secs(60);
+const JWKS_CACHE_TTL_MAX: Duration = Duration::from_secs(3600);
 
 /// The pauses after failures.
-const RETRY: Backoff = Backoff::from_millis(1000, 60_000);
+const JWKS_FETCH_BACKOFF: Backoff = Backoff::from_millis(1000, 60_000);
 
 /// Longest wait of a starting node for the keys, before it accepts clients without them.
-const START_MAX: Duration = Duration::from_secs(5);
+const JWKS_STARTUP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The task that fetches the keys. It ends when this is dropped.
 pub(super) struct JwksFetcher {
@@ -48,7 +49,7 @@ impl JwksFetcher {
     /// Waits until the keys are there, but not for long.
     pub fn ready(&self) -> impl Future<Output = ()> + use<> {
         let keys = self.keys.clone();
-        async move { _ = timeout(START_MAX, keys.answer()).await }
+        async move { _ = timeout(JWKS_STARTUP_TIMEOUT, keys.answer()).await }
     }
 }
 
@@ -82,7 +83,7 @@ async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteJwtKeys>) {
                 );
                 keys.handle_fetched(None);
                 failures = failures.saturating_add(1);
-                RETRY.pause(failures)
+                JWKS_FETCH_BACKOFF.pause(failures)
             }
         };
         let _ = timeout(next, keys.wanted()).await;
@@ -91,7 +92,7 @@ async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteJwtKeys>) {
 
 /// Returns the keys, and how long they may be kept.
 async fn fetch(client: &HttpClient, issuer: &ServiceEndpoint) -> Result<(JwtKeys, Duration), String> {
-    let answer = client.get(issuer, LIMITS).await.map_err(|error| error.to_string())?;
+    let answer = client.get(issuer, JWKS_REQUEST_LIMITS).await.map_err(|error| error.to_string())?;
     let keys = JwtKeys::parse_set(&answer.body).map_err(|error| error.to_string())?;
-    Ok((keys, answer.max_age.unwrap_or(AGE).clamp(AGE_MIN, AGE_MAX)))
+    Ok((keys, answer.max_age.unwrap_or(JWKS_CACHE_TTL_DEFAULT).clamp(JWKS_CACHE_TTL_MIN, JWKS_CACHE_TTL_MAX)))
 }

@@ -13,9 +13,10 @@ use crate::cluster::Cluster;
 use crate::machine::clock;
 
 /// The time between two decisions, and between two searches for the sessions of removed bridges.
-const REVIEW_EVERY: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(60));
+const BRIDGE_PLACEMENT_AND_SWEEP_EVERY: (Duration, Duration) =
+    (Duration::from_millis(500), Duration::from_secs(60));
 /// The time that each node has for taking a bridge, before the next one by name does.
-const TURN: Duration = Duration::from_secs(3);
+const BRIDGE_TAKEOVER_DELAY_PER_NODE: Duration = Duration::from_secs(3);
 
 /// Starts and ends the cluster's bridges on this node.
 pub(in crate::node) struct BridgePlacement {
@@ -50,13 +51,19 @@ impl BridgePlacement {
         loop {
             let in_force = changes.borrow_and_update().clone();
             self.review().await;
-            if in_force.revision.is_some() && searched.is_none_or(|at| clock::since(at) >= REVIEW_EVERY.1) {
+            if in_force.revision.is_some()
+                && searched.is_none_or(|at| clock::since(at) >= BRIDGE_PLACEMENT_AND_SWEEP_EVERY.1)
+            {
                 searched = Some(clock::now());
                 if let Some(placed) = &*self.placed.lock().await {
                     placed.bridges.retire_others(self.configuration.in_force().common.bridges()).await;
                 }
             }
-            let pause = if in_force.common.bridges().is_empty() { REVIEW_EVERY.1 } else { REVIEW_EVERY.0 };
+            let pause = if in_force.common.bridges().is_empty() {
+                BRIDGE_PLACEMENT_AND_SWEEP_EVERY.1
+            } else {
+                BRIDGE_PLACEMENT_AND_SWEEP_EVERY.0
+            };
             if tokio::time::timeout(pause, changes.changed()).await.is_ok() {
                 searched = None;
             }
@@ -142,6 +149,7 @@ impl BridgePlacement {
             return home == *me;
         }
         let before_me = live.iter().filter(|name| *name < me && !context.is_far(name)).count();
-        now >= *placed.orphaned.entry(bridge.to_owned()).or_insert(now) + TURN * (1 + before_me as u32)
+        now >= *placed.orphaned.entry(bridge.to_owned()).or_insert(now)
+            + BRIDGE_TAKEOVER_DELAY_PER_NODE * (1 + before_me as u32)
     }
 }

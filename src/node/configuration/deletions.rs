@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::{COMMON, ConfigApplier};
+use super::{CLUSTER_CONFIG_ERROR_LABEL, ConfigApplier};
 use crate::backlog::{Retention, RetentionConfigTable};
 use crate::config::{CommonConfig, Config};
 use crate::machine::clock;
@@ -76,7 +76,7 @@ impl ConfigApplier {
     }
 
     fn with_text(&self, text: &str) -> Config {
-        CommonConfig::parse(COMMON, text).0.over(&self.in_force().own)
+        CommonConfig::parse(CLUSTER_CONFIG_ERROR_LABEL, text).0.over(&self.in_force().own)
     }
 
     /// Returns the limits in force, with those of the tables that are no longer declared and still have data.

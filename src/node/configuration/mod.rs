@@ -26,7 +26,7 @@ use crate::machine::spawn_blocking;
 use crate::sink::{SinkConfig, Sinks};
 
 /// The name of the cluster's text in errors.
-const COMMON: &str = "the cluster's configuration";
+const CLUSTER_CONFIG_ERROR_LABEL: &str = "the cluster's configuration";
 
 /// Puts configurations into force.
 pub(super) struct ConfigApplier {
@@ -59,8 +59,10 @@ pub(super) struct ActiveConfig {
 impl ActiveConfig {
     /// Joins the two sources. It reads files.
     fn of(own: Config, revision: Option<Arc<ClusterConfigRevision>>) -> ActiveConfig {
-        let (mut common, mut faults) =
-            CommonConfig::parse(COMMON, revision.as_ref().map_or("", |revision| &revision.text));
+        let (mut common, mut faults) = CommonConfig::parse(
+            CLUSTER_CONFIG_ERROR_LABEL,
+            revision.as_ref().map_or("", |revision| &revision.text),
+        );
         let policy = Arc::new(SecretSourcePolicy::of(&own));
         common.confine(policy.clone());
         let config = common.over(&own);

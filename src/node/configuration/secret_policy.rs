@@ -14,10 +14,11 @@ use crate::sink::{SecretAccessPolicy, SinkSecretSource};
 use crate::store::COOKIE_FILE;
 use crate::text_file::{self, TextFileKind};
 
-const NOT_LISTED: &str = "it is not among the node's secret_sources: name one that is, or add it there";
-const OWN_SECRET: &str = "it has a secret of the node itself: give the target a secret of its own";
-const OF_DATA_DIR: &str = "it is in the node's data directory: keep secrets elsewhere";
-const NOT_PLAIN: &str = "it is not a plain file";
+const SECRET_SOURCE_UNLISTED_ERROR: &str =
+    "it is not among the node's secret_sources: name one that is, or add it there";
+const NODE_OWN_SECRET_ERROR: &str = "it has a secret of the node itself: give the target a secret of its own";
+const SECRET_IN_DATA_DIR_ERROR: &str = "it is in the node's data directory: keep secrets elsewhere";
+const SECRET_NOT_PLAIN_FILE_ERROR: &str = "it is not a plain file";
 
 /// The node's own secrets, and the sources that its operator allows.
 pub(super) struct SecretSourcePolicy {
@@ -71,7 +72,7 @@ impl SecretSourcePolicy {
         let is_own = name == Sources::COOKIE_VARIABLE || SETTINGS.iter().any(|it| it.variable() == name);
         let value = std::env::var(name).map(Zeroizing::new);
         if is_own || value.is_ok_and(|value| self.has_own_secret(value.as_bytes())) {
-            Err(OWN_SECRET)
+            Err(NODE_OWN_SECRET_ERROR)
         } else {
             Ok(())
         }
@@ -89,30 +90,34 @@ impl SecretSourcePolicy {
         })?;
         let real = real.ok_or("its directory is missing")?;
         if ["/proc", "/sys"].iter().any(|system| real.starts_with(system)) {
-            return Err(NOT_PLAIN);
+            return Err(SECRET_NOT_PLAIN_FILE_ERROR);
         }
         if self.data_dir.iter().any(|data| real.ancestors().any(|above| is_same_file(above, data))) {
-            return Err(OF_DATA_DIR);
+            return Err(SECRET_IN_DATA_DIR_ERROR);
         }
         let Ok(file) = fs::metadata(path) else { return Ok(()) };
         // The links in /proc lead to other files than their texts say.
         if !file.is_file() || !is_same_file(path, &real) {
-            return Err(NOT_PLAIN);
+            return Err(SECRET_NOT_PLAIN_FILE_ERROR);
         }
         if file.nlink() > 1 && self.data_dir.iter().any(|data| has_file(data, &file)) {
-            return Err(OF_DATA_DIR);
+            return Err(SECRET_IN_DATA_DIR_ERROR);
         }
         let content = text_file::read_bytes(path, TextFileKind::SECRET).map(Zeroizing::new);
         let is_own = self.own_files.iter().chain(keys).any(|own| is_same_file(own, path));
         if is_own || content.is_ok_and(|content| self.has_own_secret(&content)) {
-            Err(OWN_SECRET)
+            Err(NODE_OWN_SECRET_ERROR)
         } else {
             Ok(())
         }
     }
 
     fn check_listed(&self, allows: impl Fn(&SecretSource) -> bool) -> Result<(), &'static str> {
-        if self.sources.is_empty() || self.sources.iter().any(allows) { Ok(()) } else { Err(NOT_LISTED) }
+        if self.sources.is_empty() || self.sources.iter().any(allows) {
+            Ok(())
+        } else {
+            Err(SECRET_SOURCE_UNLISTED_ERROR)
+        }
     }
 
     /// Returns whether a line is a cookie or a token, or ends with one as in a header or a file of variables.

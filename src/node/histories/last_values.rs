@@ -8,12 +8,13 @@ use bytes::Bytes;
 use super::pull::HistoryPull;
 use crate::broker::HistoryReader;
 use crate::history::{
-    FoundHistorySpan, HistoryPosition, HistoryRecord, LEAD_MAX, LOST, POSSIBLY_LOST, SpanContent,
+    CLOCK_LEAD_MICROS_MAX, FoundHistorySpan, HistoryPosition, HistoryRecord, RECORDS_LOST_MARKER,
+    RECORDS_POSSIBLY_LOST_MARKER, SpanContent,
 };
 use crate::machine::{FastHasher, clock};
 
 /// The most kibibytes of the newest records of all topics, for one subscription, and what each record adds to its own bytes.
-pub(super) const LAST_MAX: (usize, usize) = (128 << 10, 100);
+pub(super) const LAST_VALUES_KIB_MAX_AND_OVERHEAD: (usize, usize) = (128 << 10, 100);
 
 /// The search for the newest records. It goes on until all nodes have answered.
 pub(super) struct LastValueSearch {
@@ -38,16 +39,16 @@ impl LastValueSearch {
             self.pull.fetch(self.position.clone()).await;
             while let Some(FoundHistorySpan { track, after, stamp, content }) = self.pull.merge.take() {
                 self.position.add(track, after, stamp);
-                if let SpanContent::Gap(ended @ POSSIBLY_LOST..) = content {
+                if let SpanContent::Gap(ended @ RECORDS_POSSIBLY_LOST_MARKER..) = content {
                     gap = gap.max(Some((ended, stamp)));
                 }
                 let SpanContent::Record(body) = content else { continue };
                 let (topic, _) = HistoryRecord::split(&body).unwrap_or_default();
-                let size = |body: &[u8]| body.len() + topic.len() + LAST_MAX.1;
+                let size = |body: &[u8]| body.len() + topic.len() + LAST_VALUES_KIB_MAX_AND_OVERHEAD.1;
                 if newest.get(topic).is_none_or(|(known, _)| *known < stamp) {
                     bytes -= newest.remove(topic).map_or(0, |(_, body)| size(&body));
-                    if bytes + size(&body) > LAST_MAX.0 << 10 {
-                        (gap, is_full) = (gap.max(Some((LOST, stamp))), true);
+                    if bytes + size(&body) > LAST_VALUES_KIB_MAX_AND_OVERHEAD.0 << 10 {
+                        (gap, is_full) = (gap.max(Some((RECORDS_LOST_MARKER, stamp))), true);
                         continue;
                     }
                     bytes += size(&body);
@@ -59,7 +60,7 @@ impl LastValueSearch {
             }
         }
         if is_full {
-            let (client, mib) = (reader.client_id(), LAST_MAX.0 >> 10);
+            let (client, mib) = (reader.client_id(), LAST_VALUES_KIB_MAX_AND_OVERHEAD.0 >> 10);
             tracing::warn!(
                 client,
                 "the newest records of a reader's topics have more than {mib} MiB, so some are left out: it needs a narrower filter"
@@ -83,10 +84,13 @@ impl NewestStampByTopic {
     pub fn drop_outdated(&mut self, found: &mut FoundHistorySpan) {
         let SpanContent::Record(body) = &found.content else { return };
         let topic = self.1.hash_one(HistoryRecord::split(body).unwrap_or_default().0);
-        let has_room = self.0.len() < (LAST_MAX.0 << 10) / LAST_MAX.1;
+        let has_room =
+            self.0.len() < (LAST_VALUES_KIB_MAX_AND_OVERHEAD.0 << 10) / LAST_VALUES_KIB_MAX_AND_OVERHEAD.1;
         match self.0.get(&topic) {
             // A stamp of the future comes from a wrong clock, and would hide all further values.
-            Some(newest) if *newest >= found.stamp && *newest <= clock::cluster_us() + 2 * LEAD_MAX => {
+            Some(newest)
+                if *newest >= found.stamp && *newest <= clock::cluster_us() + 2 * CLOCK_LEAD_MICROS_MAX =>
+            {
                 found.content = SpanContent::Nothing
             }
             None if !has_room => {}

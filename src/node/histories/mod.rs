@@ -22,11 +22,11 @@ use crate::history::{HistoryScanAnswer, HistoryScanQuery};
 pub(super) use views::{of_node, sum};
 
 /// The most rounds of questions at a time. Other readers wait for their turn.
-const ROUNDS_MAX: usize = 4;
+const CONCURRENT_HISTORY_ROUNDS_MAX: usize = 4;
 /// The most requests of the HTTP API at a time.
-const REQUESTS_MAX: usize = 16;
+const HISTORY_API_REQUESTS_MAX: usize = 16;
 /// The most kibibytes that all subscribers have of the newest records of their topics.
-const LAST_KIB_MAX: usize = 256 << 10;
+const LAST_VALUES_TOTAL_KIB_MAX: usize = 256 << 10;
 
 /// Reads histories, and answers the readers of other nodes.
 pub(super) struct HistoryReadService {
@@ -66,10 +66,10 @@ impl HistoryReadService {
         Arc::new(HistoryReadService {
             broker,
             cluster,
-            rounds: Semaphore::new(ROUNDS_MAX),
-            requests: Semaphore::new(REQUESTS_MAX),
+            rounds: Semaphore::new(CONCURRENT_HISTORY_ROUNDS_MAX),
+            requests: Semaphore::new(HISTORY_API_REQUESTS_MAX),
             restarting: Default::default(),
-            last_kib: Semaphore::new(LAST_KIB_MAX),
+            last_kib: Semaphore::new(LAST_VALUES_TOTAL_KIB_MAX),
             pulls: AtomicUsize::new(0),
         })
     }

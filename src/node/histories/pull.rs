@@ -15,17 +15,17 @@ use crate::machine::{clock, spawn_blocking};
 use crate::topic::TopicFilter;
 
 /// The fewest and the most bytes that a node is asked for.
-const ANSWER_BYTES: (usize, usize) = (8 << 10, 512 << 10);
+const HISTORY_ANSWER_BYTES_RANGE: (usize, usize) = (8 << 10, 512 << 10);
 /// The bytes of answers that all readers of a node share.
-const BUFFER_BYTES: usize = 32 << 20;
+const HISTORY_READ_BUFFER_BYTES: usize = 32 << 20;
 /// A reader goes on without a node that is alive, and has not answered for this long. It asks again after the same time.
-const WAIT_MAX: Duration = Duration::from_secs(4);
+const HISTORY_NODE_ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
 /// A replay waits this long for a node that has announced its stop.
-const RESTART_MAX: Duration = Duration::from_secs(30);
+const REPLAY_NODE_RESTART_TIMEOUT: Duration = Duration::from_secs(30);
 /// The shortest pause between two rounds that find little, and the longest one.
-const PAUSE: (Duration, Duration) = (Duration::from_millis(5), Duration::from_millis(100));
+const HISTORY_POLL_PAUSE_RANGE: (Duration, Duration) = (Duration::from_millis(5), Duration::from_millis(100));
 /// The questions that the readers of a node ask in the longest pause. With more readers or nodes, that grows.
-const QUESTIONS_A_PAUSE: usize = 200;
+const HISTORY_QUERIES_PER_PAUSE: usize = 200;
 
 /// The reading of one subscription or request.
 pub(super) struct HistoryPull {
@@ -76,7 +76,7 @@ impl HistoryPull {
             through,
             max_age,
             keep,
-            bytes: 8 * ANSWER_BYTES.0,
+            bytes: 8 * HISTORY_ANSWER_BYTES_RANGE.0,
             rest: None,
         };
         let (merge, failing, missing) = Default::default();
@@ -159,14 +159,17 @@ impl HistoryPull {
         let questions = reading.pulls.load(Relaxed).max(1) * self.nodes;
         // A thin WAN link does not carry a large answer in time.
         let bytes = if is_late { self.query.bytes / 4 } else { self.query.bytes << u8::from(has_more) };
-        self.query.bytes = bytes.min(BUFFER_BYTES / questions).clamp(ANSWER_BYTES.0, ANSWER_BYTES.1);
-        let crowd = questions.div_ceil(QUESTIONS_A_PAUSE) as u32;
+        self.query.bytes = bytes
+            .min(HISTORY_READ_BUFFER_BYTES / questions)
+            .clamp(HISTORY_ANSWER_BYTES_RANGE.0, HISTORY_ANSWER_BYTES_RANGE.1);
+        let crowd = questions.div_ceil(HISTORY_QUERIES_PER_PAUSE) as u32;
         self.pause = match (has_more, has_found) {
             (true, _) => Duration::ZERO,
-            (false, true) => PAUSE.0 * crowd,
-            (false, false) => {
-                (2 * self.pause).clamp(PAUSE.0, PAUSE.1 * crowd + 4 * clock::since(began).min(PAUSE.1))
-            }
+            (false, true) => HISTORY_POLL_PAUSE_RANGE.0 * crowd,
+            (false, false) => (2 * self.pause).clamp(
+                HISTORY_POLL_PAUSE_RANGE.0,
+                HISTORY_POLL_PAUSE_RANGE.1 * crowd + 4 * clock::since(began).min(HISTORY_POLL_PAUSE_RANGE.1),
+            ),
         };
     }
 
@@ -198,8 +201,8 @@ impl HistoryPull {
         ) {
             restarting.entry(node.clone()).or_insert(asked);
         }
-        let is_back_soon =
-            self.is_replay && restarting.get(&node).is_some_and(|since| asked < *since + RESTART_MAX);
+        let is_back_soon = self.is_replay
+            && restarting.get(&node).is_some_and(|since| asked < *since + REPLAY_NODE_RESTART_TIMEOUT);
         drop(restarting);
         let is_away = matches!(
             reason,
@@ -209,7 +212,7 @@ impl HistoryPull {
         );
         let failure =
             self.failing.entry(node.clone()).or_insert(HistoryPullRetryState { since: asked, again: asked });
-        if is_back_soon || !is_away && clock::since(failure.since) < WAIT_MAX {
+        if is_back_soon || !is_away && clock::since(failure.since) < HISTORY_NODE_ANSWER_TIMEOUT {
             self.merge.wait_for(&node);
             return true;
         }
@@ -219,7 +222,7 @@ impl HistoryPull {
         );
         // Each further question to a node that is silent would hold the reader up again.
         if matches!(reason, HistoryFetchError::Unanswered(NoResponseReason::Late)) {
-            failure.again = clock::now() + WAIT_MAX;
+            failure.again = clock::now() + HISTORY_NODE_ANSWER_TIMEOUT;
         }
         self.merge.leave_out(&node);
         let reason = match reason {

@@ -9,7 +9,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::HistoryReadService;
-use super::last_values::{LAST_MAX, LastValueSearch, NewestStampByTopic};
+use super::last_values::{LAST_VALUES_KIB_MAX_AND_OVERHEAD, LastValueSearch, NewestStampByTopic};
 use super::pull::HistoryPull;
 use crate::broker::{HistoryReader, ReplayOutcome};
 use crate::history::ReplayStart;
@@ -17,7 +17,7 @@ use crate::history::{FoundHistorySpan, History, HistoryCounts, HistoryPosition, 
 use crate::machine::spawn_in;
 
 /// The time after which a reader that waits looks whether it has ended.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const HISTORY_READER_END_CHECK_EVERY: Duration = Duration::from_millis(500);
 
 /// Counts a reader of a history while it exists.
 struct ReaderCountGuard(Arc<HistoryCounts>);
@@ -59,9 +59,9 @@ impl HistoryReadService {
         loop {
             let history = self.history_of(&reader).await?;
             if let Some(search) = &mut last {
-                let mut room = permits(&self.last_kib, LAST_MAX.0, &reader).await?;
+                let mut room = permits(&self.last_kib, LAST_VALUES_KIB_MAX_AND_OVERHEAD.0, &reader).await?;
                 let (mut records, bytes) = search.next(&reader).await?;
-                drop(room.split(LAST_MAX.0 - bytes.div_ceil(1 << 10)));
+                drop(room.split(LAST_VALUES_KIB_MAX_AND_OVERHEAD.0 - bytes.div_ceil(1 << 10)));
                 records.iter_mut().for_each(|it| newest.drop_outdated(it));
 
                 self.deliver(&mut reader, &history, records).await?;
@@ -100,7 +100,9 @@ impl HistoryReadService {
                 ReplayOutcome::Done => return Some(()),
                 ReplayOutcome::Ended => return None,
                 ReplayOutcome::UsedUp => tokio::task::yield_now().await,
-                ReplayOutcome::Full => _ = timeout(LOOK_EVERY, reader.room.notified()).await,
+                ReplayOutcome::Full => {
+                    _ = timeout(HISTORY_READER_END_CHECK_EVERY, reader.room.notified()).await
+                }
             }
         }
     }
@@ -121,7 +123,7 @@ impl HistoryReadService {
                     "a client reads a history that is not declared, and gets nothing: declare it again, or correct the client"
                 );
             }
-            sleep(LOOK_EVERY).await;
+            sleep(HISTORY_READER_END_CHECK_EVERY).await;
         }
     }
 }
@@ -134,7 +136,7 @@ async fn permits<'a>(
 ) -> Option<SemaphorePermit<'a>> {
     let mut acquired = std::pin::pin!(semaphore.acquire_many(count as u32));
     loop {
-        match timeout(LOOK_EVERY, &mut acquired).await {
+        match timeout(HISTORY_READER_END_CHECK_EVERY, &mut acquired).await {
             Ok(permit) => return permit.ok(),
             Err(_) => reader.with_reading(|_| ())?,
         }

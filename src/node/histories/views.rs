@@ -15,19 +15,19 @@ use crate::admin::view::{RecordView, RecordedHistoryView, RecordsPage};
 use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
 use crate::history::{
-    FoundHistorySpan, HistoryConfig, HistoryPosition, HistoryRecord, LEAD_MAX, RecordSelection, SECOND,
-    SpanContent,
+    CLOCK_LEAD_MICROS_MAX, FoundHistorySpan, HistoryConfig, HistoryPosition, HistoryRecord,
+    MICROS_PER_SECOND, RecordSelection, SpanContent,
 };
-use crate::history::{LOST, POSSIBLY_LOST};
+use crate::history::{RECORDS_LOST_MARKER, RECORDS_POSSIBLY_LOST_MARKER};
 use crate::machine::clock;
 use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time after which a page ends, and that after which a search for the newest records fails.
-const TIME_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(8));
+const PAGE_AND_LAST_VALUES_TIMEOUTS: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(8));
 /// The bytes of payloads after which a page ends, and the most of the newest records.
-const BYTES_MAX: (usize, usize) = (4 << 20, 32 << 20);
+const PAGE_AND_LAST_VALUES_BYTES_MAX: (usize, usize) = (4 << 20, 32 << 20);
 /// The time for which a history is said to be cut by the budget.
-const CUT_SHOWN: u64 = 3600 * SECOND;
+const HISTORY_TRUNCATION_SHOWN_FOR: u64 = 3600 * MICROS_PER_SECOND;
 
 /// Returns the histories with the numbers of this node.
 pub(in crate::node) fn of_node(broker: &Broker) -> Vec<RecordedHistoryView> {
@@ -49,7 +49,8 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<RecordedHistoryView> {
             oldest_ms: size.stamps.map(|(oldest, newest)| oldest.max(ended).min(newest) / 1000),
             newest_ms: size.stamps.map(|(_, newest)| newest / 1000),
             readers: counts.map_or(0, |it| it.readers.load(Relaxed)),
-            cut_by_budget: counts.is_some_and(|it| it.cut_at.load(Relaxed) + CUT_SHOWN > now),
+            cut_by_budget: counts
+                .is_some_and(|it| it.cut_at.load(Relaxed) + HISTORY_TRUNCATION_SHOWN_FOR > now),
         }
     };
     names.into_iter().map(view).collect()
@@ -82,17 +83,20 @@ impl HistoryReadService {
         let _request = self.requests.try_acquire().map_err(|_| RecordsRefused::Busy)?;
         let now = self.broker.histories.now();
         let floor = search.floor.max(now.saturating_sub(self.broker.histories.max_age_us(&history.config)));
-        let stamps = (floor, search.through.min(now + LEAD_MAX));
+        let stamps = (floor, search.through.min(now + CLOCK_LEAD_MICROS_MAX));
         match search.last {
-            None if search.is_by_topic => {
-                tokio::time::timeout(TIME_MAX.1, self.page_by_topic(&history.config, &search, stamps))
-                    .await
-                    .map_err(|_| RecordsRefused::TooSlow)
-            }
+            None if search.is_by_topic => tokio::time::timeout(
+                PAGE_AND_LAST_VALUES_TIMEOUTS.1,
+                self.page_by_topic(&history.config, &search, stamps),
+            )
+            .await
+            .map_err(|_| RecordsRefused::TooSlow),
             None => Ok(self.page(&history.config, &search, stamps).await),
             Some(count) => {
                 let last = self.last(&history.config, &search, stamps, count);
-                tokio::time::timeout(TIME_MAX.1, last).await.map_err(|_| RecordsRefused::TooSlow)?
+                tokio::time::timeout(PAGE_AND_LAST_VALUES_TIMEOUTS.1, last)
+                    .await
+                    .map_err(|_| RecordsRefused::TooSlow)?
             }
         }
     }
@@ -115,7 +119,7 @@ impl HistoryReadService {
                 gaps.extend(gap_in(&found, &position, history));
                 let Some(record) = view_of(found, &mut position, search.payload_max) else { continue };
                 // Records of two nodes may have the same stamp, and the next page begins above one.
-                let is_full = messages.len() >= search.limit || bytes >= BYTES_MAX.0;
+                let is_full = messages.len() >= search.limit || bytes >= PAGE_AND_LAST_VALUES_BYTES_MAX.0;
                 if let Some(last) = messages.last().filter(|last| is_full && last.at_us < record.at_us) {
                     break 'rounds Some(last.at_us);
                 }
@@ -126,7 +130,7 @@ impl HistoryReadService {
                 break None;
             }
             // A node that is waited for has vouched for nothing.
-            if clock::since(began) > TIME_MAX.0 && pull.merge.horizon() > floor {
+            if clock::since(began) > PAGE_AND_LAST_VALUES_TIMEOUTS.0 && pull.merge.horizon() > floor {
                 break Some(pull.merge.horizon().max(messages.last().map_or(0, |last| last.at_us)));
             }
         };
@@ -148,8 +152,8 @@ impl HistoryReadService {
         (mut floor, mut through): (u64, u64),
     ) -> RecordsPage {
         let (mut newest, mut missing, mut span, began, oldest) =
-            (BTreeMap::<String, RecordView>::new(), Vec::new(), 60 * SECOND, clock::now(), floor);
-        while through > floor && clock::since(began) < TIME_MAX.0 {
+            (BTreeMap::<String, RecordView>::new(), Vec::new(), 60 * MICROS_PER_SECOND, clock::now(), floor);
+        while through > floor && clock::since(began) < PAGE_AND_LAST_VALUES_TIMEOUTS.0 {
             let from = through.saturating_sub(span).max(floor);
             let (mut pull, mut position) = (
                 HistoryPull::new(
@@ -163,8 +167,11 @@ impl HistoryReadService {
             loop {
                 pull.fetch(position.clone()).await;
                 while let Some(found) = pull.merge.take() {
-                    let record =
-                        view_of(found, &mut position, search.payload_max.min(BYTES_MAX.0 / search.limit));
+                    let record = view_of(
+                        found,
+                        &mut position,
+                        search.payload_max.min(PAGE_AND_LAST_VALUES_BYTES_MAX.0 / search.limit),
+                    );
                     let is_newer =
                         |it: &RecordView| newest.get(&it.topic).is_none_or(|known| known.at_us < it.at_us);
                     newest.extend(record.filter(is_newer).map(|it| (it.topic.clone(), it)));
@@ -196,7 +203,7 @@ impl HistoryReadService {
         (floor, mut through): (u64, u64),
         count: usize,
     ) -> Result<RecordsPage, RecordsRefused> {
-        let (mut newest, mut missing, mut span) = (VecDeque::new(), BTreeMap::new(), SECOND / 8);
+        let (mut newest, mut missing, mut span) = (VecDeque::new(), BTreeMap::new(), MICROS_PER_SECOND / 8);
         let (end, mut bytes, mut gaps) = (through.min(self.broker.histories.now()), 0, Vec::new());
         while newest.len() < count && through > floor {
             let (from, wanted) = (end.saturating_sub(span).max(floor), count - newest.len());
@@ -218,7 +225,7 @@ impl HistoryReadService {
                         .then(|| older.pop_front())
                         .flatten()
                         .map_or(0, |it| it.payload.len());
-                    if bytes > BYTES_MAX.1 {
+                    if bytes > PAGE_AND_LAST_VALUES_BYTES_MAX.1 {
                         return Err(RecordsRefused::TooLarge);
                     }
                 }
@@ -249,13 +256,13 @@ fn gap_in(
     history: &HistoryConfig,
 ) -> Option<GapView> {
     let SpanContent::Gap(ended) = *content else { return None };
-    let is_early =
-        ended >= POSSIBLY_LOST || Duration::from_micros(ended.saturating_sub(*stamp)) < history.max_age;
+    let is_early = ended >= RECORDS_POSSIBLY_LOST_MARKER
+        || Duration::from_micros(ended.saturating_sub(*stamp)) < history.max_age;
     (is_early && position.wants(*track, *stamp)).then_some(GapView {
         after_us: *after,
         until_us: *stamp,
-        lost: ended == LOST,
-        possible: ended == POSSIBLY_LOST,
+        lost: ended == RECORDS_LOST_MARKER,
+        possible: ended == RECORDS_POSSIBLY_LOST_MARKER,
     })
 }
 

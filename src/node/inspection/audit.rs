@@ -9,7 +9,7 @@ use crate::machine::clock;
 use crate::team::{AuditEntry, AuditThrottle};
 
 /// The target of the entries in the node's log. The log's own limits do not apply to it.
-pub(crate) const AUDIT_TARGET: &str = "rumormq::audit";
+pub(crate) const AUDIT_LOG_TARGET: &str = "rumormq::audit";
 
 /// The writer of one node's entries.
 pub(in crate::node) struct AuditWriter {
@@ -45,7 +45,7 @@ impl AuditWriter {
             self.tables.write_team(vec![entry.encoded()]);
             let AuditEntry { kind, operator, address, action, subject, result, status, count, .. } = entry;
             let (kind, result) = (kind.name(), result.name());
-            tracing::info!(target: AUDIT_TARGET, kind, operator, address, action, subject, result, status, count, "audit");
+            tracing::info!(target: AUDIT_LOG_TARGET, kind, operator, address, action, subject, result, status, count, "audit");
         }
     }
 }

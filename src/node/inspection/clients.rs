@@ -17,9 +17,9 @@ use crate::observation::trace::cut;
 use crate::topic::Topic;
 
 /// The most subscriptions and waiting messages of a client that are shown, and the most bytes of a payload.
-const SUBSCRIPTIONS_MAX: usize = 200;
-const MESSAGES_MAX: usize = 20;
-const PAYLOAD_MAX: usize = 2048;
+const SHOWN_SUBSCRIPTIONS_MAX: usize = 200;
+const SHOWN_WAITING_MESSAGES_MAX: usize = 20;
+const SHOWN_PAYLOAD_BYTES_MAX: usize = 2048;
 
 /// Returns the first clients that match a text. It reads each session briefly.
 pub(super) fn search(broker: &Broker, node: &str, text: &str, limit: usize) -> ClientsPage {
@@ -75,7 +75,7 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
     let (Some(client), Some(shown)) = (broker.sessions.find(id), &mut view.client) else { return view };
     shown.copy =
         cluster.replicas.replica_holder_of(&cluster.context.me()).filter(|_| shown.session_expiry_secs > 0);
-    let mut first = FirstEntries::of(&PageRange { after: None, limit: SUBSCRIPTIONS_MAX });
+    let mut first = FirstEntries::of(&PageRange { after: None, limit: SHOWN_SUBSCRIPTIONS_MAX });
     client.for_each_subscription(|filter, options| {
         first.insert(filter.to_string(), (filter.clone(), options.qos))
     });
@@ -103,9 +103,15 @@ pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
     let Some(client) = broker.sessions.find(id) else { return Vec::new() };
     let (state, clocks) = (client.lock(), InstantWallConverter::read());
     let backlog = state.session.backlog();
-    let mut messages: Vec<QueuedMessage> =
-        state.session.sent().chain(backlog.loaded_from(0)).take(MESSAGES_MAX).cloned().collect();
-    let run = backlog.unloaded_from(0).next().filter(|_| messages.len() < MESSAGES_MAX).cloned();
+    let mut messages: Vec<QueuedMessage> = state
+        .session
+        .sent()
+        .chain(backlog.loaded_from(0))
+        .take(SHOWN_WAITING_MESSAGES_MAX)
+        .cloned()
+        .collect();
+    let run =
+        backlog.unloaded_from(0).next().filter(|_| messages.len() < SHOWN_WAITING_MESSAGES_MAX).cloned();
     drop(state);
     messages.extend(
         run.and_then(|run| broker.context.blocks.load_now(&run))
@@ -113,7 +119,7 @@ pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
             .flat_map(|run| run.entries::<QueuedMessage>(clocks).0),
     );
     let view = |it: &QueuedMessage| kept_message(&it.message, it.qos, clocks.now);
-    messages.iter().take(MESSAGES_MAX).map(view).collect()
+    messages.iter().take(SHOWN_WAITING_MESSAGES_MAX).map(view).collect()
 }
 
 pub(super) fn retained_messages(broker: &Broker, search: &RetainedTextSearch) -> RetainedMessagesView {
@@ -146,7 +152,7 @@ pub(super) fn retained_messages(broker: &Broker, search: &RetainedTextSearch) ->
 
 /// Returns the view of a message that waits for a delivery with this QoS.
 pub(super) fn kept_message(kept: &Message, qos: QoS, now: Instant) -> MessageView {
-    message(kept.topic(), qos as u8, kept.payload(), PAYLOAD_MAX, age_ms(kept.taken_at, now))
+    message(kept.topic(), qos as u8, kept.payload(), SHOWN_PAYLOAD_BYTES_MAX, age_ms(kept.taken_at, now))
 }
 
 fn age_ms(taken_at: Option<Instant>, now: Instant) -> Option<u64> {

@@ -22,13 +22,13 @@ use crate::cluster::wire::TrafficPurpose;
 use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is offline, expiry, and denial.
-const INTENDED_DROPS: [&str; 3] = ["offline", "expired", "denied"];
+const INTENDED_DROP_REASONS: [&str; 3] = ["offline", "expired", "denied"];
 /// The drops of QoS 0 messages, for which there is no promise. They are a finding only while they go on.
-const QOS_0_DROPS: [&str; 4] = ["slow_consumer", "no_link", "link_full", "overtaken"];
+const QOS_0_DROP_REASONS: [&str; 4] = ["slow_consumer", "no_link", "link_full", "overtaken"];
 /// The age from which routes or messages between live nodes are late, in seconds.
-pub(super) const LATE: f64 = 5.0;
+pub(super) const INTER_NODE_LAG_WARNING_SECS: f64 = 5.0;
 /// The most names in a sentence.
-const NAMES_MAX: usize = 3;
+const NAMES_PER_FINDING_MAX: usize = 3;
 
 /// Returns one sentence about the cluster.
 pub(super) fn summary(view: &OverviewView) -> String {
@@ -296,9 +296,9 @@ impl<'a> HealthFindings<'a> {
                 .dropped
                 .clone()
                 .into_iter()
-                .filter(|(reason, _)| !INTENDED_DROPS.contains(&reason.as_str()))
+                .filter(|(reason, _)| !INTENDED_DROP_REASONS.contains(&reason.as_str()))
                 .filter(|(reason, _)| {
-                    !QOS_0_DROPS.contains(&reason.as_str())
+                    !QOS_0_DROP_REASONS.contains(&reason.as_str())
                         || report.traffic.first().is_none_or(|it| it.dropped.contains_key(reason))
                 })
                 .collect::<Vec<_>>()
@@ -351,7 +351,7 @@ impl<'a> HealthFindings<'a> {
                 .filter(|peer| {
                     peer.state < MemberState::Dead
                         && peer.link != LinkKind::None
-                        && peer.oldest_seconds > LATE
+                        && peer.oldest_seconds > INTER_NODE_LAG_WARNING_SECS
                 })
                 .map(|peer| peer.unacked)
                 .reduce(|sum, unacked| sum + unacked)
@@ -528,7 +528,7 @@ impl<'a> HealthFindings<'a> {
             let side = |(value, nodes): &(String, Vec<String>)| {
                 format!("{} on {}", value, names(nodes.iter().map(String::as_str)).unwrap_or_default())
             };
-            let sides: Vec<_> = values.iter().rev().take(NAMES_MAX).map(side).collect();
+            let sides: Vec<_> = values.iter().rev().take(NAMES_PER_FINDING_MAX).map(side).collect();
             let advice = "A client may be treated differently on each node: use the same value on all nodes, or set it once with `rumormq apply`.";
             self.add(
                 false,
@@ -545,8 +545,12 @@ fn names<'a>(names: impl Iterator<Item = &'a str>) -> Option<String> {
     let names: Vec<&str> = names.collect();
     Some(match names.split_last()? {
         (last, []) => (*last).to_owned(),
-        (last, first) if first.len() < NAMES_MAX => format!("{} and {last}", first.join(", ")),
-        _ => format!("{} and {} others", names[..NAMES_MAX - 1].join(", "), names.len() + 1 - NAMES_MAX),
+        (last, first) if first.len() < NAMES_PER_FINDING_MAX => format!("{} and {last}", first.join(", ")),
+        _ => format!(
+            "{} and {} others",
+            names[..NAMES_PER_FINDING_MAX - 1].join(", "),
+            names.len() + 1 - NAMES_PER_FINDING_MAX
+        ),
     })
 }
 

@@ -12,8 +12,8 @@ use crate::machine::clock;
 use crate::machine::spawn_blocking;
 
 /// The time between two samples. All nodes take them at its multiples, so that they can be added up.
-const STEP_MS: u64 = 10_000;
-pub(super) const SAMPLES: usize = 360;
+const TRAFFIC_SAMPLE_INTERVAL_MS: u64 = 10_000;
+pub(super) const TRAFFIC_SAMPLES_MAX: usize = 360;
 
 /// The messages that were dropped since the node's start, by reason.
 type Drops = BTreeMap<String, u64>;
@@ -41,7 +41,7 @@ impl TrafficSampleHistory {
 
     fn push(&self, sample: Sample, before: TrafficCounterTotals) {
         let mut samples = self.0.lock();
-        if samples.len() == SAMPLES {
+        if samples.len() == TRAFFIC_SAMPLES_MAX {
             samples.pop_front();
         }
         samples.push_back((sample, before));
@@ -53,7 +53,10 @@ impl ConsoleInspector {
     pub async fn record(self: Arc<Self>) {
         let mut before = TrafficCounterTotals::default();
         loop {
-            tokio::time::sleep(Duration::from_millis(STEP_MS - clock::cluster_ms() % STEP_MS)).await;
+            tokio::time::sleep(Duration::from_millis(
+                TRAFFIC_SAMPLE_INTERVAL_MS - clock::cluster_ms() % TRAFFIC_SAMPLE_INTERVAL_MS,
+            ))
+            .await;
             let inspector = self.clone();
             before = spawn_blocking(move || inspector.sample(before)).await.unwrap_or_default();
         }
@@ -86,7 +89,9 @@ impl ConsoleInspector {
 
     fn sample(&self, before: TrafficCounterTotals) -> TrafficCounterTotals {
         let (broker, cluster) = (&self.node.broker, &self.node.cluster);
-        let at = (clock::cluster_ms() + STEP_MS / 2) / STEP_MS * STEP_MS / 1000;
+        let at = (clock::cluster_ms() + TRAFFIC_SAMPLE_INTERVAL_MS / 2) / TRAFFIC_SAMPLE_INTERVAL_MS
+            * TRAFFIC_SAMPLE_INTERVAL_MS
+            / 1000;
         if self.history.0.lock().back().is_some_and(|(last, _)| last.0 == at) {
             return before;
         }

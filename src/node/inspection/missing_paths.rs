@@ -12,20 +12,24 @@ use crate::machine::clock;
 use crate::node::members::mesh::{self, MemberPaths};
 
 /// The time for which a path may be missing before that is a fault.
-const GRACE: Duration = Duration::from_secs(5);
+const MISSING_PATH_FAULT_AFTER: Duration = Duration::from_secs(5);
 /// The time between two looks while no operator asks.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const MISSING_PATH_CHECK_EVERY: Duration = Duration::from_secs(2);
 
 /// The live members without a path, each with the time at which that was first seen.
 #[derive(Default)]
 pub(super) struct MissingPaths(BTreeMap<NodeName, Instant>);
 
 impl MissingPaths {
-    /// Notes the present paths. Returns the members that have had none for [`GRACE`].
+    /// Notes the present paths. Returns the members that have had none for [`MISSING_PATH_FAULT_AFTER`].
     pub fn handle_paths(&mut self, paths: &MemberPaths, now: Instant) -> Vec<String> {
         let missing = paths.iter().filter(|(_, path)| path.is_none());
         self.0 = missing.map(|(name, _)| (name.clone(), *self.0.get(name).unwrap_or(&now))).collect();
-        self.0.iter().filter(|(_, since)| now >= **since + GRACE).map(|(name, _)| name.to_string()).collect()
+        self.0
+            .iter()
+            .filter(|(_, since)| now >= **since + MISSING_PATH_FAULT_AFTER)
+            .map(|(name, _)| name.to_string())
+            .collect()
     }
 }
 
@@ -38,7 +42,10 @@ impl ConsoleInspector {
             let paths = mesh::paths(cluster, &cluster.sets.status(now));
             self.missing_paths.lock().handle_paths(&paths, now);
             // With many members, a look takes some time. It may take at most a hundredth of all time.
-            tokio::time::sleep_until(wakeups::next(now + 100 * clock::since(now), LOOK_EVERY).into()).await;
+            tokio::time::sleep_until(
+                wakeups::next(now + 100 * clock::since(now), MISSING_PATH_CHECK_EVERY).into(),
+            )
+            .await;
         }
     }
 }

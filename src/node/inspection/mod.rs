@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-pub(crate) use self::audit::AUDIT_TARGET;
+pub(crate) use self::audit::AUDIT_LOG_TARGET;
 pub(super) use self::audit::AuditWriter;
 use self::history::TrafficSampleHistory;
 use self::missing_paths::MissingPaths;
@@ -142,7 +142,7 @@ impl Inspection for ConsoleInspector {
 
     fn lasting_clients(&self) -> Vec<String> {
         let mut clients = self.node.cluster.sets.persistent_sessions_of_live_nodes();
-        clients.retain(|id| !id.starts_with(crate::broker::BRIDGE_CLIENTS));
+        clients.retain(|id| !id.starts_with(crate::broker::BRIDGE_CLIENT_ID_PREFIX));
         clients
     }
 

@@ -23,11 +23,11 @@ use crate::sensitive::{RedactionAudience, Sensitive};
 use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The age from which a report is not shown.
-const REPORT_HOLDS: Duration = Duration::from_secs(20);
+const NODE_REPORT_AGE_MAX: Duration = Duration::from_secs(20);
 /// The peers without trouble that a report has.
-const BUSIEST: usize = 8;
+const REPORTED_HEALTHY_PEERS_MAX: usize = 8;
 /// The most backlogs without a replica that a report has.
-const DECLINED_MAX: usize = 8;
+const SHOWN_UNREPLICATED_BACKLOGS_MAX: usize = 8;
 
 /// The values on which nodes should agree, by setting.
 pub(super) type ComparedSettings = BTreeMap<String, String>;
@@ -161,7 +161,9 @@ impl ConsoleInspector {
                 && peer.oldest_seconds < 1.0
         };
         stats.peers.thin_sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
-        stats.peers.truncate(stats.peers.iter().filter(|peer| !is_plain(peer)).count() + BUSIEST);
+        stats
+            .peers
+            .truncate(stats.peers.iter().filter(|peer| !is_plain(peer)).count() + REPORTED_HEALTHY_PEERS_MAX);
         let (blocks, mut sinks) = (&broker.context.blocks, self.sinks().sinks);
         let waiting_rows = sinks.iter().map(|sink| sink.waiting).sum();
         sinks.retain(|sink| !sink.failing.is_empty() || sink.dead_letters > 0);
@@ -170,7 +172,7 @@ impl ConsoleInspector {
         });
         let lacks_files = stats.connections >= machine::files_for_clients() as u64;
         let is_full = stats.connections >= broker.context.limits().max_connections as u64;
-        let declined = broker.storage.declined_backlogs().into_iter().take(DECLINED_MAX);
+        let declined = broker.storage.declined_backlogs().into_iter().take(SHOWN_UNREPLICATED_BACKLOGS_MAX);
         let work = cluster.context.work.shown(clock::now()).into_iter().map(|(work, progress)| WorkView {
             kind: work.label().to_owned(),
             done: progress.done as u64,
@@ -195,9 +197,14 @@ impl ConsoleInspector {
                 .filter(|path| stats.peers.iter().any(|it| it.node == path.to))
                 .collect(),
             without_path: self.missing_paths.lock().handle_paths(&paths, clock::now()),
-            stalled: mesh::stalls(cluster, &paths, Duration::from_secs_f64(findings::LATE), clock::now()),
+            stalled: mesh::stalls(
+                cluster,
+                &paths,
+                Duration::from_secs_f64(findings::INTER_NODE_LAG_WARNING_SECS),
+                clock::now(),
+            ),
             bottleneck: mesh::bottleneck(cluster, clock::now()),
-            dropped: self.recent_traffic(super::history::SAMPLES, &stats).dropped,
+            dropped: self.recent_traffic(super::history::TRAFFIC_SAMPLES_MAX, &stats).dropped,
             traffic: [3, 30].map(|samples| self.recent_traffic(samples, &stats)).into(),
             other_cluster: cluster.transport.conflicts(LinkConfigConflict::OtherCluster, clock::now()),
             same_name: [
@@ -241,7 +248,10 @@ impl ConsoleInspector {
 
             sinks,
             queues: queues::in_trouble(broker),
-            bridges: self.node.bridges.working(Duration::from_secs_f64(findings::LATE)),
+            bridges: self
+                .node
+                .bridges
+                .working(Duration::from_secs_f64(findings::INTER_NODE_LAG_WARNING_SECS)),
             revision: in_force.revision.as_ref().map(|revision| revision.id()),
             faults: [in_force.faults.clone(), self.node.placement.faults()].concat(),
         }
@@ -261,7 +271,7 @@ impl ConsoleInspector {
         states.insert(cluster.context.name_of_node().clone(), MemberState::Alive);
         let answers = {
             let mut answers = self.reports.answers.lock();
-            answers.retain(|_, (at, _)| clock::since(*at) < REPORT_HOLDS);
+            answers.retain(|_, (at, _)| clock::since(*at) < NODE_REPORT_AGE_MAX);
             answers.clone()
         };
         let mut addresses =

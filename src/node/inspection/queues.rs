@@ -16,7 +16,7 @@ use crate::node::requests::{ActOnQueue, GetQueues, PurgeQueue};
 use crate::thin::SmallCodeSort;
 
 /// The most jobs that are shown.
-const SHOWN: usize = 20;
+const SHOWN_JOBS_MAX: usize = 20;
 
 /// The numbers of a queue on one node. Each job counts on its origin.
 #[derive(Serialize, Deserialize)]
@@ -112,7 +112,7 @@ pub(super) async fn act(
     let count = nodes.iter().map(|(_, acted)| acted.count).fold(0, u64::saturating_add);
     let mut jobs: Vec<_> = nodes.into_iter().flat_map(|(_, acted)| acted.jobs).collect();
     jobs.thin_sort_by_key(|job| Reverse(job.message.age_ms));
-    jobs.truncate(SHOWN);
+    jobs.truncate(SHOWN_JOBS_MAX);
     Some(QueueActedView { count, jobs, missing })
 }
 
@@ -125,8 +125,10 @@ pub(in crate::node) fn act_here(
     let (broker, now) = (&inspector.node.broker, clock::now());
     let (queues, numbers) = (&broker.queues, broker.queues.numbers(name));
     let (count, shown) = match action {
-        QueueAction::Peek => (numbers.waiting.messages + numbers.unsent, queues.oldest(name, false, SHOWN)),
-        QueueAction::Show => (numbers.dead, queues.oldest(name, true, SHOWN)),
+        QueueAction::Peek => {
+            (numbers.waiting.messages + numbers.unsent, queues.oldest(name, false, SHOWN_JOBS_MAX))
+        }
+        QueueAction::Show => (numbers.dead, queues.oldest(name, true, SHOWN_JOBS_MAX)),
         QueueAction::Retry => (queues.retry(name), Vec::new()),
         QueueAction::Discard => (queues.discard(name), Vec::new()),
     };

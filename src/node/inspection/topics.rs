@@ -8,7 +8,7 @@ use crate::thin::SmallCodeSort;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The most denied publishes of an answer.
-const DENIED_MAX: usize = 10;
+const SHOWN_DENIED_PUBLISHES_MAX: usize = 10;
 
 pub(super) fn queues(broker: &Broker, topic: Topic<'_>) -> Vec<ConsumerView> {
     let all = broker.tables.queues().into_iter();
@@ -60,6 +60,6 @@ pub(super) fn denied_publishes(broker: &Broker, subscriptions: &[String]) -> Vec
         }
     });
     denied.thin_sort_by_key(|denied| Reverse(denied.at_ms));
-    denied.truncate(DENIED_MAX);
+    denied.truncate(SHOWN_DENIED_PUBLISHES_MAX);
     denied
 }

@@ -3,7 +3,7 @@
 use crate::admin::view::Finding;
 
 /// The guide, as a path in the source tree.
-const GUIDE: &str = "docs/guides/troubleshooting.md";
+const TROUBLESHOOTING_GUIDE_PATH: &str = "docs/guides/troubleshooting.md";
 
 /// An entry of the guide. Every finding is made by [`TroubleshootingEntry::finding`], so every finding has an entry.
 #[derive(Clone, Copy)]
@@ -22,7 +22,7 @@ impl TroubleshootingEntry {
             subject: self.subject.to_owned(),
             text,
             advice: advice.to_owned(),
-            help: format!("{GUIDE}#{}", self.anchor),
+            help: format!("{TROUBLESHOOTING_GUIDE_PATH}#{}", self.anchor),
         }
     }
 }
@@ -73,11 +73,13 @@ entries! {
 mod tests {
     use std::path::Path;
 
-    use super::{ALL, GUIDE};
+    use super::{ALL, TROUBLESHOOTING_GUIDE_PATH};
 
     #[test]
     fn every_entry_is_a_heading_of_the_guide() {
-        let guide = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(GUIDE)).unwrap();
+        let guide =
+            std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(TROUBLESHOOTING_GUIDE_PATH))
+                .unwrap();
         let anchors: Vec<String> = guide
             .lines()
             .filter(|line| line.starts_with("##"))

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
 use serde::{Deserialize, Serialize};
 
-use super::rotation::IN_FLIGHT;
+use super::rotation::OLD_COOKIE_IN_FLIGHT_WAIT;
 use crate::access::token_text::digest;
 use crate::cluster::Cluster;
 use crate::config::{Config, Sources, unquoted};
@@ -18,7 +18,7 @@ use crate::store::{COOKIE_FILE, DataDir, StoreError, StoredMembership};
 use crate::text_file::{self, TextFileKind};
 
 /// For this long after a step, a node takes no step of another coordinator.
-const LEASE: Duration = Duration::from_secs(30);
+const COOKIE_COORDINATOR_LEASE: Duration = Duration::from_secs(30);
 
 /// The cookies of a node. Its methods block.
 pub(in crate::node) struct Cookies {
@@ -75,7 +75,7 @@ impl Cookies {
             let transport = self.cluster.transport.clone();
             spawn(async move {
                 // A node that is locked out may still relay this step and its answers.
-                tokio::time::sleep(IN_FLIGHT).await;
+                tokio::time::sleep(OLD_COOKIE_IN_FLIGHT_WAIT).await;
                 transport.end_links_except(&keeps);
             });
         }
@@ -195,7 +195,10 @@ impl CookieList {
             lines.truncate(1);
             return CookieList::new(lines);
         }
-        Ok(CookieList { coordinator: Some((by.to_owned(), now + LEASE)), ..CookieList::new(lines)? })
+        Ok(CookieList {
+            coordinator: Some((by.to_owned(), now + COOKIE_COORDINATOR_LEASE)),
+            ..CookieList::new(lines)?
+        })
     }
 }
 
@@ -215,7 +218,8 @@ mod tests {
             assert_eq!(list.lines, [0, 1, number].map(cookie));
         }
         assert!(
-            list.after(&accept(6), "b", now).is_err() && list.after(&accept(6), "b", now + LEASE).is_ok()
+            list.after(&accept(6), "b", now).is_err()
+                && list.after(&accept(6), "b", now + COOKIE_COORDINATOR_LEASE).is_ok()
         );
         assert!(list.after(&CookieRotationStep::Use(id(4)), "a", now).is_err());
         list = list.after(&CookieRotationStep::Use(id(5)), "a", now).unwrap();

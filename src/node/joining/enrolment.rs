@@ -18,7 +18,7 @@ use crate::cluster::addresses::MDNS_SEED;
 use crate::config::{Config, ConfigError, Origin};
 use crate::node::blocking::blocking;
 use crate::node::{StartError, identity_file};
-use crate::store::{DataDir, NONCE_FILE, StoreError, StoredIdentity, StoredMembership};
+use crate::store::{DataDir, JOIN_NONCE_FILE, StoreError, StoredIdentity, StoredMembership};
 use crate::text_file::{self, TextFileKind};
 
 /// The values that a node starts with beside its settings.
@@ -203,11 +203,11 @@ fn read_invitation(path: &Path) -> io::Result<Invitation> {
 
 /// Returns the node's nonce, which is on disk before any member sees it.
 fn stored_nonce(dir: &DataDir) -> Result<String, StartError> {
-    if let Ok(stored) = dir.files().read(NONCE_FILE) {
+    if let Ok(stored) = dir.files().read(JOIN_NONCE_FILE) {
         return Ok(digest(&stored));
     }
     let random = new_secret().map_err(|error| mistake("--invite-file", error))?;
-    dir.replace(NONCE_FILE, random.as_bytes())?;
+    dir.replace(JOIN_NONCE_FILE, random.as_bytes())?;
     Ok(digest(random.as_bytes()))
 }
 

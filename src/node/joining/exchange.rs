@@ -9,16 +9,16 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use super::invitation::{ID_LEN, Invitation};
+use super::invitation::{INVITATION_ID_LEN, Invitation};
 use crate::cluster::link::{
-    HANDSHAKE_LEN, Halves, LinkSecurityPreamble, NoiseInitiator, SecureChannel, respond,
+    Halves, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, SecureChannel, respond,
 };
 
 /// The most bytes of a message. Each is one record.
-const MESSAGE_MAX: usize = 16 << 10;
-const ACCEPTED: u8 = 0;
-const UNKNOWN: u8 = 1;
-const BUSY: u8 = 2;
+const JOIN_MESSAGE_BYTES_MAX: usize = 16 << 10;
+const JOIN_STATUS_ACCEPTED: u8 = 0;
+const JOIN_STATUS_UNKNOWN_INVITATION: u8 = 1;
+const JOIN_STATUS_BUSY: u8 = 2;
 
 /// The request of a new node.
 #[derive(Serialize, Deserialize)]
@@ -65,11 +65,11 @@ pub(super) enum JoinRefusal {
 /// The first message of a new node, which has proved nothing yet.
 pub(super) struct JoinHello {
     pub id: String,
-    proof: [u8; HANDSHAKE_LEN],
+    proof: [u8; NOISE_HANDSHAKE_MESSAGE_LEN],
 }
 
 /// The second message of the handshake, with its keys.
-pub(super) type Acceptance = ([u8; HANDSHAKE_LEN], SecureChannel);
+pub(super) type Acceptance = ([u8; NOISE_HANDSHAKE_MESSAGE_LEN], SecureChannel);
 
 /// A connection after its handshake.
 pub(super) struct JoinChannel {
@@ -80,7 +80,7 @@ pub(super) struct JoinChannel {
 impl JoinHello {
     /// Reads the message that follows the preambles.
     pub async fn read(stream: &mut Halves) -> io::Result<JoinHello> {
-        let id = String::from_utf8_lossy(&read::<ID_LEN>(stream).await?).into_owned();
+        let id = String::from_utf8_lossy(&read::<INVITATION_ID_LEN>(stream).await?).into_owned();
         Ok(JoinHello { id, proof: read(stream).await? })
     }
 
@@ -103,9 +103,11 @@ impl JoinChannel {
             .write_all(&[&LinkSecurityPreamble::INVITATION, invitation.id().as_bytes(), &proof].concat())
             .await?;
         match read::<{ LinkSecurityPreamble::LEN + 1 }>(&mut stream).await {
-            Ok([b'R', b'M', b'Q', .., ACCEPTED]) => {}
-            Ok([b'R', b'M', b'Q', .., UNKNOWN]) => return Ok(Err(JoinRefusal::Unknown)),
-            Ok([b'R', b'M', b'Q', .., BUSY]) => return Ok(Err(JoinRefusal::Busy)),
+            Ok([b'R', b'M', b'Q', .., JOIN_STATUS_ACCEPTED]) => {}
+            Ok([b'R', b'M', b'Q', .., JOIN_STATUS_UNKNOWN_INVITATION]) => {
+                return Ok(Err(JoinRefusal::Unknown));
+            }
+            Ok([b'R', b'M', b'Q', .., JOIN_STATUS_BUSY]) => return Ok(Err(JoinRefusal::Busy)),
             _ => return Err(io::Error::other("this is no cluster port, or that of an earlier release")),
         }
         let keys = initiator.finish(&read(&mut stream).await?);
@@ -120,11 +122,17 @@ impl JoinChannel {
     ) -> io::Result<JoinChannel> {
         match verdict {
             Ok((reply, keys)) => {
-                stream.write_all(&[&[ACCEPTED][..], &reply].concat()).await?;
+                stream.write_all(&[&[JOIN_STATUS_ACCEPTED][..], &reply].concat()).await?;
                 Ok(JoinChannel { stream, keys })
             }
             Err(refusal) => {
-                stream.write_u8(if refusal == JoinRefusal::Busy { BUSY } else { UNKNOWN }).await?;
+                stream
+                    .write_u8(if refusal == JoinRefusal::Busy {
+                        JOIN_STATUS_BUSY
+                    } else {
+                        JOIN_STATUS_UNKNOWN_INVITATION
+                    })
+                    .await?;
                 Err(io::Error::other(refusal))
             }
         }
@@ -139,7 +147,7 @@ impl JoinChannel {
     pub async fn receive<T: DeserializeOwned>(&mut self) -> io::Result<T> {
         let (mut input, mut plain) = (BytesMut::new(), Vec::new());
         while self.keys.opener.open(&mut input, &mut plain).map_err(io::Error::other)? == 0 {
-            if input.len() > MESSAGE_MAX || self.stream.read_buf(&mut input).await? == 0 {
+            if input.len() > JOIN_MESSAGE_BYTES_MAX || self.stream.read_buf(&mut input).await? == 0 {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
         }

@@ -5,11 +5,11 @@ use serde::{Deserialize, Serialize};
 use crate::access::token_text::{self, TokenTextError, digest};
 use crate::config::HostPort;
 
-const PREFIX: &str = "rumormq-invitation-1.";
+const INVITATION_PREFIX: &str = "rumormq-invitation-1.";
 /// The most addresses in an invitation.
-pub(super) const ADDRESSES_MAX: usize = 16;
+pub(super) const INVITATION_ADDRESSES_MAX: usize = 16;
 /// The length of an invitation's identifier.
-pub(super) const ID_LEN: usize = 12;
+pub(super) const INVITATION_ID_LEN: usize = 12;
 
 /// The content of an invitation. It has no expiry, because the clock of a new machine is often wrong.
 #[derive(Serialize, Deserialize)]
@@ -28,7 +28,7 @@ impl Invitation {
 
     /// Reads an invitation. The error does not quote the text.
     pub fn parse(text: &str) -> Result<Invitation, String> {
-        Invitation::from_json(&token_text::find(PREFIX, text).map_err(|error| match error {
+        Invitation::from_json(&token_text::find(INVITATION_PREFIX, text).map_err(|error| match error {
             TokenTextError::OtherKind => {
                 "it is not an invitation: make one with `rumormq invite` on a member"
             }
@@ -37,7 +37,7 @@ impl Invitation {
     }
 
     pub fn to_text(&self) -> String {
-        token_text::encode(PREFIX, &serde_json::to_vec(self).expect("strings are JSON"))
+        token_text::encode(INVITATION_PREFIX, &serde_json::to_vec(self).expect("strings are JSON"))
     }
 
     /// Returns the key for the handshake.
@@ -48,7 +48,7 @@ impl Invitation {
 
     /// Returns the identifier, which is no secret.
     pub fn id(&self) -> String {
-        digest(&self.key())[..ID_LEN].to_owned()
+        digest(&self.key())[..INVITATION_ID_LEN].to_owned()
     }
 
     fn from_json(json: &[u8]) -> Result<Invitation, String> {
@@ -57,8 +57,8 @@ impl Invitation {
     }
 
     fn checked(self) -> Result<Invitation, String> {
-        if !(1..=ADDRESSES_MAX).contains(&self.addresses.len()) {
-            return Err(format!("an invitation has 1 to {ADDRESSES_MAX} addresses"));
+        if !(1..=INVITATION_ADDRESSES_MAX).contains(&self.addresses.len()) {
+            return Err(format!("an invitation has 1 to {INVITATION_ADDRESSES_MAX} addresses"));
         }
         for address in &self.addresses {
             address.parse::<HostPort>().map_err(|error| format!("{address:?} is {error}"))?;

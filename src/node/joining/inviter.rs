@@ -12,7 +12,7 @@ use rumormq_gossip::NodeName;
 use super::Cookies;
 use super::claims::InvitationClaims;
 use super::exchange::{Acceptance, JoinAnswer, JoinChannel, JoinHello, JoinRefusal, JoinRequest};
-use super::invitation::{ADDRESSES_MAX, Invitation};
+use super::invitation::{INVITATION_ADDRESSES_MAX, Invitation};
 use crate::access::network_of;
 use crate::access::token_text::digest;
 use crate::admin::view::{InvitationRequest, InvitationState, InvitationView, NewInvitationView};
@@ -31,12 +31,12 @@ use crate::thin::SmallCodeSort;
 /// The most invitations that are remembered.
 const INVITATIONS_MAX: usize = 10_000;
 /// After this many wrong invitations, an address has to pause.
-const GUESSES_MAX: u32 = 10;
-const GUESS_PAUSE: Duration = Duration::from_secs(10);
+const INVITATION_GUESSES_MAX: u32 = 10;
+const INVITATION_GUESS_LOCKOUT: Duration = Duration::from_secs(10);
 /// The most addresses whose wrong invitations are counted.
-const GUESSERS_MAX: usize = 4096;
+const TRACKED_GUESSING_ADDRESSES_MAX: usize = 4096;
 /// The longest wait until a change is on disk and on the other nodes.
-const SETTLE_MAX: Duration = Duration::from_secs(1);
+const INVITATION_REPLICATION_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A member's side of invitations.
 pub(in crate::node) struct Inviter {
@@ -57,7 +57,7 @@ impl Inviter {
         configuration: Arc<ConfigApplier>,
         cookies: Arc<Cookies>,
     ) -> Arc<Inviter> {
-        let guesses = Mutex::new(ExpiringMap::new(GUESSERS_MAX, WhenFull::ReplaceEarliest));
+        let guesses = Mutex::new(ExpiringMap::new(TRACKED_GUESSING_ADDRESSES_MAX, WhenFull::ReplaceEarliest));
         let inviter =
             Arc::new(Inviter { broker, cluster, configuration, cookies, pending: Mutex::default(), guesses });
         inviter.cluster.transport.honour_invitations_by(Arc::<Inviter>::downgrade(&inviter));
@@ -143,9 +143,9 @@ impl Inviter {
         let own = transport.locator.book().own().to_vec();
         let mut peers = transport.known_peers();
         peers.thin_sort_by_key(|it| !live.contains(&it.name));
-        let own = own.iter().take(ADDRESSES_MAX / 2).map(ToString::to_string);
+        let own = own.iter().take(INVITATION_ADDRESSES_MAX / 2).map(ToString::to_string);
         for address in own.chain(peers.into_iter().map(|it| it.address)) {
-            if addresses.len() < ADDRESSES_MAX && !addresses.contains(&address) {
+            if addresses.len() < INVITATION_ADDRESSES_MAX && !addresses.contains(&address) {
                 addresses.push(address);
             }
         }
@@ -156,12 +156,12 @@ impl Inviter {
     fn verify(&self, opening: &JoinHello, remote: SocketAddr) -> Result<Acceptance, JoinRefusal> {
         let (mut guesses, network, now) = (self.guesses.lock(), network_of(remote.ip()), clock::now());
         let count = guesses.get(&network, now).copied().unwrap_or(0);
-        if count >= GUESSES_MAX || !self.cluster.transport.is_ready() {
+        if count >= INVITATION_GUESSES_MAX || !self.cluster.transport.is_ready() {
             return Err(JoinRefusal::Busy);
         }
         let record = self.broker.tables.invitation(&opening.id);
         record.and_then(|it| opening.verify(it.secret)).ok_or_else(|| {
-            guesses.insert(network, count + 1, now + GUESS_PAUSE, now);
+            guesses.insert(network, count + 1, now + INVITATION_GUESS_LOCKOUT, now);
             tracing::warn!(%remote, "a node has shown an unknown invitation: give it a new one, if it is yours");
             JoinRefusal::Unknown
         })
@@ -235,8 +235,8 @@ impl Inviter {
     }
 
     async fn settle(&self) {
-        let spread = tokio::time::timeout(SETTLE_MAX, self.cluster.sets.spread_access());
-        let _ = tokio::join!(self.broker.storage.stored(SETTLE_MAX), spread);
+        let spread = tokio::time::timeout(INVITATION_REPLICATION_TIMEOUT, self.cluster.sets.spread_access());
+        let _ = tokio::join!(self.broker.storage.stored(INVITATION_REPLICATION_TIMEOUT), spread);
     }
 
     async fn answer_invited(self: Arc<Self>, mut stream: Halves, remote: SocketAddr) -> io::Result<()> {

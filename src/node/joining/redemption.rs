@@ -14,13 +14,13 @@ use crate::log_throttle::LogThrottle;
 use crate::machine::{clock, socket};
 
 /// The longest time for a connection to open.
-const CONNECT_MAX: Duration = Duration::from_secs(5);
+const JOIN_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The longest time for a handshake, and for an answer. For the answer, the member asks all others.
-const STEP_MAX: Duration = Duration::from_secs(20);
+const JOIN_STEP_TIMEOUT: Duration = Duration::from_secs(20);
 /// The pauses between rounds.
-const PAUSES: Backoff = Backoff::from_millis(200, 4000);
+const JOIN_RETRY_BACKOFF: Backoff = Backoff::from_millis(200, 4000);
 /// The rounds before the first warning, and before an address that is silent no longer counts.
-const QUIET_ROUNDS: u32 = 2;
+const JOIN_ROUNDS_BEFORE_WARNING: u32 = 2;
 
 /// The result of a redemption.
 pub(super) struct RedeemedInvitation {
@@ -46,19 +46,19 @@ pub(super) async fn redeem(
 ) -> Result<RedeemedInvitation, InvitationRedeemError> {
     let (began, mut rounds, mut warnings) = (clock::now(), 0, LogThrottle::<60>::default());
     loop {
-        let error = match ask_all(invitation, request, rounds < QUIET_ROUNDS).await {
+        let error = match ask_all(invitation, request, rounds < JOIN_ROUNDS_BEFORE_WARNING).await {
             Err(error @ InvitationRedeemError::Undecided(_)) if clock::since(began) < patience => error,
             result => return result,
         };
         rounds += 1;
-        if rounds > QUIET_ROUNDS && warnings.admit(clock::now()).is_some() {
+        if rounds > JOIN_ROUNDS_BEFORE_WARNING && warnings.admit(clock::now()).is_some() {
             tracing::warn!(
                 %error,
                 "no member has honoured the invitation yet, and the node keeps trying: check that a member runs at one of \
                  these addresses or give its address with --join, and that firewalls let TCP and UDP through"
             );
         }
-        tokio::time::sleep(PAUSES.jittered(rounds, getrandom::u64().unwrap_or(0))).await;
+        tokio::time::sleep(JOIN_RETRY_BACKOFF.jittered(rounds, getrandom::u64().unwrap_or(0))).await;
     }
 }
 
@@ -102,7 +102,7 @@ async fn ask_all(
 
 async fn open(address: &str, invitation: &Invitation) -> io::Result<Result<JoinChannel, JoinRefusal>> {
     let UnauthenticatedConnection { stream, .. } =
-        tokio::time::timeout(CONNECT_MAX, socket::connect_by_name(address)).await??.into();
+        tokio::time::timeout(JOIN_CONNECT_TIMEOUT, socket::connect_by_name(address)).await??.into();
     JoinChannel::open(stream, invitation).await
 }
 
@@ -112,5 +112,5 @@ async fn ask(mut channel: JoinChannel, request: &JoinRequest) -> io::Result<Join
 }
 
 async fn in_time<T>(step: impl Future<Output = io::Result<T>>) -> io::Result<T> {
-    tokio::time::timeout(STEP_MAX, step).await?
+    tokio::time::timeout(JOIN_STEP_TIMEOUT, step).await?
 }

@@ -13,9 +13,9 @@ use crate::node::blocking::blocking;
 use crate::node::requests::ChangeCookie;
 
 /// How often the nodes are asked to take a step.
-const ATTEMPTS: usize = 3;
+const COOKIE_ROTATION_STEP_ATTEMPTS: usize = 3;
 /// The time for datagrams and handshakes with the former cookie to arrive.
-pub(super) const IN_FLIGHT: Duration = Duration::from_millis(250);
+pub(super) const OLD_COOKIE_IN_FLIGHT_WAIT: Duration = Duration::from_millis(250);
 
 /// The coordinator of changes of the cookie.
 pub(in crate::node) struct CookieRotationCoordinator {
@@ -50,10 +50,10 @@ impl CookieRotationCoordinator {
         let nodes = Vec::from_iter(able.into_keys());
         self.complete(CookieRotationStep::Accept { cookie, in_use }, &nodes).await?;
         self.complete(CookieRotationStep::Use(new.clone()), &nodes).await?;
-        tokio::time::sleep(IN_FLIGHT).await;
+        tokio::time::sleep(OLD_COOKIE_IN_FLIGHT_WAIT).await;
         self.complete(CookieRotationStep::DropOthers(new), &nodes).await?;
         // The nodes end their other links meanwhile. Until then, a node that is locked out can make invitations.
-        tokio::time::sleep(2 * IN_FLIGHT).await;
+        tokio::time::sleep(2 * OLD_COOKIE_IN_FLIGHT_WAIT).await;
         inviter.revoke_all().await;
         let known = self.cluster.transport.known_peers().into_iter().map(|it| it.name.to_string());
         for node in known.filter(|it| !nodes.contains(it)) {
@@ -67,7 +67,7 @@ impl CookieRotationCoordinator {
     /// Has all these nodes take a step.
     async fn complete(&self, step: CookieRotationStep, nodes: &[String]) -> Result<(), String> {
         let mut open = BTreeMap::from_iter(nodes.iter().map(|it| (it.clone(), "it has stopped".to_owned())));
-        for _ in 0..ATTEMPTS {
+        for _ in 0..COOKIE_ROTATION_STEP_ATTEMPTS {
             let (done, failed) = self.ask(&step, nodes, |node| open.contains_key(node)).await;
             open.retain(|node, _| !done.contains_key(node));
             open.extend(failed);

@@ -2,18 +2,18 @@
 
 use super::page::MetricsPage;
 use crate::cluster::ClusterStatus;
-use crate::cluster::sets::ROUTES;
+use crate::cluster::sets::ROUTES_SET;
 
 impl MetricsPage {
     pub fn convergence(&mut self, snapshot: &ClusterStatus) {
-        let own = snapshot.heads.iter().find(|(set, _)| *set == ROUTES).map(|(_, head)| *head);
+        let own = snapshot.heads.iter().find(|(set, _)| *set == ROUTES_SET).map(|(_, head)| *head);
         let own = own.unwrap_or_default();
         let lanes: Vec<_> = snapshot
             .members
             .iter()
             .filter(|member| member.visible)
             .filter_map(|member| {
-                let lane = member.lanes.iter().find(|lane| lane.set == ROUTES)?;
+                let lane = member.lanes.iter().find(|lane| lane.set == ROUTES_SET)?;
                 Some((member.replica.name.as_str(), lane))
             })
             .collect();

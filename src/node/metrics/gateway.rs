@@ -13,9 +13,9 @@ use crate::cluster::requests::{InterNodeRequest, NoResponseReason, RequestClass,
 use crate::thin::CollectBTree;
 
 /// The most bytes of a page.
-const PAGE_MAX: u64 = 64 << 20;
+const METRICS_PAGE_BYTES_MAX: u64 = 64 << 20;
 /// The level of zstd. Higher ones take much longer, and save little.
-const LEVEL: i32 = 6;
+const METRICS_ZSTD_LEVEL: i32 = 6;
 
 /// The request for a member's metrics. The response is the page without its help texts, compressed.
 #[derive(Serialize, Deserialize)]
@@ -36,7 +36,7 @@ impl InterNodeRequest for GetMetrics {
 /// Returns a page as the response to [`GetMetrics`].
 pub(in crate::node) fn pack(page: &str) -> Option<ByteBuf> {
     let bare: String = page.split_inclusive('\n').filter(|line| !line.starts_with("# HELP ")).collect();
-    zstd::bulk::compress(bare.as_bytes(), LEVEL).ok().map(Into::into)
+    zstd::bulk::compress(bare.as_bytes(), METRICS_ZSTD_LEVEL).ok().map(Into::into)
 }
 
 /// Fetches the page of another member. Returns `None` if there is no such member.
@@ -45,7 +45,9 @@ pub(in crate::node) async fn fetch(
     member: &str,
 ) -> Option<Result<String, NoResponseReason>> {
     let unpack = |packed: &[u8]| {
-        let length = zstd::zstd_safe::get_frame_content_size(packed).ok()?.filter(|it| *it <= PAGE_MAX)?;
+        let length = zstd::zstd_safe::get_frame_content_size(packed)
+            .ok()?
+            .filter(|it| *it <= METRICS_PAGE_BYTES_MAX)?;
         String::from_utf8(zstd::bulk::decompress(packed, length as usize).ok()?).ok()
     };
     Some(

@@ -11,7 +11,7 @@ use crate::node::histories;
 
 type HistoryCounterSpec = (&'static str, &'static str, fn(&HistoryCounts) -> &AtomicU64);
 
-const COUNTERS: [HistoryCounterSpec; 3] = [
+const HISTORY_COUNTERS: [HistoryCounterSpec; 3] = [
     ("history_recorded_total", "Publishes that this node has recorded.", |it| &it.recorded),
     ("history_read_total", "Records that this node has read for its subscribers.", |it| &it.read),
     ("history_gaps_total", "Times that records were deleted before a subscriber got them.", |it| &it.gaps),
@@ -33,7 +33,7 @@ impl MetricsPage {
             it.readers as f64
         });
         let declared = broker.router.histories();
-        for (name, help, count) in COUNTERS {
+        for (name, help, count) in HISTORY_COUNTERS {
             let counts = declared.iter().map(|it| (vec![&*it.config.name], count(&it.counts).load(Relaxed)));
             self.counters(name, help, &["history"], counts);
         }

@@ -11,7 +11,7 @@ use rustix::time::{ClockId, clock_gettime};
 use crate::machine::clock;
 
 /// Number of time units in `/proc/PID/stat` in a second.
-const TICKS: f64 = 100.0;
+const PROC_STAT_TICKS_PER_SECOND: f64 = 100.0;
 
 /// Returns the metrics that Prometheus libraries provide for every process.
 pub(super) fn collect() -> Vec<MetricFamily> {
@@ -35,7 +35,8 @@ fn started() -> Option<f64> {
     let up = clock_gettime(ClockId::Boottime);
     let up = Duration::new(up.tv_sec.try_into().ok()?, up.tv_nsec.try_into().ok()?);
     Some(
-        (clock::wall().duration_since(UNIX_EPOCH).ok()?.as_secs_f64() - up.as_secs_f64() + ticks / TICKS)
+        (clock::wall().duration_since(UNIX_EPOCH).ok()?.as_secs_f64() - up.as_secs_f64()
+            + ticks / PROC_STAT_TICKS_PER_SECOND)
             .floor(),
     )
 }

@@ -5,7 +5,7 @@ use crate::admin::view::{RuleView, SinkView, SinksView};
 
 type Metric<V, T> = (&'static str, &'static str, fn(&V) -> T);
 
-const GAUGES: [Metric<SinkView, f64>; 4] = [
+const SINK_GAUGES: [Metric<SinkView, f64>; 4] = [
     ("sink_up", "0 while rows wait and the sink's last write has failed, otherwise 1.", |it| {
         f64::from(it.failing.is_empty())
     }),
@@ -34,7 +34,7 @@ const RULE_COUNTERS: [Metric<RuleView, u64>; 4] = [
 
 impl MetricsPage {
     pub fn sinks(&mut self, SinksView { sinks, rules, .. }: &SinksView) {
-        for (name, help, value) in GAUGES {
+        for (name, help, value) in SINK_GAUGES {
             self.gauges(name, help, &["sink"], sinks.iter().map(|sink| (vec![&*sink.name], value(sink))));
         }
         for (name, help, value) in SINK_COUNTERS {

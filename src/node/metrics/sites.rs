@@ -12,7 +12,7 @@ use crate::cluster::{Cluster, ClusterStatus};
 type SiteGaugeGetter = fn(&SiteStatus) -> f64;
 type WanCounterGetter = fn(&WanLinkCounters) -> &AtomicU64;
 
-const GAUGES: [(&str, &str, SiteGaugeGetter); 6] = [
+const SITE_GAUGES: [(&str, &str, SiteGaugeGetter); 6] = [
     ("site_up", "1 if the other site is reachable, otherwise 0.", |it| {
         f64::from(u8::from(it.wan_link.is_some()))
     }),
@@ -37,7 +37,7 @@ const GAUGES: [(&str, &str, SiteGaugeGetter); 6] = [
     ),
 ];
 
-const COUNTERS: [(&str, &str, WanCounterGetter); 7] = [
+const WAN_LINK_COUNTERS: [(&str, &str, WanCounterGetter); 7] = [
     ("line_opened_total", "WAN links to the site that this node has held.", |it| &it.opened),
     ("line_sent_bytes_total", "Bytes sent on WAN links to the site, without packet headers.", |it| &it.sent),
     ("line_received_bytes_total", "Bytes received on WAN links from the site.", |it| &it.received),
@@ -62,10 +62,10 @@ impl MetricsPage {
         let own = [(vec![&**cluster.context.site().name()], near as f64)];
         self.gauges("site_members", "Live members of this node's own site, itself included.", &["site"], own);
         let sites = cluster.context.sites.statuses();
-        for (name, help, value) in GAUGES {
+        for (name, help, value) in SITE_GAUGES {
             self.gauges(name, help, &["site"], sites.iter().map(|site| (vec![&*site.name], value(site))));
         }
-        for (name, help, counter) in COUNTERS {
+        for (name, help, counter) in WAN_LINK_COUNTERS {
             let count = |site: &SiteStatus| {
                 site.counters.as_deref().map_or(0, |it| counter(it).load(Ordering::Relaxed))
             };

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot};
 
 use super::disk::{DiskJobResult, DiskWriter};
-use super::{CHECK_EVERY, PersistenceRequest};
+use super::{KEEPER_SEARCH_EVERY, PersistenceRequest};
 use crate::broker::{
     AfterSaveActions, Broker, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters, write_blocks,
     write_changes,
@@ -24,13 +24,13 @@ use crate::machine::{clock, spawn};
 use crate::store::StoreChanges;
 
 /// The time between two syncs of the data directory. Changes for which nothing waits are collected before each.
-const SYNC_EVERY: Duration = Duration::from_millis(50);
+const DATA_DIR_SYNC_EVERY: Duration = Duration::from_millis(50);
 /// The time between two batches without a data directory, unless a client waits for one.
-const REPLICATE_EVERY: Duration = Duration::from_millis(500);
+const DISKLESS_REPLICA_BATCH_EVERY: Duration = Duration::from_millis(500);
 /// The time between two batches of an idle node. They free space, and notice a step of the wall clock.
-const SWEEP_EVERY: Duration = Duration::from_secs(1);
+const IDLE_SAVE_EVERY: Duration = Duration::from_secs(1);
 /// The largest step of the wall clock that stored times may be off by.
-const STEP_MAX: Duration = Duration::from_secs(30);
+const WALL_CLOCK_JUMP_TOLERANCE: Duration = Duration::from_secs(30);
 
 pub(super) struct PersistenceDriver {
     saver: SaveTracker,
@@ -161,7 +161,7 @@ impl PersistenceDriver {
             self.save().await;
         }
         if is_tick {
-            (self.tick_at, self.is_asleep) = (wakeups::next(now, SWEEP_EVERY), true);
+            (self.tick_at, self.is_asleep) = (wakeups::next(now, IDLE_SAVE_EVERY), true);
             let uncopied = self.replica.as_ref().map_or(0, |(_, full_sync)| full_sync.sessions());
             self.cluster.context.work.note(LongWorkKind::Replica, uncopied, now);
             self.request_sync();
@@ -185,7 +185,10 @@ impl PersistenceDriver {
     }
 
     fn next_tick(&self, now: Instant) -> Instant {
-        wakeups::next(now, if self.disk.is_some() { SYNC_EVERY } else { REPLICATE_EVERY })
+        wakeups::next(
+            now,
+            if self.disk.is_some() { DATA_DIR_SYNC_EVERY } else { DISKLESS_REPLICA_BATCH_EVERY },
+        )
     }
 
     /// Collects a batch with all new messages.
@@ -199,7 +202,7 @@ impl PersistenceDriver {
         let (before, clocks) = (self.clocks, InstantWallConverter::read());
         self.clocks = clocks;
         let step = Duration::from_millis(before.to_wall_ms(clocks.now).abs_diff(clocks.wall_ms));
-        if step > STEP_MAX && self.broker.storage.notes_unsaved() {
+        if step > WALL_CLOCK_JUMP_TOLERANCE && self.broker.storage.notes_unsaved() {
             tracing::info!(?step, "the clock was set, so all stored times are written again");
             self.write_all();
         }
@@ -319,7 +322,7 @@ impl PersistenceDriver {
     fn choose_keeper(&mut self) {
         let now = clock::now();
         if self.has_ended
-            || self.replica.is_none() && self.searched_at.is_some_and(|at| now < at + CHECK_EVERY)
+            || self.replica.is_none() && self.searched_at.is_some_and(|at| now < at + KEEPER_SEARCH_EVERY)
         {
             return;
         }
@@ -375,7 +378,7 @@ impl PersistenceDriver {
             due = match window.state() {
                 ReplicaSyncState::Silent => None,
                 _ if window.has_piece() => Some(now + Duration::from_millis(1)),
-                _ => Some(wakeups::next(now, SYNC_EVERY)),
+                _ => Some(wakeups::next(now, DATA_DIR_SYNC_EVERY)),
             };
         }
         self.show_states();

@@ -26,9 +26,9 @@ use disk::DiskWriter;
 use driver::PersistenceDriver;
 
 /// The time between two searches for a node that can have the replica.
-const CHECK_EVERY: Duration = Duration::from_millis(20);
+const KEEPER_SEARCH_EVERY: Duration = Duration::from_millis(20);
 /// The time after which a replica that gets no further counts as stuck.
-const STALL_MAX: Duration = Duration::from_secs(5);
+const REPLICA_STALL_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The data directory of a node.
 pub(super) struct PersistenceDirectory {
@@ -102,13 +102,13 @@ impl PersistenceHandle {
     /// Saves all changes, and waits until all that the node answers for is on another node. After `deadline`, it waits
     /// only while replicas make progress.
     pub(super) async fn flush(&self, cluster: &Cluster, deadline: Instant) {
-        let mut patience = ProgressDeadline::new(deadline, STALL_MAX);
+        let mut patience = ProgressDeadline::new(deadline, REPLICA_STALL_TIMEOUT);
         loop {
             self.ask(PersistenceRequest::Flush).await;
             if cluster.replicas.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
                 return;
             }
-            tokio::time::sleep(CHECK_EVERY).await;
+            tokio::time::sleep(KEEPER_SEARCH_EVERY).await;
         }
     }
 

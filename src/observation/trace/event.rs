@@ -103,9 +103,9 @@ pub enum Happening {
 }
 
 /// Longest text in an event, in bytes.
-const TEXT_MAX: usize = 1024;
+const TRACE_EVENT_TEXT_BYTES_MAX: usize = 1024;
 /// Approximate memory of an event without its texts, in bytes.
-const EVENT_SIZE: usize = 256;
+const TRACE_EVENT_OVERHEAD_BYTES: usize = 256;
 
 impl TraceEvent {
     /// Creates an event about a client.
@@ -137,7 +137,7 @@ impl TraceEvent {
     pub fn size(&self) -> usize {
         let texts = [&self.client, &self.packet, &self.topic, &self.payload].into_iter().flatten();
         let lists = self.reasons.iter().chain(&self.filters).chain(self.details.values());
-        EVENT_SIZE + texts.chain(lists).map(|text| text.len() + 32).sum::<usize>()
+        TRACE_EVENT_OVERHEAD_BYTES + texts.chain(lists).map(|text| text.len() + 32).sum::<usize>()
     }
 }
 
@@ -148,8 +148,8 @@ pub(super) fn reason_text(reason: ReasonCode) -> String {
 
 /// Returns the text, or its beginning if it is too long for an event.
 pub fn cut(text: &str) -> String {
-    if text.len() <= TEXT_MAX {
+    if text.len() <= TRACE_EVENT_TEXT_BYTES_MAX {
         return text.to_owned();
     }
-    format!("{}…", &text[..text.floor_char_boundary(TEXT_MAX)])
+    format!("{}…", &text[..text.floor_char_boundary(TRACE_EVENT_TEXT_BYTES_MAX)])
 }

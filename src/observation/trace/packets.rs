@@ -11,7 +11,7 @@ use crate::codec::packet::{
 use crate::message::ApplicationMessage;
 
 /// Most filters of a packet that are listed.
-const FILTERS_MAX: usize = 32;
+const TRACED_PACKET_FILTERS_MAX: usize = 32;
 
 /// Returns the event for a packet that was received from a client or sent to it. It has at most `payload_max` bytes of
 /// the payload.
@@ -36,18 +36,20 @@ pub fn packet(event: Happening, client: &str, packet: &Packet<'_>, payload_max: 
         Packet::Subscribe(packet) => {
             event.packet_id = Some(packet.packet_id.get());
             let filters = packet.filters.iter().map(|(filter, options)| subscription(filter, *options));
-            event.filters = filters.take(FILTERS_MAX).collect();
+            event.filters = filters.take(TRACED_PACKET_FILTERS_MAX).collect();
             properties(event.with_more(packet.filters.len()), &packet.properties, payload_max)
         }
         Packet::Unsubscribe(packet) => {
             event.packet_id = Some(packet.packet_id.get());
-            event.filters = packet.filters.iter().take(FILTERS_MAX).map(|filter| cut(filter)).collect();
+            event.filters =
+                packet.filters.iter().take(TRACED_PACKET_FILTERS_MAX).map(|filter| cut(filter)).collect();
             properties(event.with_more(packet.filters.len()), &packet.properties, payload_max)
         }
         Packet::SubAck(packet) | Packet::UnsubAck(packet) => {
             let ReasonCodes { packet_id, reasons, properties: set } = packet;
             event.packet_id = Some(packet_id.get());
-            event.reasons = reasons.iter().take(FILTERS_MAX).map(|reason| reason_text(*reason)).collect();
+            event.reasons =
+                reasons.iter().take(TRACED_PACKET_FILTERS_MAX).map(|reason| reason_text(*reason)).collect();
             properties(event.with_more(reasons.len()), set, payload_max)
         }
         Packet::PingReq | Packet::PingResp => event,
@@ -81,7 +83,7 @@ pub fn message(
 impl TraceEvent {
     /// Adds the total number of filters if not all of them are listed.
     fn with_more(self, filters: usize) -> TraceEvent {
-        if filters > FILTERS_MAX { self.with("filters_in_all", filters) } else { self }
+        if filters > TRACED_PACKET_FILTERS_MAX { self.with("filters_in_all", filters) } else { self }
     }
 }
 

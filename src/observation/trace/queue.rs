@@ -5,9 +5,9 @@ use std::collections::VecDeque;
 use super::event::{Happening, TraceEvent};
 
 /// Most events in the queue.
-pub(super) const EVENTS_MAX: usize = 4096;
+pub(super) const TRACE_QUEUE_EVENTS_MAX: usize = 4096;
 /// Most bytes of events in the queue.
-pub(super) const BYTES_MAX: usize = 4 << 20;
+pub(super) const TRACE_QUEUE_BYTES_MAX: usize = 4 << 20;
 
 /// A bounded first-in first-out queue. Events that do not fit are counted, and an event in their place reports their
 /// number.
@@ -30,7 +30,7 @@ impl TraceEventQueue {
     /// Appends the event that `make` returns, if there is room. Returns whether there was.
     pub fn push(&mut self, at_ms: u64, make: impl FnOnce() -> TraceEvent) -> bool {
         // One place is reserved for the event that reports missing ones.
-        if self.events.len() + 1 >= EVENTS_MAX || self.bytes >= BYTES_MAX {
+        if self.events.len() + 1 >= TRACE_QUEUE_EVENTS_MAX || self.bytes >= TRACE_QUEUE_BYTES_MAX {
             self.lost += 1;
             return false;
         }

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use proptest::prelude::*;
 
-use super::queue::{BYTES_MAX, EVENTS_MAX};
+use super::queue::{TRACE_QUEUE_BYTES_MAX, TRACE_QUEUE_EVENTS_MAX};
 use super::*;
 use crate::codec;
 use crate::codec::packet::{
@@ -46,7 +46,7 @@ proptest! {
     /// reported, and every event is either read or reported as lost.
     #[test]
     fn events_that_are_not_read_in_time_are_reported_as_lost(
-        pushes in prop::collection::vec(1_usize..3 * EVENTS_MAX, 1..4),
+        pushes in prop::collection::vec(1_usize..3 * TRACE_QUEUE_EVENTS_MAX, 1..4),
         bytes in prop::sample::select(vec![1_usize, 2_000, 100_000, usize::MAX]),
     ) {
         let (tracer, now) = (Tracer::default(), Instant::now());
@@ -59,7 +59,7 @@ proptest! {
             let again = trace.read(after, bytes, now, 6);
             let part = trace.read(after, bytes, now, 6);
             prop_assert_eq!(&again.events, &part.events);
-            prop_assert!(part.events.len() <= EVENTS_MAX);
+            prop_assert!(part.events.len() <= TRACE_QUEUE_EVENTS_MAX);
             for event in part.events {
                 prop_assert!(event.number > after);
                 after = event.number;
@@ -134,14 +134,14 @@ fn memory_is_bounded_in_bytes_too() {
     let (tracer, now) = (Tracer::default(), Instant::now());
     let trace = begin(&tracer, "c", now);
     let long = "x".repeat(100_000);
-    for _ in 0..EVENTS_MAX {
+    for _ in 0..TRACE_QUEUE_EVENTS_MAX {
         let told = (0..40)
             .fold(TraceEvent::of(Happening::Found, &long), |told, at| told.with(&at.to_string(), &long));
         trace.push(1, |_| told);
     }
     let events = trace.read(0, usize::MAX, now, 1).events;
     let bytes: usize = events.iter().map(TraceEvent::size).sum();
-    assert!((BYTES_MAX..BYTES_MAX + 100_000).contains(&bytes), "{bytes}");
+    assert!((TRACE_QUEUE_BYTES_MAX..TRACE_QUEUE_BYTES_MAX + 100_000).contains(&bytes), "{bytes}");
     assert!(tracer.lost() > 0);
 }
 

@@ -14,7 +14,7 @@ use crate::topic::Topic;
 /// Most traces that run at a time.
 pub const TRACES_MAX: usize = 8;
 /// A trace that was not read for this long ends.
-const UNREAD_MAX: Duration = Duration::from_secs(15);
+const UNREAD_TRACE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// All traces of a node. While there are none, the only cost is reading one of two flags.
 #[derive(Debug, Default)]
@@ -203,6 +203,6 @@ impl Trace {
     }
 
     fn is_wanted(&self, now: Instant) -> bool {
-        now < self.ends_at && now.saturating_duration_since(self.state.lock().read_at) < UNREAD_MAX
+        now < self.ends_at && now.saturating_duration_since(self.state.lock().read_at) < UNREAD_TRACE_TIMEOUT
     }
 }

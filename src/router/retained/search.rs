@@ -5,7 +5,7 @@ use std::collections::btree_set::Range;
 use smallvec::SmallVec;
 
 use super::{RetainedSlot, RetainedTrie};
-use crate::topic::level_tree::{NodeId, ROOT};
+use crate::topic::level_tree::{NodeId, TREE_ROOT_NODE};
 use crate::topic::{Level, TopicFilter};
 
 /// The progress of a search for the topics that a filter matches. It holds no messages and no lock. A message that is
@@ -81,7 +81,7 @@ impl<M> RetainedTrie<M> {
         let (levels, unhidden) = (filter.levels().collect(), search.unhidden);
         let mut walk = RetainedTrieWalk { store: self, levels, lists: SmallVec::new(), unhidden };
         let first = match search.rests.take() {
-            None => walk.visit(ROOT, 0),
+            None => walk.visit(TREE_ROOT_NODE, 0),
             Some(rests) => {
                 rests.into_iter().for_each(|rest| walk.go_on(rest));
                 None
@@ -114,7 +114,7 @@ impl<'a, M> RetainedTrieWalk<'a, M> {
             return None;
         };
         rest.last = node;
-        let (depth, from_root) = (rest.depth, rest.node.node == ROOT);
+        let (depth, from_root) = (rest.depth, rest.node.node == TREE_ROOT_NODE);
         let tree = &self.store.tree;
         let first_level = match rest.list {
             DescendantList::Children => node,
@@ -164,7 +164,12 @@ impl<'a, M> RetainedTrieWalk<'a, M> {
 
     fn enter(&mut self, node: NodeId, list: DescendantList, depth: usize) {
         if self.store.tree.has_edges(node) {
-            self.go_on(DescendantSearchCursor { node: self.store.place_of(node), list, last: ROOT, depth });
+            self.go_on(DescendantSearchCursor {
+                node: self.store.place_of(node),
+                list,
+                last: TREE_ROOT_NODE,
+                depth,
+            });
         }
     }
 

@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::evaluation::put;
 use crate::rules::operators::are_equal;
-use crate::rules::syntax::DEPTH_MAX;
+use crate::rules::syntax::EXPRESSION_DEPTH_MAX;
 use crate::rules::{ObjectFields, RuleFailure, Value};
 
 /// Returns the value that a path enters: a text that is JSON stands for its content.
@@ -101,14 +101,14 @@ pub fn object(value: &Value) -> Result<Arc<ObjectFields>, RuleFailure> {
 
 /// Returns the names between the dots of the first argument.
 pub fn dotted_path(call: &SqlFunctionCall<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
-    Ok(call.text(0)?.splitn(DEPTH_MAX, '.').map(SmolStr::from).collect())
+    Ok(call.text(0)?.splitn(EXPRESSION_DEPTH_MAX, '.').map(SmolStr::from).collect())
 }
 
 /// Returns the names in the first argument, which is one name or an array of them.
 pub fn listed_path(call: &SqlFunctionCall<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
     let names = if let Value::Array(names) = call.value(0) { names } else { &call.arguments[..1] };
-    if !(1..=DEPTH_MAX).contains(&names.len()) {
-        return Err(RuleFailure(format!("a path has 1 to {DEPTH_MAX} names")));
+    if !(1..=EXPRESSION_DEPTH_MAX).contains(&names.len()) {
+        return Err(RuleFailure(format!("a path has 1 to {EXPRESSION_DEPTH_MAX} names")));
     }
     names.iter().map(|name| name.to_text().map(SmolStr::from)).collect()
 }

@@ -7,7 +7,7 @@ use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::Value;
 
 /// The codes of numbers, each with its digits and its highest value.
-const NUMBERS: [(&str, usize, u32); 9] = [
+const DATE_NUMBER_SPECIFIERS: [(&str, usize, u32); 9] = [
     ("%Y", 4, 9999),
     ("%m", 2, 12),
     ("%d", 2, 31),
@@ -19,7 +19,7 @@ const NUMBERS: [(&str, usize, u32); 9] = [
     ("%N", 9, 999_999_999),
 ];
 /// The codes of offsets, each with its characters.
-const OFFSETS: [(&str, usize); 3] = [("%z", 5), ("%:z", 6), ("%::z", 9)];
+const UTC_OFFSET_SPECIFIERS: [(&str, usize); 3] = [("%z", 5), ("%:z", 6), ("%::z", 9)];
 
 /// Takes `(unit, [offset,] pattern, text)`. The offset counts if the text has none.
 pub fn date_to_unix_ts(call: &SqlFunctionCall<'_>) -> FunctionResult {
@@ -31,11 +31,11 @@ pub fn date_to_unix_ts(call: &SqlFunctionCall<'_>) -> FunctionResult {
 /// Returns nanoseconds since 1970. As in EMQX, any character stands for a separator, the text may go on after the
 /// pattern, and it may end before a fraction or an offset.
 fn parse(mut pattern: &str, mut text: &str, mut offset: i32) -> Option<i128> {
-    let mut numbers = [None::<u32>; NUMBERS.len()];
+    let mut numbers = [None::<u32>; DATE_NUMBER_SPECIFIERS.len()];
     while let Some(first) = pattern.chars().next() {
         let mut length = first.len_utf8();
-        if let Some(index) = NUMBERS.iter().position(|(code, ..)| pattern.starts_with(code)) {
-            let (code, digits, highest) = NUMBERS[index];
+        if let Some(index) = DATE_NUMBER_SPECIFIERS.iter().position(|(code, ..)| pattern.starts_with(code)) {
+            let (code, digits, highest) = DATE_NUMBER_SPECIFIERS[index];
             if !(text.is_empty() && code.ends_with('N')) {
                 let (number, rest) = text.split_at_checked(digits)?;
                 let number =
@@ -43,7 +43,9 @@ fn parse(mut pattern: &str, mut text: &str, mut offset: i32) -> Option<i128> {
                 (numbers[index], text) = (Some(number), rest);
             }
             length = code.len();
-        } else if let Some((code, characters)) = OFFSETS.iter().find(|(code, _)| pattern.starts_with(code)) {
+        } else if let Some((code, characters)) =
+            UTC_OFFSET_SPECIFIERS.iter().find(|(code, _)| pattern.starts_with(code))
+        {
             if !text.is_empty() {
                 let (given, rest) =
                     text.split_at_checked(if text.starts_with(['Z', 'z']) { 1 } else { *characters })?;

@@ -28,7 +28,7 @@ use super::{RowId, RuleFailure, RuleInput, Value, nearest, operators};
 type FunctionResult = Result<Value, RuleFailure>;
 
 /// The most bytes that functions which expand their arguments make, for one rule and one message.
-pub(super) const EXPANDED_BYTES_MAX: usize = 256 << 20;
+pub(super) const FUNCTION_EXPANSION_BYTES_MAX: usize = 256 << 20;
 
 /// A function.
 pub(super) struct SqlFunction {
@@ -52,7 +52,7 @@ pub(super) struct SqlFunctionCall<'a> {
     pub row: RowId,
     /// The byte of the statement at which the call stands.
     pub at: usize,
-    /// The rest of [`EXPANDED_BYTES_MAX`].
+    /// The rest of [`FUNCTION_EXPANSION_BYTES_MAX`].
     pub expansion_left: &'a Cell<usize>,
     /// The message, unless the arguments are constants.
     pub input: Option<&'a RuleInput<'a>>,
@@ -148,7 +148,10 @@ impl SqlFunctionCall<'_> {
         let left = self.expansion_left.get().checked_sub(result.as_bytes().map_or(0, <[u8]>::len));
         self.expansion_left.set(left.unwrap_or(0));
         let too_much = || {
-            RuleFailure(format!("the rule makes more than {} MiB of one message", EXPANDED_BYTES_MAX >> 20))
+            RuleFailure(format!(
+                "the rule makes more than {} MiB of one message",
+                FUNCTION_EXPANSION_BYTES_MAX >> 20
+            ))
         };
         left.map(|_| result).ok_or_else(too_much)
     }

@@ -5,7 +5,7 @@ use crate::rules::operators::{number, whole};
 use crate::rules::{RuleFailure, Value};
 
 /// The most decimals of a number in a text.
-pub const DECIMALS_MAX: usize = 253;
+pub const FORMATTED_DECIMALS_MAX: usize = 253;
 
 pub fn str(value: &Value) -> FunctionResult {
     let Value::Float(number) = value else { return Ok(Value::of_bytes(&value.to_bytes()?)) };
@@ -22,7 +22,7 @@ pub fn str_utf16_le(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 pub fn float2str(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    Ok(compact(&fixed(call.float(0)?, call.count(1)?.min(DECIMALS_MAX))))
+    Ok(compact(&fixed(call.float(0)?, call.count(1)?.min(FORMATTED_DECIMALS_MAX))))
 }
 
 /// Returns the inverse hyperbolic sine. `f64::asinh` calls `hypot`, with which the packages would need glibc 2.35.
@@ -95,7 +95,9 @@ pub fn float(call: &SqlFunctionCall<'_>) -> FunctionResult {
     if !call.has(1) {
         return Value::finite(number);
     }
-    Value::finite(format!("{number:.*}", call.count(1)?.min(DECIMALS_MAX)).parse().unwrap_or(number))
+    Value::finite(
+        format!("{number:.*}", call.count(1)?.min(FORMATTED_DECIMALS_MAX)).parse().unwrap_or(number),
+    )
 }
 
 fn number_of(value: &Value) -> FunctionResult {

@@ -4,7 +4,7 @@ use std::io::Write;
 use std::iter::Peekable;
 use std::str::Chars;
 
-use super::numbers::{DECIMALS_MAX, fixed};
+use super::numbers::{FORMATTED_DECIMALS_MAX, fixed};
 use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::value::BoundedBuffer;
 use crate::rules::{ROW_BYTES_MAX, RuleFailure, Value};
@@ -179,8 +179,8 @@ impl FormatSpec {
 
 /// The precision counts decimals for `f`, and all digits for `e` and `g`.
 fn float(number: f64, letter: char, precision: usize) -> Formatted {
-    if precision > DECIMALS_MAX {
-        return Err(RuleFailure(format!("a number has at most {DECIMALS_MAX} decimals")));
+    if precision > FORMATTED_DECIMALS_MAX {
+        return Err(RuleFailure(format!("a number has at most {FORMATTED_DECIMALS_MAX} decimals")));
     }
     let whole_digits = [1.0, 10.0, 100.0, 1000.0].iter().filter(|power| number.abs() >= **power).count();
     Ok(match letter {

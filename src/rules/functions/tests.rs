@@ -2,7 +2,7 @@ use std::cell::Cell;
 
 use serde_json::json;
 
-use super::{EXPANDED_BYTES_MAX, FUNCTIONS, SqlFunctionCall};
+use super::{FUNCTION_EXPANSION_BYTES_MAX, FUNCTIONS, SqlFunctionCall};
 use crate::rules::tests::{all_give, run};
 use crate::rules::{RowId, RowIdGenerator, RuleEvent, RuleInput, Statement, Value};
 
@@ -291,7 +291,7 @@ fn no_function_panics_and_each_is_what_the_catalog_says() {
                 let arguments: Vec<_> = (0..count as u32).map(pick).collect();
                 let [one, other] = [0, u64::MAX / 2].map(|now_ns| {
                     let (row, expansion_left) =
-                        (RowIdGenerator::new(1).next(now_ns), &Cell::new(EXPANDED_BYTES_MAX));
+                        (RowIdGenerator::new(1).next(now_ns), &Cell::new(FUNCTION_EXPANSION_BYTES_MAX));
                     function.call(&SqlFunctionCall {
                         arguments: &arguments,
                         regex: Some(&regex),

@@ -7,7 +7,7 @@ use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::{RuleFailure, Value};
 
 /// The units, each with its nanoseconds and the digits of its fraction.
-const UNITS: [(&str, i128, &str); 4] = [
+const TIMESTAMP_UNITS: [(&str, i128, &str); 4] = [
     ("second", 1_000_000_000, ""),
     ("millisecond", 1_000_000, ".%3N"),
     ("microsecond", 1000, ".%6N"),
@@ -55,8 +55,8 @@ pub(super) fn timezone_to_offset_seconds(call: &SqlFunctionCall<'_>) -> Function
 
 /// Returns the nanoseconds of a unit, and the pattern of its fraction.
 pub(super) fn unit(call: &SqlFunctionCall<'_>, index: usize) -> Result<(i128, &'static str), RuleFailure> {
-    let name = call.word(index, &UNITS.map(|(name, ..)| name))?;
-    Ok(UNITS.iter().find(|unit| unit.0 == name).map_or((1, ""), |unit| (unit.1, unit.2)))
+    let name = call.word(index, &TIMESTAMP_UNITS.map(|(name, ..)| name))?;
+    Ok(TIMESTAMP_UNITS.iter().find(|unit| unit.0 == name).map_or((1, ""), |unit| (unit.1, unit.2)))
 }
 
 fn nanoseconds(call: &SqlFunctionCall<'_>, index: usize, factor: i128) -> Result<i128, RuleFailure> {

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 use super::super::ack_ring::{AckSlot, OwedAck};
 use super::super::frames::PublishFrames;
 use super::super::image::{LocalMessageAcceptor, PortableQueuedMessage, SessionProtocolSnapshot};
-use super::super::outbox::MAX_SLICES;
+use super::super::outbox::VECTORED_WRITE_SLICES_MAX;
 use super::super::{DeliveryOptions, IncomingPublishAction, NegotiatedParameters, Session, SessionLimits};
 use crate::codec;
 use crate::codec::packet::{Ack, Packet, PacketId, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode};
@@ -281,7 +281,7 @@ impl Script {
 pub fn take_bytes(session: &mut Session) -> Vec<u8> {
     let mut bytes = Vec::new();
     while !session.outbox().is_empty() {
-        let mut slices = [std::io::IoSlice::new(&[]); MAX_SLICES];
+        let mut slices = [std::io::IoSlice::new(&[]); VECTORED_WRITE_SLICES_MAX];
         let count = session.outbox().slices(&mut slices);
         let from = bytes.len();
         slices[..count].iter().for_each(|slice| bytes.extend_from_slice(slice));

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::super::frames::PublishFrames;
-use super::super::outbox::MAX_SLICES;
+use super::super::outbox::VECTORED_WRITE_SLICES_MAX;
 use super::super::{DeliveryOptions, NegotiatedParameters, Session, SessionDeliveryOutcome};
 use super::script::{run, take_bytes};
 use crate::codec::packet::{PacketId, PropertySet, ProtocolVersion, QoS};
@@ -362,7 +362,7 @@ fn a_large_payload_is_shared_by_all_outboxes() {
         session
     });
     let payload_addresses = sessions.each_mut().map(|session| {
-        let mut slices = [std::io::IoSlice::new(&[]); MAX_SLICES];
+        let mut slices = [std::io::IoSlice::new(&[]); VECTORED_WRITE_SLICES_MAX];
         assert_eq!(session.outbox().slices(&mut slices), 2, "the head and the payload");
         slices[1].as_ptr()
     });

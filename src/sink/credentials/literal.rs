@@ -9,7 +9,7 @@ use super::reference::{LiteralOrSecretReference, parts};
 use crate::sink::keys::SinkTable;
 
 /// The ends of words that name a credential, as in `apikey`.
-const ENDINGS: [&str; 15] = [
+const CREDENTIAL_NAME_SUFFIXES: [&str; 15] = [
     "key",
     "token",
     "secret",
@@ -27,9 +27,9 @@ const ENDINGS: [&str; 15] = [
     "cookie",
 ];
 /// The words that name a credential, and are also the ends of other words.
-const WORDS: [&str; 9] = ["sig", "sign", "pass", "pw", "pin", "sas", "jwt", "hmac", "bearer"];
+const CREDENTIAL_NAME_WORDS: [&str; 9] = ["sig", "sign", "pass", "pw", "pin", "sas", "jwt", "hmac", "bearer"];
 /// The last words of names that describe a credential, as in `X-Key-Id`.
-const DESCRIPTIONS: [&str; 12] = [
+const CREDENTIAL_METADATA_WORDS: [&str; 12] = [
     "id",
     "name",
     "user",
@@ -44,12 +44,12 @@ const DESCRIPTIONS: [&str; 12] = [
     "field",
 ];
 /// The words before `key` that make it the key of a record.
-const OF_RECORDS: [&str; 8] =
+const NON_SECRET_KEY_QUALIFIERS: [&str; 8] =
     ["idempotency", "partition", "routing", "ordering", "sort", "shard", "message", "cache"];
 /// The schemes of the header `Authorization`, which give a value away under any name.
-const SCHEMES: [&str; 5] = ["bearer", "basic", "token", "apikey", "sharedaccesssignature"];
+const HTTP_AUTH_SCHEMES: [&str; 5] = ["bearer", "basic", "token", "apikey", "sharedaccesssignature"];
 /// The fewest letters and digits of a text that counts as generated.
-const GENERATED_MIN: usize = 20;
+const GENERATED_SECRET_LEN_MIN: usize = 20;
 
 /// Returns a sentence for each secret in a table, with its remedy. It shows no part of the secret.
 pub fn literal_secrets(table: &SinkTable) -> Vec<String> {
@@ -111,14 +111,18 @@ fn has_password(address: &str) -> bool {
 /// Returns whether the literal text of a header or a parameter is a secret.
 fn is_secret(name: &str, value: &str) -> bool {
     let (words, value) = (words_of(name), value.trim_start());
-    let first = value.split_once(' ').filter(|(first, _)| SCHEMES.contains(&&*first.to_ascii_lowercase()));
+    let first =
+        value.split_once(' ').filter(|(first, _)| HTTP_AUTH_SCHEMES.contains(&&*first.to_ascii_lowercase()));
     if let Some((_, rest)) = first {
         return has_value(rest);
     }
-    let is_description = words.last().is_some_and(|last| DESCRIPTIONS.contains(&last.as_str()));
+    let is_description = words.last().is_some_and(|last| CREDENTIAL_METADATA_WORDS.contains(&last.as_str()));
     let names_credential = words.iter().enumerate().any(|(index, word)| {
-        let is_of_record = word == "key" && index > 0 && OF_RECORDS.contains(&words[index - 1].as_str());
-        !is_of_record && (WORDS.contains(&word.as_str()) || ENDINGS.iter().any(|end| word.ends_with(end)))
+        let is_of_record =
+            word == "key" && index > 0 && NON_SECRET_KEY_QUALIFIERS.contains(&words[index - 1].as_str());
+        !is_of_record
+            && (CREDENTIAL_NAME_WORDS.contains(&word.as_str())
+                || CREDENTIAL_NAME_SUFFIXES.iter().any(|end| word.ends_with(end)))
     });
     match is_description {
         true => !is_hexadecimal(value) && looks_generated(value),
@@ -169,7 +173,8 @@ fn looks_generated(text: &str) -> bool {
             };
             let length = run.bytes().filter(u8::is_ascii_alphanumeric).count();
             let turns = run.as_bytes().windows(2).filter(is_turn).count();
-            length >= GENERATED_MIN && 10 * turns >= 3 * length || length >= 32 && is_hexadecimal(run)
+            length >= GENERATED_SECRET_LEN_MIN && 10 * turns >= 3 * length
+                || length >= 32 && is_hexadecimal(run)
         },
     )
 }

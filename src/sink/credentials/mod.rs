@@ -17,7 +17,9 @@ use zeroize::Zeroizing;
 
 pub(super) use self::literal::literal_secrets;
 pub(super) use self::redaction::SecretRedactor;
-pub(super) use self::reference::{RESERVED, ResolvedSecretReferences, references_in, replace_references};
+pub(super) use self::reference::{
+    ResolvedSecretReferences, URL_ESCAPED_CHARS, references_in, replace_references,
+};
 use crate::http_client::ServiceHeaders;
 use crate::pki;
 use crate::text_file::{self, TextFileKind};

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use percent_encoding::utf8_percent_encode;
 use zeroize::Zeroizing;
 
-use super::RESERVED;
+use super::URL_ESCAPED_CHARS;
 use crate::thin::SmallCodeSort;
 
 /// The fewest bytes of a secret that is hidden. A shorter one would be found in any text, and be given away by that.
-const LENGTH_MIN: usize = 4;
+const REDACTED_SECRET_LEN_MIN: usize = 4;
 
 /// The fewest bytes of a part of an address that may be a key.
-const KEY_MIN: usize = 12;
+const REDACTED_URL_PART_LEN_MIN: usize = 12;
 
 /// The secrets of a connection in the forms in which an answer may have them, the longest first.
 #[derive(Clone, Default)]
@@ -24,10 +24,11 @@ impl SecretRedactor {
         let forms = |secret: &str| {
             let json = secret.replace('\\', "\\\\").replace('"', "\\\"");
             let html = secret.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-            let encoded = utf8_percent_encode(secret, RESERVED).to_string();
+            let encoded = utf8_percent_encode(secret, URL_ESCAPED_CHARS).to_string();
             [secret.to_owned(), json.replace('/', "\\/"), json, html, encoded].map(Zeroizing::new)
         };
-        let mut all: Vec<_> = secrets.filter(|secret| secret.len() >= LENGTH_MIN).flat_map(forms).collect();
+        let mut all: Vec<_> =
+            secrets.filter(|secret| secret.len() >= REDACTED_SECRET_LEN_MIN).flat_map(forms).collect();
         all.thin_sort_by_key(|form| Reverse(form.len()));
         all.dedup();
         SecretRedactor(all.into())
@@ -40,7 +41,7 @@ impl SecretRedactor {
         let parts = rest
             .split('?')
             .take(1)
-            .chain(rest.split(['/', '?', '&', '=']).filter(|part| part.len() >= KEY_MIN));
+            .chain(rest.split(['/', '?', '&', '=']).filter(|part| part.len() >= REDACTED_URL_PART_LEN_MIN));
         SecretRedactor::of(self.0.iter().map(|it| it.as_str()).chain(parts))
     }
 

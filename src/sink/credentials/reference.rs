@@ -10,7 +10,8 @@ use zeroize::Zeroizing;
 use super::SinkSecretSource;
 
 /// The characters that are escaped in a path or a query.
-pub const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+pub const URL_ESCAPED_CHARS: &AsciiSet =
+    &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
 /// The values of the references of a sink.
 pub struct ResolvedSecretReferences(BTreeMap<SinkSecretSource, Zeroizing<String>>);
@@ -41,7 +42,7 @@ impl ResolvedSecretReferences {
 
     /// Like [`ResolvedSecretReferences::fill`], with percent-encoded values.
     pub fn fill_address(&self, text: &str) -> String {
-        replace_references(text, |secret| utf8_percent_encode(&self.0[secret], RESERVED).to_string())
+        replace_references(text, |secret| utf8_percent_encode(&self.0[secret], URL_ESCAPED_CHARS).to_string())
     }
 
     pub(super) fn values(&self) -> impl Iterator<Item = &str> {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::sink::writing::{WriteFailure, WriteFailureBlame};
 
 /// A failure after this time may be the timeout of a gateway or of the server, which a smaller batch would meet.
-pub(super) const SLOW_FAILURE: Duration = Duration::from_millis(900);
+pub(super) const SUSPECTED_BATCH_TIMEOUT_MIN: Duration = Duration::from_millis(900);
 
 /// The most rows of the next batch.
 pub(super) struct SinkBatchRowLimit(pub usize);
@@ -23,7 +23,9 @@ impl SinkBatchRowLimit {
     ) {
         self.0 = match failure {
             Some(failure) if failure.blame == WriteFailureBlame::Target || failure.among == 1 => self.0,
-            Some(failure) if failure.blame <= WriteFailureBlame::Unclear && took >= SLOW_FAILURE => {
+            Some(failure)
+                if failure.blame <= WriteFailureBlame::Unclear && took >= SUSPECTED_BATCH_TIMEOUT_MIN =>
+            {
                 rows.div_ceil(4)
             }
             Some(_) => rows.div_ceil(2),

@@ -10,11 +10,11 @@ use super::RowSelection;
 use crate::sink::writing::{WriteFailure, WriteFailureBlame};
 
 /// The rows of a short search, and the most that a search tries in their order. Beyond them it asks the newest row.
-const SEARCH_ROWS: (usize, usize) = (4, 1024);
-/// The wait after a search is so many times as long as its requests take, up to [`WAIT_MAX`].
-const SEARCH_SHARE: u32 = 50;
+const GOOD_ROW_SEARCH_ROW_LIMITS: (usize, usize) = (4, 1024);
+/// The wait after a search is so many times as long as its requests take, up to [`GOOD_ROW_SEARCH_WAIT_MAX`].
+const GOOD_ROW_SEARCH_WAIT_FACTOR: u32 = 50;
 /// The longest wait for a search.
-pub(super) const WAIT_MAX: Duration = Duration::from_secs(300);
+pub(super) const GOOD_ROW_SEARCH_WAIT_MAX: Duration = Duration::from_secs(300);
 
 /// The oldest row of a backlog, which has failed alone.
 pub(super) struct FailedRow {
@@ -63,7 +63,7 @@ impl FailedRow {
             has_outlasted_others,
             searches: 0,
             pace: Duration::MAX,
-            wait: (now, if is_wary { SEARCH_SHARE / 2 } else { 0 }),
+            wait: (now, if is_wary { GOOD_ROW_SEARCH_WAIT_FACTOR / 2 } else { 0 }),
             reach: 0,
             has_tried_all: false,
         }
@@ -75,21 +75,23 @@ impl FailedRow {
     }
 
     pub fn is_search_due(&self, now: Instant) -> bool {
-        now >= self.wait.0 + WAIT_MAX.min(self.pace.saturating_mul(self.wait.1))
+        now >= self.wait.0 + GOOD_ROW_SEARCH_WAIT_MAX.min(self.pace.saturating_mul(self.wait.1))
     }
 
     /// Begins a search after a request that took this time. Bad rows come in runs: `last_run` is the length of the last.
     pub fn begin_search(&mut self, last_run: usize, took: Duration) -> GoodRowSearch {
-        let affordable = WAIT_MAX.as_nanos() / (self.pace.as_nanos() * u128::from(SEARCH_SHARE)).max(1);
+        let affordable = GOOD_ROW_SEARCH_WAIT_MAX.as_nanos()
+            / (self.pace.as_nanos() * u128::from(GOOD_ROW_SEARCH_WAIT_FACTOR)).max(1);
         let affordable = usize::try_from(affordable).unwrap_or(usize::MAX);
-        let grown = (2 * self.reach.max(last_run)).clamp(SEARCH_ROWS.0, SEARCH_ROWS.1);
+        let grown =
+            (2 * self.reach.max(last_run)).clamp(GOOD_ROW_SEARCH_ROW_LIMITS.0, GOOD_ROW_SEARCH_ROW_LIMITS.1);
         let rows = if self.is_eager() {
-            SEARCH_ROWS.1
+            GOOD_ROW_SEARCH_ROW_LIMITS.1
         } else if !self.has_tried_all && (grown <= affordable || self.searches == 0) {
             grown
         } else {
-            let doublings = (self.searches + 1).trailing_zeros().min(SEARCH_ROWS.1.ilog2());
-            SEARCH_ROWS.1.min(affordable.clamp(1, SEARCH_ROWS.0) << doublings)
+            let doublings = (self.searches + 1).trailing_zeros().min(GOOD_ROW_SEARCH_ROW_LIMITS.1.ilog2());
+            GOOD_ROW_SEARCH_ROW_LIMITS.1.min(affordable.clamp(1, GOOD_ROW_SEARCH_ROW_LIMITS.0) << doublings)
         };
         self.pace = took;
         GoodRowSearch { after: self.place, tried: 0, rows, suspects: [self.place].into() }
@@ -98,8 +100,8 @@ impl FailedRow {
     /// Ends a search in which no row has passed.
     pub fn end_search(&mut self, search: &GoodRowSearch, now: Instant) {
         let requests = if self.is_eager() { 0 } else { search.tried as u32 };
-        self.wait = (now, requests * SEARCH_SHARE);
-        self.has_tried_all |= search.tried > SEARCH_ROWS.0 && search.tried != search.rows;
+        self.wait = (now, requests * GOOD_ROW_SEARCH_WAIT_FACTOR);
+        self.has_tried_all |= search.tried > GOOD_ROW_SEARCH_ROW_LIMITS.0 && search.tried != search.rows;
         (self.searches, self.reach) = (self.searches + 1, self.reach.max(search.tried));
     }
 
@@ -116,7 +118,11 @@ impl FailedRow {
 
 impl GoodRowSearch {
     pub fn poll_request(&self) -> RowSelection {
-        if self.tried < SEARCH_ROWS.1 { RowSelection::After(self.after) } else { RowSelection::Newest }
+        if self.tried < GOOD_ROW_SEARCH_ROW_LIMITS.1 {
+            RowSelection::After(self.after)
+        } else {
+            RowSelection::Newest
+        }
     }
 
     /// Returns whether the search is at the row right behind that of the case.
@@ -128,7 +134,7 @@ impl GoodRowSearch {
     pub fn handle_row(&mut self, place: u64, has_failed: bool) -> bool {
         self.suspects.extend(has_failed.then_some(place));
         (self.tried, self.after) = (self.tried + 1, place);
-        self.tried < self.rows || self.tried == SEARCH_ROWS.1
+        self.tried < self.rows || self.tried == GOOD_ROW_SEARCH_ROW_LIMITS.1
     }
 
     /// Returns the places of the rows before this place that have failed alone.

@@ -23,18 +23,18 @@ mod tests;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use self::batch_size::{SLOW_FAILURE, SinkBatchRowLimit};
+use self::batch_size::{SUSPECTED_BATCH_TIMEOUT_MIN, SinkBatchRowLimit};
 use self::case::{FailedRow, GoodRowSearch};
 use super::writing::{TargetUnavailable, WriteAttemptOutcome, WriteFailure, WriteFailureBlame, WritePurpose};
 use crate::sensitive::Sensitive;
-use crate::suspicion::{ItemFailureCount, SHORT_PAUSES};
+use crate::suspicion::{CHEAP_RETRY_BACKOFF, ItemFailureCount};
 
 /// The longest pause that a target may ask for.
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
 /// The pauses before the first search, if the answer does not call the row bad: the fewest, at first, and the most.
-const PATIENCE: (u32, u32, u32) = (1, 3, 12);
+const PAUSES_BEFORE_GOOD_ROW_SEARCH: (u32, u32, u32) = (1, 3, 12);
 /// The searches without any other row, after which a row is judged by itself. They take three seconds.
-const LONE_SEARCHES: u32 = 5;
+const EMPTY_GOOD_ROW_SEARCHES_MAX: u32 = 5;
 
 /// The state of a sink's attempts. `poll_request` says what to send, and `handle_*` take the result.
 pub(super) struct SinkRetryState {
@@ -125,7 +125,7 @@ impl Default for SinkRetryState {
             phase,
             size,
             suspicion: ItemFailureCount::default(),
-            patience: PATIENCE.1,
+            patience: PAUSES_BEFORE_GOOD_ROW_SEARCH.1,
             last_run: 0,
             credit,
             written: None,
@@ -204,7 +204,7 @@ impl SinkRetryState {
         };
         // An outage may have begun after the earlier rows, so they only support an answer that calls the row bad.
         let is_settled = case.has_outlasted_others && *blame >= WriteFailureBlame::Request;
-        if waiting == 1 && (is_settled || is_credible && case.searches >= LONE_SEARCHES) {
+        if waiting == 1 && (is_settled || is_credible && case.searches >= EMPTY_GOOD_ROW_SEARCHES_MAX) {
             self.credit = RowRejectionTrust::Spent(away.reason.clone());
             return self.confirm([case.place].into());
         }
@@ -233,7 +233,8 @@ impl SinkRetryState {
             }
             // The failures of this row were the target's, and so may all others have been.
             SinkRetryPhase::Repeating(_) | SinkRetryPhase::Confirming { .. } => {
-                (self.patience, self.last_run) = (PATIENCE.2.min(self.patience + PATIENCE.1), 0);
+                (self.patience, self.last_run) =
+                    (PAUSES_BEFORE_GOOD_ROW_SEARCH.2.min(self.patience + PAUSES_BEFORE_GOOD_ROW_SEARCH.1), 0);
                 self.written = None;
                 SinkRetryPhase::Flowing
             }
@@ -253,7 +254,8 @@ impl SinkRetryState {
         if failure.blame == WriteFailureBlame::Target {
             return self.wait(failure.away, ruling);
         }
-        ruling.waiting_for = (is_unclear && timing.took >= SLOW_FAILURE).then(|| failure.away.reason.clone());
+        ruling.waiting_for =
+            (is_unclear && timing.took >= SUSPECTED_BATCH_TIMEOUT_MIN).then(|| failure.away.reason.clone());
         let have_others_passed =
             matches!(self.phase, SinkRetryPhase::Halving { have_others_passed: true, .. });
         let mut case = match std::mem::replace(&mut self.phase, SinkRetryPhase::Flowing) {
@@ -283,7 +285,7 @@ impl SinkRetryState {
                 case
             }
             _ => {
-                let is_wary = is_unclear && self.patience > PATIENCE.0;
+                let is_wary = is_unclear && self.patience > PAUSES_BEFORE_GOOD_ROW_SEARCH.0;
                 FailedRow::new(place, failure, have_others_passed, is_wary, timing.now)
             }
         };
@@ -376,13 +378,15 @@ impl SinkRetryState {
 
     /// Makes a dead letter of the row behind those that are done.
     fn refuse(&mut self, failure: WriteFailure, mut ruling: WriteAttemptEffects) -> WriteAttemptEffects {
-        (self.suspicion, self.patience) = (ItemFailureCount::default(), PATIENCE.0.max(self.patience - 1));
+        (self.suspicion, self.patience) =
+            (ItemFailureCount::default(), PAUSES_BEFORE_GOOD_ROW_SEARCH.0.max(self.patience - 1));
         ruling.refused.push((ruling.done, failure.away.reason));
         WriteAttemptEffects { done: ruling.done + 1, waiting_for: None, ..ruling }
     }
 
     fn wait(&mut self, away: TargetUnavailable, ruling: WriteAttemptEffects) -> WriteAttemptEffects {
-        let pause = self.suspicion.handle_failure(0, SHORT_PAUSES).max(away.retry_after.min(RETRY_AFTER_MAX));
+        let pause =
+            self.suspicion.handle_failure(0, CHEAP_RETRY_BACKOFF).max(away.retry_after.min(RETRY_AFTER_MAX));
         WriteAttemptEffects { waiting_for: Some(away.reason), pause, ..ruling }
     }
 }

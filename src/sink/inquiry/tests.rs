@@ -227,7 +227,7 @@ fn one_slow_answer_does_not_delay_the_search() {
 #[test]
 fn the_wait_for_a_search_is_limited_if_all_answers_are_slow() {
     let mut bench = Bench { millis: |_| 30_000, ..Bench::picky(WriteFailureBlame::NoAnswer, |row| row == 0) };
-    assert_eq!(bench.run(0..2, case::WAIT_MAX.as_secs() + 150).arrived, [1]);
+    assert_eq!(bench.run(0..2, case::GOOD_ROW_SEARCH_WAIT_MAX.as_secs() + 150).arrived, [1]);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::config::one_of;
-use crate::sink::credentials::{RESERVED, SinkSecrets, replace_references};
+use crate::sink::credentials::{SinkSecrets, URL_ESCAPED_CHARS, replace_references};
 use crate::sink::keys::{ContentKeys, HeaderKeys, HttpKeys, ServerKeys};
 use crate::sink::writing::{
     SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WriteFailureBlame, WritePurpose,
@@ -169,7 +169,7 @@ impl SinkTarget for Webhook {
         let escape = |_: &str, value: &[u8], url: &mut Vec<u8>| match value {
             b"" | b"." | b".." => Err("a value in the address is empty, . or ..".into()),
             _ => {
-                url.extend(percent_encode(value, RESERVED).flat_map(str::bytes));
+                url.extend(percent_encode(value, URL_ESCAPED_CHARS).flat_map(str::bytes));
                 Ok(())
             }
         };

@@ -27,9 +27,9 @@ use crate::sink::writing::{
 };
 
 /// The longest wait for the partitions of a topic.
-const METADATA_MAX: Duration = Duration::from_secs(3);
+const KAFKA_METADATA_TIMEOUT: Duration = Duration::from_secs(3);
 /// The most topics, and the most rows ahead of their turn, that a producer remembers.
-const REMEMBERED_MAX: usize = 10_000;
+const KAFKA_PRODUCER_CACHE_MAX: usize = 10_000;
 
 type SaslConfigFn = fn(String, String) -> AuthConfig;
 
@@ -146,7 +146,7 @@ impl KafkaProducer {
             .compression(config.compression)
             .metrics_push(false);
         let producer =
-            producer.batch_size(256 << 10).linger(Duration::from_millis(5)).max_block(METADATA_MAX);
+            producer.batch_size(256 << 10).linger(Duration::from_millis(5)).max_block(KAFKA_METADATA_TIMEOUT);
         let producer = producer.max_request_size(2 * ROW_BYTES_MAX).delivery_timeout(sink.timeout * 9 / 10);
         let producer = Some(producer.build().await.map_err(TargetUnavailable::because)?);
         let opened = KafkaProducer {
@@ -173,7 +173,7 @@ impl KafkaProducer {
             .await?
             .remove(topic)
             .transpose()?;
-        if self.known_topics.len() == REMEMBERED_MAX {
+        if self.known_topics.len() == KAFKA_PRODUCER_CACHE_MAX {
             self.known_topics.clear();
         }
         self.known_topics.insert(topic.to_owned());
@@ -264,7 +264,7 @@ impl SinkTarget for KafkaProducer {
         if !self.ahead.is_empty() {
             records[..count].iter().for_each(|(id, _)| _ = self.ahead.remove(id));
         }
-        let room = REMEMBERED_MAX - self.ahead.len();
+        let room = KAFKA_PRODUCER_CACHE_MAX - self.ahead.len();
         self.ahead.extend(
             delivered.into_iter().filter(|index| *index > count).take(room).map(|index| records[index].0),
         );

@@ -11,7 +11,9 @@ use crate::codec::packet::PropertySet;
 use crate::codec::packet::QoS;
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, Message};
-use crate::rules::{EVENT_MARK, Row, RowOrigin, RowTemplate, RuleFailure, RulePublishProperties};
+use crate::rules::{
+    EVENT_RULE_USER_PROPERTY, Row, RowOrigin, RowTemplate, RuleFailure, RulePublishProperties,
+};
 use crate::sink::config::check_topic;
 use crate::sink::keys::{ContentKeys, RepublishKeys};
 use crate::sink::writing::{
@@ -20,7 +22,7 @@ use crate::sink::writing::{
 use crate::topic::{Topic, discouraged_character};
 
 /// The most messages of one turn.
-const TURN: usize = 256;
+const REPUBLISH_BATCH_MAX: usize = 256;
 
 #[derive(Clone)]
 pub struct RepublishConfig {
@@ -94,7 +96,7 @@ impl SinkTarget for Republisher {
         items: &[Self::Item],
         _: WritePurpose,
     ) -> Result<TargetConfirmation, WriteFailure> {
-        let messages: Vec<_> = items.iter().take(TURN).map_while(Option::as_ref).collect();
+        let messages: Vec<_> = items.iter().take(REPUBLISH_BATCH_MAX).map_while(Option::as_ref).collect();
         let Some((first, _)) = messages.first() else {
             return Ok(TargetConfirmation { skipped: 1, ..TargetConfirmation::all(1) });
         };
@@ -143,14 +145,18 @@ pub(in crate::sink) fn message(
     let (id, users) =
         (row.id.to_string(), kept.users.iter().map(|(name, value)| (name.as_str(), value.as_str())));
     let own_id = users.clone().all(|(name, _)| name != "id").then_some(("id", &*id));
-    let mark = row.origin.is_of_event.then(|| (EVENT_MARK, row.rule()));
+    let mark = row.origin.is_of_event.then(|| (EVENT_RULE_USER_PROPERTY, row.rule()));
     let properties = &PropertySet {
         payload_format_indicator: kept.is_utf8,
         message_expiry_interval_secs: kept.expiry_secs,
         content_type: kept.content_type.as_deref(),
         response_topic: kept.response_topic.as_deref().and_then(|topic| Topic::new(topic).ok()),
         correlation_data: kept.correlation_data.as_deref(),
-        user_properties: users.filter(|(name, _)| *name != EVENT_MARK).chain(own_id).chain(mark).collect(),
+        user_properties: users
+            .filter(|(name, _)| *name != EVENT_RULE_USER_PROPERTY)
+            .chain(own_id)
+            .chain(mark)
+            .collect(),
         ..PropertySet::EMPTY
     };
     let expires_at = kept.expiry_secs.map(|seconds| clock::now() + Duration::from_secs(seconds.into()));

@@ -15,10 +15,10 @@ use crate::sink::keys::ServerKeys;
 use crate::sink::writing::{TargetUnavailable, WriteFailure, WriteFailureBlame};
 
 /// The most bytes of an answer that are read, and that an error shows.
-const ANSWER_MAX: usize = 1 << 20;
-const SHOWN_MAX: usize = 300;
+const HTTP_RESPONSE_READ_BYTES_MAX: usize = 1 << 20;
+const HTTP_ERROR_EXCERPT_MAX: usize = 300;
 /// The longest wait for a port's answer to TLS. A server without TLS may wait for the end of a line.
-const HANDSHAKE_MAX: Duration = Duration::from_secs(3);
+const TLS_DETECTION_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The connections to a service, and the headers of each request.
 pub(super) struct SinkHttpService {
@@ -79,7 +79,9 @@ impl SinkHttpService {
             Ok(declined) => declined.as_ref().is_some_and(|it| it.status == 400),
             Err(failure) => failure.blame == WriteFailureBlame::NoAnswer,
         };
-        if is_doubtful && tokio::time::timeout(HANDSHAKE_MAX, self.client.lacks_tls(url)).await == Ok(true) {
+        if is_doubtful
+            && tokio::time::timeout(TLS_DETECTION_TIMEOUT, self.client.lacks_tls(url)).await == Ok(true)
+        {
             return Err(TargetUnavailable::because(format!("{} expects TLS: write https://", url.server())));
         }
         match answer.map_err(|failure| failure.away)? {
@@ -107,7 +109,7 @@ impl SinkHttpService {
             WriteFailure::of(blame, rows, format!("{}: {error}", url.server()))
         });
         let (head, body) = response?.into_parts();
-        let body = read_body(body, ANSWER_MAX).await.unwrap_or_default();
+        let body = read_body(body, HTTP_RESPONSE_READ_BYTES_MAX).await.unwrap_or_default();
         let retry_after =
             head.headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok()).and_then(|value| {
                 let date = || httpdate::parse_http_date(value).ok();
@@ -148,7 +150,8 @@ impl HttpErrorResponse {
     /// Returns the status with the beginning of this part of the answer.
     pub fn reason(&self, text: &str) -> Sensitive {
         let text = self.redaction.apply(text);
-        let reason = format!("status {}: {}", self.status, &text[..text.floor_char_boundary(SHOWN_MAX)]);
+        let reason =
+            format!("status {}: {}", self.status, &text[..text.floor_char_boundary(HTTP_ERROR_EXCERPT_MAX)]);
         Sensitive::new(reason.trim_end_matches([':', ' ']))
     }
 }

@@ -3,7 +3,7 @@
 use crate::rules::{ObjectFields, RuleFailure, Value, parse_rfc3339, rfc3339};
 
 /// The forms of a time, for errors.
-pub(super) const A_TIME: &str = "a time in RFC 3339, or a number";
+pub(super) const EXPECTED_TIME_FORMATS_HINT: &str = "a time in RFC 3339, or a number";
 
 /// Returns the nanoseconds since 1970 of a time in RFC 3339, or of a number, which may be in a text. A number's size
 /// tells seconds from milli-, micro- and nanoseconds, for the times from 1973 to 5138.
@@ -29,7 +29,9 @@ pub(super) fn in_rfc3339(fields: &ObjectFields, names: &[String]) -> Result<Obje
     for name in names {
         if let Some(time) = fields.get_mut(name.as_str()).filter(|time| !time.is_null()) {
             let text = nanoseconds(time).and_then(rfc3339);
-            *time = text.ok_or_else(|| RuleFailure(format!("{name}: {}", time.is_no(A_TIME))))?.into();
+            *time = text
+                .ok_or_else(|| RuleFailure(format!("{name}: {}", time.is_no(EXPECTED_TIME_FORMATS_HINT))))?
+                .into();
         }
     }
     Ok(fields)

@@ -2,11 +2,11 @@
 
 use super::entry::{LogBatch, LogEntryKind};
 use super::scanner::{LogSegmentScanner, SegmentItem};
-use super::{LogSegment, SEGMENT_BYTES, SegmentLog};
+use super::{LOG_SEGMENT_BYTES, LogSegment, SegmentLog};
 use crate::store::StoreError;
 use crate::store::disk::FsyncMode;
 use crate::store::engine::FreeDiskSpaceLevel;
-use crate::store::names::DAMAGED;
+use crate::store::names::DAMAGED_FILE_SUFFIX;
 
 impl SegmentLog {
     /// Returns whether compaction is worth its writes.
@@ -30,7 +30,7 @@ impl SegmentLog {
             self.close_segment()?;
         }
         let (LogSegment { name, len, .. }, from) = (self.oldest(), self.copied_until);
-        let until = len.min(from.saturating_add(SEGMENT_BYTES as u32));
+        let until = len.min(from.saturating_add(LOG_SEGMENT_BYTES as u32));
         let (mut batch, mut first_fault) = (LogBatch::default(), None);
         let reached = if self.disk.files().has(&name.file()).unwrap_or(true) {
             LogSegmentScanner::open(&self.disk, name)?.scan(from..until, |found| match found {
@@ -82,7 +82,7 @@ impl SegmentLog {
         self.copied_until = 0;
         if oldest.is_damaged {
             self.index.forget_segment(oldest.name.number);
-            return self.disk.set_aside(&oldest.name.file(), DAMAGED);
+            return self.disk.set_aside(&oldest.name.file(), DAMAGED_FILE_SUFFIX);
         }
         self.obsolete.push(oldest.name);
         self.remove_obsolete()

@@ -11,7 +11,7 @@
 use crc32fast::hash;
 
 /// The bytes of an entry before the table name.
-pub const HEAD: usize = 22;
+pub const LOG_ENTRY_HEAD_BYTES: usize = 22;
 
 /// The meaning of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +54,7 @@ impl LogEntryHead {
     }
 
     fn unchecked(bytes: &[u8]) -> Option<LogEntryHead> {
-        let code = bytes.get(..HEAD)?[4];
+        let code = bytes.get(..LOG_ENTRY_HEAD_BYTES)?[4];
         let kind = [LogEntryKind::Put, LogEntryKind::Remove, LogEntryKind::Commit, LogEntryKind::Close]
             .into_iter()
             .find(|it| *it as u8 == code)?;
@@ -68,19 +68,19 @@ impl LogEntryHead {
 
     /// Returns the length of the whole entry.
     pub fn len(self) -> usize {
-        (HEAD + self.table).saturating_add(self.key).saturating_add(self.value)
+        (LOG_ENTRY_HEAD_BYTES + self.table).saturating_add(self.key).saturating_add(self.value)
     }
 
     /// Reads the entry at the start of `bytes`. Returns `None` if it is cut off, or if table or key is damaged.
     pub fn entry(self, bytes: &[u8]) -> Option<LogEntry<'_>> {
         let entry = self.split(bytes.get(..self.len())?);
         let value = entry.value.filter(|value| hash(value) == word(bytes, 18));
-        (hash(&bytes[HEAD..self.len() - self.value]) == word(bytes, 14))
+        (hash(&bytes[LOG_ENTRY_HEAD_BYTES..self.len() - self.value]) == word(bytes, 14))
             .then_some(LogEntry { value, ..entry })
     }
 
     fn split(self, bytes: &[u8]) -> LogEntry<'_> {
-        let (table, rest) = bytes[HEAD..self.len()].split_at(self.table);
+        let (table, rest) = bytes[LOG_ENTRY_HEAD_BYTES..self.len()].split_at(self.table);
         let (key, value) = rest.split_at(self.key);
         LogEntry { kind: self.kind, table, key, value: Some(value), len: self.len() as u32 }
     }
@@ -100,14 +100,14 @@ impl LogBatch {
         }
         self.0.extend_from_slice(table);
         self.0.extend_from_slice(key);
-        let checksum = hash(&self.0[start + HEAD..]);
+        let checksum = hash(&self.0[start + LOG_ENTRY_HEAD_BYTES..]);
         self.0[start + 14..start + 18].copy_from_slice(&checksum.to_le_bytes());
         self.0.extend_from_slice(value);
     }
 
     /// Returns the length of an entry with these parts.
     pub fn entry_len(table: &[u8], key: &[u8], value: &[u8]) -> usize {
-        HEAD + table.len() + key.len() + value.len()
+        LOG_ENTRY_HEAD_BYTES + table.len() + key.len() + value.len()
     }
 
     /// Returns the length in bytes.
@@ -138,7 +138,7 @@ impl LogBatch {
 }
 
 fn head_checksum(bytes: &[u8], salt: u32, offset: u32) -> u32 {
-    hash(&bytes[4..HEAD]) ^ salt ^ offset
+    hash(&bytes[4..LOG_ENTRY_HEAD_BYTES]) ^ salt ^ offset
 }
 
 /// Returns the number at a position.

@@ -8,7 +8,7 @@ use std::io;
 use super::entry::word;
 use crate::store::StoreError;
 use crate::store::disk::DataDirIo;
-use crate::store::names::EXTENT;
+use crate::store::names::LOG_EXTENT_FILE;
 
 /// The part of the log that is known to be complete.
 #[derive(Clone, Copy, Debug)]
@@ -24,10 +24,10 @@ pub struct CompleteLogExtent {
 impl CompleteLogExtent {
     /// Reads the file. Returns `None` if it is missing or damaged.
     pub fn read(disk: &DataDirIo) -> Result<Option<CompleteLogExtent>, StoreError> {
-        match disk.files().read(EXTENT) {
+        match disk.files().read(LOG_EXTENT_FILE) {
             Ok(bytes) => Ok(CompleteLogExtent::decode(&bytes)),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(disk.failed("read", EXTENT)(error)),
+            Err(error) => Err(disk.failed("read", LOG_EXTENT_FILE)(error)),
         }
     }
 

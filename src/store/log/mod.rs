@@ -20,15 +20,15 @@ pub(super) use self::entry::{LogBatch, LogEntryKind, word};
 use self::extent::CompleteLogExtent;
 use self::index::LogIndex;
 use super::disk::{DataDirIo, FsyncMode};
-use super::names::{EXTENT, LogSegmentName};
+use super::names::{LOG_EXTENT_FILE, LogSegmentName};
 use super::{StoreCorruption, StoreError};
 use crate::machine::files::File;
 
 /// The size of a segment, unless one batch is larger. Compaction needs this much room.
-const SEGMENT_BYTES: usize = 1 << 20;
+const LOG_SEGMENT_BYTES: usize = 1 << 20;
 /// The step in which a segment is filled with zeros ahead. Syncing a batch that overwrites them changes no metadata.
-const ZEROED_AHEAD: u32 = 32 << 10;
-const PAGE: u32 = 4096;
+const SEGMENT_ZERO_FILL_STEP_BYTES: u32 = 32 << 10;
+const DISK_PAGE_BYTES: u32 = 4096;
 
 /// The segments of the log, and the index of their live entries.
 pub(super) struct SegmentLog {
@@ -137,7 +137,7 @@ impl SegmentLog {
                 io::ErrorKind::FileTooLarge.into(),
             ));
         }
-        if self.newest.len > 0 && self.newest.len as usize + batch.len() > SEGMENT_BYTES {
+        if self.newest.len > 0 && self.newest.len as usize + batch.len() > LOG_SEGMENT_BYTES {
             self.close_segment()?;
         }
         self.settle()?;
@@ -259,7 +259,7 @@ impl SegmentLog {
     /// Opens the newest segment, and waits until the disk has exactly the batches that this log knows.
     fn open_tail(&mut self) -> io::Result<LogTail> {
         let (files, LogSegment { name, len, .. }) = (self.disk.files(), self.newest);
-        let (segment, extent) = (files.open(&name.file())?, files.open(EXTENT)?);
+        let (segment, extent) = (files.open(&name.file())?, files.open(LOG_EXTENT_FILE)?);
         segment.resize(len.into())?;
         if !self.unsynced.is_empty() {
             segment.write(self.synced().into(), &self.unsynced)?;
@@ -275,9 +275,9 @@ impl LogTail {
     /// Writes zeros after `end`, as far as there is room. Larger writes would make the kernel cache larger pages.
     fn zero_ahead(&mut self, end: u32) {
         self.size = self.size.max(end);
-        while self.size < end.next_multiple_of(ZEROED_AHEAD) {
-            let len = PAGE - self.size % PAGE;
-            if self.segment.write(self.size.into(), &[0; PAGE as usize][..len as usize]).is_err() {
+        while self.size < end.next_multiple_of(SEGMENT_ZERO_FILL_STEP_BYTES) {
+            let len = DISK_PAGE_BYTES - self.size % DISK_PAGE_BYTES;
+            if self.segment.write(self.size.into(), &[0; DISK_PAGE_BYTES as usize][..len as usize]).is_err() {
                 return;
             }
             self.size += len;

@@ -8,9 +8,9 @@ use super::scanner::LogSegmentScanner;
 use crate::store::StoreError;
 
 /// The bytes of entries whose values are held at once. They are read in the order of the log.
-const PART_BYTES: u64 = 32 << 20;
+const LOG_READ_CHUNK_BYTES: u64 = 32 << 20;
 /// The most bytes between two entries that are read with one call.
-const MAX_GAP: u32 = 8 << 10;
+const COALESCED_READ_GAP_MAX: u32 = 8 << 10;
 
 impl SegmentLog {
     /// Calls `visit` with each key of a table and its value, in the order of the keys.
@@ -24,7 +24,7 @@ impl SegmentLog {
             let mut bytes = 0;
             let fits = |row: &&(Range<usize>, EntryPosition)| {
                 bytes += u64::from(row.1.len);
-                bytes <= PART_BYTES
+                bytes <= LOG_READ_CHUNK_BYTES
             };
             let (part, rest) = rows.split_at(rows.iter().take_while(fits).count().max(1));
             let mut order: Vec<usize> = (0..part.len()).collect();
@@ -54,7 +54,9 @@ impl SegmentLog {
                 continue;
             }
             let mut scanner = LogSegmentScanner::open(&disk, name)?;
-            for run in positions[at..at + count].chunk_by(|a, b| b.offset - (a.offset + a.len) <= MAX_GAP) {
+            for run in positions[at..at + count]
+                .chunk_by(|a, b| b.offset - (a.offset + a.len) <= COALESCED_READ_GAP_MAX)
+            {
                 scanner.read_ahead_until = run.last().map_or(0, |last| last.offset + last.len);
                 for position in run {
                     match scanner.entry(position.offset)?.and_then(|entry| Some((entry.key, entry.value?))) {

@@ -3,17 +3,17 @@
 use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 
-use super::entry::{HEAD, LogEntryKind, word};
+use super::entry::{LOG_ENTRY_HEAD_BYTES, LogEntryKind, word};
 use super::extent::CompleteLogExtent;
 use super::scanner::{LogSegmentScanner, SegmentItem};
 use super::{LogSegment, SegmentLog};
 use crate::store::StoreError;
 use crate::store::disk::DataDirIo;
-use crate::store::names::{EXTENT, LogSegmentName};
+use crate::store::names::{LOG_EXTENT_FILE, LogSegmentName};
 
 /// The bytes that a disk writes completely or not at all.
-const SECTOR: u32 = 512;
-const COST: &str = "the changes there are lost, and their keys may have older values";
+const DISK_SECTOR_BYTES: u32 = 512;
+const LOG_DAMAGE_CONSEQUENCE_TEXT: &str = "the changes there are lost, and their keys may have older values";
 
 impl SegmentLog {
     /// Reads all segments, and notes their damage.
@@ -25,7 +25,7 @@ impl SegmentLog {
         if extent.is_none() {
             let what =
                 "the file is missing or unreadable, so a loss at either end of the log would not be noticed";
-            log.damage.push(log.disk.damage(EXTENT, 0, what));
+            log.damage.push(log.disk.damage(LOG_EXTENT_FILE, 0, what));
         }
         let lowest = names.first().map_or(1, |name| name.number);
         let extent = extent.unwrap_or(CompleteLogExtent { first: lowest, last: lowest, end: 0 });
@@ -55,8 +55,10 @@ impl SegmentLog {
 
     fn note_missing(&mut self, numbers: Range<u32>) {
         if !numbers.is_empty() {
-            let what =
-                format!("segments of the log are missing ({} from this one on); {COST}", numbers.len());
+            let what = format!(
+                "segments of the log are missing ({} from this one on); {LOG_DAMAGE_CONSEQUENCE_TEXT}",
+                numbers.len()
+            );
             self.damage.push(self.disk.damage(&format!("state-{:08}-*.log", numbers.start), 0, what));
             self.damaged_until = numbers.end;
         }
@@ -88,11 +90,14 @@ impl SegmentLog {
             SegmentItem::Unreadable(range) => {
                 // These bytes may have closed the segment.
                 is_closed = true;
-                damage.push((range.start, format!("{} bytes are unreadable; {COST}", range.len())));
+                damage.push((
+                    range.start,
+                    format!("{} bytes are unreadable; {LOG_DAMAGE_CONSEQUENCE_TEXT}", range.len()),
+                ));
             }
         })?;
         if scanner.size < len || (known_end.is_none() && !is_closed) {
-            damage.push((scanner.size, format!("the file is cut off; {COST}")));
+            damage.push((scanner.size, format!("the file is cut off; {LOG_DAMAGE_CONSEQUENCE_TEXT}")));
         }
         self.begin_segment(name.number);
         self.newest = LogSegment { name, len, is_damaged: !damage.is_empty() };
@@ -140,11 +145,11 @@ fn find_end(
 /// Returns whether batches look torn. They were written over zeros, which a sector that the disk did not get still has.
 fn has_unwritten_sector(scanner: &mut LogSegmentScanner<'_>, batch: Range<u32>) -> Result<bool, StoreError> {
     let mut at = batch.start;
-    if scanner.bytes(at, HEAD)?.iter().all(|byte| *byte == 0) {
+    if scanner.bytes(at, LOG_ENTRY_HEAD_BYTES)?.iter().all(|byte| *byte == 0) {
         return Ok(true);
     }
     while at < batch.end {
-        let next = (at - at % SECTOR).saturating_add(SECTOR).min(batch.end);
+        let next = (at - at % DISK_SECTOR_BYTES).saturating_add(DISK_SECTOR_BYTES).min(batch.end);
         if scanner.bytes(at, (next - at) as usize)?.iter().all(|byte| *byte == 0) {
             return Ok(true);
         }

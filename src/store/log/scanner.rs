@@ -3,14 +3,14 @@
 use std::io;
 use std::ops::Range;
 
-use super::entry::{HEAD, LogEntry, LogEntryHead};
+use super::entry::{LOG_ENTRY_HEAD_BYTES, LogEntry, LogEntryHead};
 use crate::machine::files::File;
 use crate::store::StoreError;
 use crate::store::disk::DataDirIo;
 use crate::store::names::LogSegmentName;
 
 /// The bytes that are read at once, unless an entry is longer.
-const WINDOW: usize = 256 << 10;
+const SEGMENT_SCAN_READ_BYTES: usize = 256 << 10;
 
 /// A part of a segment.
 pub enum SegmentItem<'a> {
@@ -87,7 +87,7 @@ impl<'a> LogSegmentScanner<'a> {
 
     fn head(&mut self, at: u32) -> Result<Option<LogEntryHead>, StoreError> {
         let salt = self.name.salt;
-        Ok(LogEntryHead::decode(self.bytes(at, HEAD)?, salt, at))
+        Ok(LogEntryHead::decode(self.bytes(at, LOG_ENTRY_HEAD_BYTES)?, salt, at))
     }
 
     /// Returns `len` bytes from an offset on, or fewer at the end of the file.
@@ -95,7 +95,7 @@ impl<'a> LogSegmentScanner<'a> {
         let left = self.size.saturating_sub(at) as usize;
         let len = len.min(left);
         if at < self.window_start || (at - self.window_start) as usize + len > self.window.len() {
-            let ahead = WINDOW.min(self.read_ahead_until.saturating_sub(at) as usize);
+            let ahead = SEGMENT_SCAN_READ_BYTES.min(self.read_ahead_until.saturating_sub(at) as usize);
             self.fill(at, len.max(ahead).min(left)).map_err(self.disk.failed("read", &self.name.file()))?;
         }
         Ok(&self.window[(at - self.window_start) as usize..][..len])

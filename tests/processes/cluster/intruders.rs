@@ -5,8 +5,8 @@ use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
 use rumormq::cluster::link::{
-    AdvertisedAddresses, HANDSHAKE_LEN, LinkHello, LinkSecurityPreamble, NoiseInitiator, SUPPORTED_PROTOCOLS,
-    SecureChannel, prologue,
+    AdvertisedAddresses, LinkHello, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator,
+    SUPPORTED_PROTOCOLS, SecureChannel, prologue,
 };
 use rumormq::cluster::wire::{frame, kind};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
@@ -120,7 +120,7 @@ fn sealed(address: SocketAddr, cluster: &str, keys: &ClusterKeys) -> (TcpStream,
         NoiseInitiator::new(&prologue(LinkSecurityPreamble::Sealed, cluster, &[]), &keys.link_psks()[0])
             .expect("a handshake");
     stream.write_all(&first).expect("the node reads");
-    let mut reply = [0; LinkSecurityPreamble::LEN + HANDSHAKE_LEN];
+    let mut reply = [0; LinkSecurityPreamble::LEN + NOISE_HANDSHAKE_MESSAGE_LEN];
     stream.read_exact(&mut reply).expect("the node answers");
     let reply = reply[LinkSecurityPreamble::LEN..].try_into().expect("as long");
     (stream, initiator.finish(&reply).expect("the same cookie"))

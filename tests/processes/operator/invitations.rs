@@ -7,7 +7,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
 use rumormq::access::token_text;
-use rumormq::cluster::link::{HANDSHAKE_LEN, LinkSecurityPreamble};
+use rumormq::cluster::link::{LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN};
 use rumormq::codec::packet::Connect;
 use support::client::{Client, Q1, connect, lasting, options, publish, tcp};
 use support::directory::Directory;
@@ -182,7 +182,9 @@ fn an_address_with_many_wrong_invitations_has_to_pause() {
     let verdicts = [(); 12].map(|()| {
         let (mut stream, mut answer) = (tcp(a.cluster_addr()), Vec::new());
         stream
-            .write_all(&[&LinkSecurityPreamble::INVITATION[..], &[b'0'; 12 + HANDSHAKE_LEN]].concat())
+            .write_all(
+                &[&LinkSecurityPreamble::INVITATION[..], &[b'0'; 12 + NOISE_HANDSHAKE_MESSAGE_LEN]].concat(),
+            )
             .unwrap();
         stream.read_to_end(&mut answer).unwrap();
         answer.split_off(LinkSecurityPreamble::LEN)

@@ -33,9 +33,9 @@ AUTHORITY, SERVER = "basicConstraints=critical,CA:TRUE", "subjectAltName=DNS:loc
 
 def keys_of(program):
     """Returns the owner and the fate of each key in the table that this Mosquitto has."""
-    table = TABLE.read_text().split("const TABLE")[1].split("];")[0]
+    table = TABLE.read_text().split("const MOSQUITTO_CONF_KEYS")[1].split("];")[0]
     rows = re.findall(r'\(\s*(\w+),\s*"([^"]+)",\s*(\w+)', table)
-    fates = {"Carried": "carried", "Guard": "guard", "SHARED_KEYS": "guard"}
+    fates = {"Carried": "carried", "Guard": "guard", "TLS_PSK_TREATMENT": "guard"}
     keys = {key.split("=")[0]: (owner, fates.get(fate, "none")) for owner, keys, fate in rows for key in keys.split()}
     assert len(keys) > 130, len(keys)
     return {key: row for key, row in keys.items() if key.encode() + b"\0" in program and key not in LEFT_ALONE}

@@ -14,7 +14,7 @@ use zeroize::Zeroizing;
 
 use crate::access::password::hashing::PasswordHashingQueue;
 use crate::access::{ConnectDenial, network_of};
-use crate::admin::authorization::{CredentialCheckResult, LOGIN_COOKIE, Requester};
+use crate::admin::authorization::{CredentialCheckResult, LOGIN_COOKIE_NAME_PREFIX, Requester};
 use crate::admin::body::{json, whole_of};
 use crate::admin::handlers::confirmation::{confirm_access, confirmed};
 use crate::admin::handlers::users::hash;
@@ -24,14 +24,14 @@ use crate::admin::shared::ApiView;
 use crate::admin::view::{Confirmed, LoginRequest, LoginView, PasswordRequest};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
-use crate::team::{LOGIN_LASTS_MS, Operator, Operators};
+use crate::team::{OPERATOR_LOGIN_TTL_MS, Operator, Operators};
 
 /// The most wrong passwords for one name from one address, and the time after the first of them for which they count.
-const TRIES: (u32, Duration) = (10, Duration::from_secs(60));
+const FAILED_LOGIN_RATE_LIMIT: (u32, Duration) = (10, Duration::from_secs(60));
 /// The most pairs of an address and a name that are counted, and the most passwords that wait for their check.
-const LIMITS: (usize, usize) = (10_000, 64);
+const TRACKED_AND_QUEUED_LOGINS_MAX: (usize, usize) = (10_000, 64);
 /// The most bytes of a request. Anybody may send one.
-const BODY_MAX: usize = 4096;
+const LOGIN_BODY_BYTES_MAX: usize = 4096;
 
 /// The number of tries with the end of their time, by the caller's network and the checksum of the name.
 type Tries = ExpiringMap<(Option<IpNet>, u32), (u32, Instant)>;
@@ -107,19 +107,19 @@ pub(super) async fn hash_new_password(password: String) -> Result<String, ApiErr
 
 /// Reads a body with a password. The error of the parser might quote it.
 async fn secret_json<T: serde::de::DeserializeOwned>(body: Body) -> Result<T, ApiError> {
-    json(&whole_of(body, BODY_MAX).await?)
+    json(&whole_of(body, LOGIN_BODY_BYTES_MAX).await?)
         .map_err(|_| ApiError::bad_request("the body does not have the fields of this request, as strings"))
 }
 
 /// Returns the header that sets the cookie of a login. An empty login removes the cookie. Without a path of its own,
 /// the cookie goes only to the API, also behind the prefix of a proxy.
 fn cookie(requester: &Requester, operator: &Operator, login: &str) -> (HeaderName, String) {
-    let seconds = if login.is_empty() { 0 } else { LOGIN_LASTS_MS / 1000 };
+    let seconds = if login.is_empty() { 0 } else { OPERATOR_LOGIN_TTL_MS / 1000 };
     let secure = if requester.head().is_encrypted() { "; Secure" } else { "" };
     (
         header::SET_COOKIE,
         format!(
-            "{LOGIN_COOKIE}{}={login}; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}",
+            "{LOGIN_COOKIE_NAME_PREFIX}{}={login}; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}",
             operator.id
         ),
     )
@@ -168,14 +168,14 @@ impl LoginChecks {
 
     fn may_try(&self, key: (Option<IpNet>, u32), now: Instant) -> bool {
         let mut tries = self.tries.lock();
-        let (count, ends) = tries.get(&key, now).copied().unwrap_or((0, now + TRIES.1));
-        count < TRIES.0 && tries.insert(key, (count + 1, ends), ends, now)
+        let (count, ends) = tries.get(&key, now).copied().unwrap_or((0, now + FAILED_LOGIN_RATE_LIMIT.1));
+        count < FAILED_LOGIN_RATE_LIMIT.0 && tries.insert(key, (count + 1, ends), ends, now)
     }
 }
 
 impl Default for LoginChecks {
     fn default() -> LoginChecks {
-        let tries = Mutex::new(ExpiringMap::new(LIMITS.0, WhenFull::ReplaceEarliest));
-        LoginChecks { hashing: PasswordHashingQueue::new(LIMITS.1), tries }
+        let tries = Mutex::new(ExpiringMap::new(TRACKED_AND_QUEUED_LOGINS_MAX.0, WhenFull::ReplaceEarliest));
+        LoginChecks { hashing: PasswordHashingQueue::new(TRACKED_AND_QUEUED_LOGINS_MAX.1), tries }
     }
 }

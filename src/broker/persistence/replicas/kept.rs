@@ -10,12 +10,15 @@ use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::IncarnationId;
 
-use super::replica::{HeldNodeReplica, ON_DISK, key_in};
-use super::{BLOCKS, FOLLOWED, KEPT, PUBLISHED, ReplicatedChange, append, place_of};
+use super::replica::{FLAG_KEY_ON_DISK, HeldNodeReplica, key_in};
+use super::{
+    HELD_REPLICAS_TABLE, PUBLISHED_WILLS_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY,
+    REPLICATED_BODY_BLOCKS_TABLE, ReplicatedChange, append, place_of,
+};
 use crate::backlog::{BlockRef, BlockStore};
-use crate::broker::persistence::batches::BATCHES;
+use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
 use crate::broker::persistence::entries::{read_number, write};
-use crate::broker::persistence::wills::WILLS;
+use crate::broker::persistence::wills::WILLS_TABLE;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_of;
@@ -24,12 +27,12 @@ use crate::store::{PackedMap, StateFile, StoreChanges, StoreError, StoreKey, Sto
 use crate::thin::SmallCodeSort;
 
 /// How many bytes of other nodes' replicas this node passes on to its own keeper with one batch.
-const PASS_BYTES: usize = 1 << 20;
+const REPLICA_RELAY_BYTES_PER_BATCH: usize = 1 << 20;
 /// How many keys of dropped replicas one batch removes from the disk.
-const REMOVALS_MAX: usize = 2000;
+const REPLICA_KEY_REMOVALS_PER_BATCH: usize = 2000;
 /// The longest chain of keepers through which a replica is passed on. Each of them was unreachable when the next one
 /// passed it on.
-const DEPTH_MAX: usize = 8;
+const KEEPER_CHAIN_LENGTH_MAX: usize = 8;
 
 /// The replicas on this node. No other lock is taken while this one is held.
 #[derive(Debug)]
@@ -70,7 +73,7 @@ impl HeldReplicasLock {
         unreadable: &mut usize,
     ) -> Result<(), StoreError> {
         let kept = &mut *self.lock();
-        state.for_each(KEPT, |key, value| {
+        state.for_each(HELD_REPLICAS_TABLE, |key, value| {
             match key.split_first_chunk().map(|(id, key)| (u64::from_be_bytes(*id), key)) {
                 Some((id, [])) if let Ok(head) = postcard::from_bytes(value) => {
                     drop(kept.replicas.insert(id, HeldNodeReplica::new(head, true, kept.blocks.clone())))
@@ -79,7 +82,7 @@ impl HeldReplicasLock {
                     replica.set(key.into(), Some(value), false)
                 }
                 Some((id, key @ [_, ..])) => {
-                    kept.dropped.entry(id).or_default().insert(key, &[], |_| ON_DISK)
+                    kept.dropped.entry(id).or_default().insert(key, &[], |_| FLAG_KEY_ON_DISK)
                 }
                 _ => *unreadable += 1,
             }
@@ -109,7 +112,7 @@ impl HeldReplicasLock {
             kept.fill();
         }
         if let Some(id) = kept.dropped.keys().next().copied() {
-            kept.remove_dropped(id, REMOVALS_MAX);
+            kept.remove_dropped(id, REPLICA_KEY_REMOVALS_PER_BATCH);
         }
         let mut for_disk = kept.for_disk.as_mut().map(std::mem::take).unwrap_or_default();
         kept.replicas.iter_mut().for_each(|(id, replica)| take_unwritten(*id, replica, &mut for_disk));
@@ -133,7 +136,7 @@ impl HeldReplicas {
     /// Returns the node of a replica, and then the keepers that have passed it on.
     fn nodes(&self, replica: &HeldNodeReplica) -> Vec<IncarnationId> {
         let chain = std::iter::successors(Some(replica), |replica| self.replicas.get(&replica.head.parent?));
-        chain.take(DEPTH_MAX + 1).map(|replica| replica.head.of.clone()).collect()
+        chain.take(KEEPER_CHAIN_LENGTH_MAX + 1).map(|replica| replica.head.of.clone()).collect()
     }
 
     /// Describes all replicas. A replica that was passed on inside another one comes after that one.
@@ -145,9 +148,9 @@ impl HeldReplicas {
             batch: replica.batch,
             is_passed_on: self.passed.get(id).is_some_and(Option::is_none),
             sessions: replica.sessions(),
-            has_wills: replica.has(WILLS),
+            has_wills: replica.has(WILLS_TABLE),
             has_followed: self.following.contains(id) || self.is_marked(*id),
-            has_published: replica.has(PUBLISHED),
+            has_published: replica.has(PUBLISHED_WILLS_TABLE),
             has_declined: replica.runs.declined().next().is_some(),
         };
         let mut list: Vec<ReplicaSummary> = self.replicas.iter().map(describe).collect();
@@ -212,13 +215,14 @@ impl HeldReplicas {
         }
 
         // Insert the new blocks of message bodies first, so that the entries that refer to them do not fetch them.
-        let new = changes.extract_if(.., |change| change.0 == const { place_of(BLOCKS) });
+        let new =
+            changes.extract_if(.., |change| change.0 == const { place_of(REPLICATED_BODY_BLOCKS_TABLE) });
         let new = new.filter_map(|ReplicatedChange(_, name, bytes)| {
             Some(self.blocks.insert(read_number(name)?, Bytes::copy_from_slice(bytes?)))
         });
         let _kept_meanwhile: Vec<BlockRef> = new.collect();
         for ReplicatedChange(place, key, value) in changes {
-            match place == const { place_of(KEPT) } {
+            match place == const { place_of(HELD_REPLICAS_TABLE) } {
                 true => self.apply_passed(id, key, value),
                 false => self.set(id, StoreKey::joined(&[place], key), value),
             }
@@ -239,7 +243,11 @@ impl HeldReplicas {
         };
         let parent = head.parent.map(|parent| combine(container, parent)).filter(|it| *it != id);
         let parent = parent.filter(|parent| self.replicas.contains_key(parent)).unwrap_or(container);
-        if self.replicas.get(&parent).is_some_and(|parent| self.nodes(parent).len() <= DEPTH_MAX) {
+        if self
+            .replicas
+            .get(&parent)
+            .is_some_and(|parent| self.nodes(parent).len() <= KEEPER_CHAIN_LENGTH_MAX)
+        {
             self.set_head(id, ReplicaMetadata { parent: Some(parent), ..head });
         }
     }
@@ -248,7 +256,12 @@ impl HeldReplicas {
     pub fn set(&mut self, id: ReplicaId, key: StoreKey, value: Option<&[u8]>) {
         if let Some(replica) = self.replicas.get_mut(&id) {
             if self.passed.contains_key(&id) {
-                append(&mut self.for_keeper, KEPT, &StoreKey::joined(&id.to_be_bytes(), &key), value);
+                append(
+                    &mut self.for_keeper,
+                    HELD_REPLICAS_TABLE,
+                    &StoreKey::joined(&id.to_be_bytes(), &key),
+                    value,
+                );
             }
             replica.set(key, value, true);
         }
@@ -259,8 +272,8 @@ impl HeldReplicas {
         let Some((keys, changes)) = self.dropped.get_mut(&id).zip(self.for_disk.as_mut()) else { return };
         while max > 0 && !keys.is_empty() {
             max = max.saturating_sub(keys.remove_first(|entry| {
-                if entry.flags & ON_DISK != 0 {
-                    changes.remove(KEPT, &StoreKey::joined(&id.to_be_bytes(), entry.key));
+                if entry.flags & FLAG_KEY_ON_DISK != 0 {
+                    changes.remove(HELD_REPLICAS_TABLE, &StoreKey::joined(&id.to_be_bytes(), entry.key));
                 }
             }));
         }
@@ -273,7 +286,9 @@ impl HeldReplicas {
         // Finish deleting any dropped replica with this number. After a restart, its keys would seem to belong to the
         // new one.
         self.remove_dropped(id, usize::MAX);
-        self.for_disk.iter_mut().for_each(|changes| changes.put(KEPT, &id.to_be_bytes(), write(&head)));
+        self.for_disk
+            .iter_mut()
+            .for_each(|changes| changes.put(HELD_REPLICAS_TABLE, &id.to_be_bytes(), write(&head)));
         let replica = self.replicas.entry(id).or_insert_with(|| {
             HeldNodeReplica::new(head.clone(), self.for_disk.is_some(), self.blocks.clone())
         });
@@ -284,7 +299,7 @@ impl HeldReplicas {
     fn pass_head(&mut self, id: ReplicaId) {
         if let Some((replica, last)) = self.replicas.get(&id).zip(self.passed.get(&id)) {
             let head = ReplicaMetadata { is_arriving: last.is_some(), ..replica.head.clone() };
-            append(&mut self.for_keeper, KEPT, &id.to_be_bytes(), Some(&write(&head)));
+            append(&mut self.for_keeper, HELD_REPLICAS_TABLE, &id.to_be_bytes(), Some(&write(&head)));
         }
     }
 
@@ -305,7 +320,11 @@ impl HeldReplicas {
     /// Records in a replica whether this keeper has seen the replicated node fall silent. The mark survives a restart.
     pub fn note_silent(&mut self, id: ReplicaId, is_silent: bool) {
         if self.following.contains(&id) && self.is_marked(id) != is_silent {
-            self.set(id, key_in(BATCHES, FOLLOWED), is_silent.then_some(&[]));
+            self.set(
+                id,
+                key_in(LAST_SAVED_BATCH_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY),
+                is_silent.then_some(&[]),
+            );
         }
     }
 
@@ -317,7 +336,9 @@ impl HeldReplicas {
     }
 
     fn is_marked(&self, id: ReplicaId) -> bool {
-        self.replicas.get(&id).is_some_and(|replica| replica.values(BATCHES, FOLLOWED).next().is_some())
+        self.replicas.get(&id).is_some_and(|replica| {
+            replica.values(LAST_SAVED_BATCH_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY).next().is_some()
+        })
     }
 
     /// Starts or stops passing another node's replica on to this node's own keeper.
@@ -326,7 +347,7 @@ impl HeldReplicas {
             self.passed.insert(id, Some(Box::default()));
             self.pass_head(id);
         } else if !is_passed && self.passed.remove(&id).is_some() {
-            append(&mut self.for_keeper, KEPT, &id.to_be_bytes(), None);
+            append(&mut self.for_keeper, HELD_REPLICAS_TABLE, &id.to_be_bytes(), None);
         }
     }
 
@@ -335,16 +356,21 @@ impl HeldReplicas {
         !self.for_keeper.is_empty() || self.passed.values().any(Option::is_some)
     }
 
-    /// Queues about `PASS_BYTES` more of the replicas that this node is passing on to its keeper.
+    /// Queues about `REPLICA_RELAY_BYTES_PER_BATCH` more of the replicas that this node is passing on to its keeper.
     fn fill(&mut self) {
-        let limit = self.for_keeper.len() + PASS_BYTES;
+        let limit = self.for_keeper.len() + REPLICA_RELAY_BYTES_PER_BATCH;
         let open: Vec<_> = self.passed.iter().filter_map(|(id, last)| Some((*id, last.clone()?))).collect();
         for (id, last) in open {
             let Some(replica) = self.replicas.get(&id).filter(|_| self.for_keeper.len() < limit) else {
                 continue;
             };
             let last = replica.after(&last).find(|(key, value)| {
-                append(&mut self.for_keeper, KEPT, &[&id.to_be_bytes(), *key].concat(), Some(value));
+                append(
+                    &mut self.for_keeper,
+                    HELD_REPLICAS_TABLE,
+                    &[&id.to_be_bytes(), *key].concat(),
+                    Some(value),
+                );
                 self.for_keeper.len() >= limit
             });
             self.passed.insert(id, last.map(|(key, _)| key.into()));
@@ -382,7 +408,7 @@ impl HeldReplicas {
     /// replica that was passed on inside it.
     pub fn lacks_blocks(&mut self, of: &IncarnationId, series: u64) -> bool {
         let mut ids = vec![combine(origin_of(of), series)];
-        for _ in 0..=DEPTH_MAX {
+        for _ in 0..=KEEPER_CHAIN_LENGTH_MAX {
             if ids
                 .iter()
                 .any(|id| self.replicas.get_mut(id).is_some_and(|replica| replica.runs.lacks_blocks()))
@@ -410,7 +436,7 @@ impl HeldReplicas {
         let Some(replica) = self.replicas.remove(&id) else { return };
         self.blocks.lend(replica.runs.blocks().map(BlockRef::name));
         if let Some(changes) = &mut self.for_disk {
-            changes.remove(KEPT, &id.to_be_bytes());
+            changes.remove(HELD_REPLICAS_TABLE, &id.to_be_bytes());
             self.dropped.insert(id, replica.into_keys());
         }
         self.children(id).into_iter().for_each(|child| self.forget(child));
@@ -419,7 +445,7 @@ impl HeldReplicas {
 
 fn take_unwritten(id: ReplicaId, replica: &mut HeldNodeReplica, changes: &mut StoreChanges) {
     replica.take_unwritten(|key, value| {
-        changes.set(KEPT, &StoreKey::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
+        changes.set(HELD_REPLICAS_TABLE, &StoreKey::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
     });
 }
 

@@ -17,60 +17,65 @@ mod takeover;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::DELAYED;
-use super::batches::BATCHES;
-use super::bundles::BUNDLES;
+use super::DELAYED_MESSAGES_TABLE;
+use super::batches::LAST_SAVED_BATCH_TABLE;
+use super::bundles::OFFLINE_MESSAGE_BUNDLES_TABLE;
 use super::entries::{write, write_after};
-use super::forwards::{BUFFERED, BUFFERED_RUNS, INHERITED, INHERITED_RUNS};
-use super::positions::POSITIONS;
-use super::sessions::{MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS};
-use super::shares::{SHARED_RUNS, SHARES};
-use super::wills::{SavedWill, WILLS};
+use super::forwards::{
+    INHERITED_FORWARDS_TABLE, PAGED_FORWARDS_TABLE, PAGED_INHERITED_FORWARDS_TABLE, PENDING_FORWARDS_TABLE,
+};
+use super::positions::STREAM_POSITIONS_TABLE;
+use super::sessions::{
+    PAGED_SESSION_MESSAGES_TABLE, SESSION_DELIVERY_PROGRESS_TABLE, SESSION_HEADERS_TABLE,
+    SESSION_MESSAGES_TABLE, SESSION_QUEUE_ENTRIES_TABLE,
+};
+use super::shares::{GROUP_MESSAGES_TABLE, PAGED_GROUP_MESSAGES_TABLE};
+use super::wills::{SavedWill, WILLS_TABLE};
 use crate::broker::record::SessionSnapshotHeader;
 use crate::cluster::replicas::ReplicaScope;
 use crate::store::{StoreChanges, StoreTable};
 pub use kept::HeldReplicas;
 pub(in crate::broker) use kept::HeldReplicasLock;
 
-/// The table of the replicas on this node. A key is the replica's number, the index of a table in [`TABLES`], and a key
+/// The table of the replicas on this node. A key is the replica's number, the index of a table in [`TABLES_REPLICATED_TO_KEEPER`], and a key
 /// in that table. The replica's number alone is the key of its metadata.
-const KEPT: StoreTable = StoreTable("kept");
+const HELD_REPLICAS_TABLE: StoreTable = StoreTable("kept");
 /// A table that only replicas have: the client and the claim of each will that the keeper has published, by session
 /// number.
-const PUBLISHED: StoreTable = StoreTable("published");
+const PUBLISHED_WILLS_TABLE: StoreTable = StoreTable("published");
 /// A table that exists only in batches sent to the keeper: new blocks of message bodies, by name.
-const BLOCKS: StoreTable = StoreTable("blocks");
-/// The key in [`BATCHES`] that marks a replica that has only wills ([`ReplicaScope::Wills`]).
-const ONLY_WILLS: &[u8] = &[];
-/// The key in [`BATCHES`] that marks a replica whose keeper was receiving its changes until the replicated node fell
+const REPLICATED_BODY_BLOCKS_TABLE: StoreTable = StoreTable("blocks");
+/// The key in [`LAST_SAVED_BATCH_TABLE`] that marks a replica that has only wills ([`ReplicaScope::Wills`]).
+const WILLS_ONLY_REPLICA_KEY: &[u8] = &[];
+/// The key in [`LAST_SAVED_BATCH_TABLE`] that marks a replica whose keeper was receiving its changes until the replicated node fell
 /// silent.
-const FOLLOWED: &[u8] = &[0];
+const REPLICA_SYNCED_UNTIL_SILENT_KEY: &[u8] = &[0];
 
 /// The tables that are replicated to the keeper. A change names its table by the index here, and link protocol 4 knows
 /// the first seven. Retained messages are left out, because every node has them.
-const TABLES: [StoreTable; 19] = [
-    SESSIONS,
-    PROGRESS,
-    QUEUED,
-    MESSAGES,
-    POSITIONS,
-    DELAYED,
-    WILLS,
-    BATCHES,
-    BUFFERED,
-    INHERITED,
-    SHARES,
-    PUBLISHED,
-    KEPT,
-    RUNS,
-    BUFFERED_RUNS,
-    INHERITED_RUNS,
-    BLOCKS,
-    SHARED_RUNS,
-    BUNDLES,
+const TABLES_REPLICATED_TO_KEEPER: [StoreTable; 19] = [
+    SESSION_HEADERS_TABLE,
+    SESSION_DELIVERY_PROGRESS_TABLE,
+    SESSION_QUEUE_ENTRIES_TABLE,
+    SESSION_MESSAGES_TABLE,
+    STREAM_POSITIONS_TABLE,
+    DELAYED_MESSAGES_TABLE,
+    WILLS_TABLE,
+    LAST_SAVED_BATCH_TABLE,
+    PENDING_FORWARDS_TABLE,
+    INHERITED_FORWARDS_TABLE,
+    GROUP_MESSAGES_TABLE,
+    PUBLISHED_WILLS_TABLE,
+    HELD_REPLICAS_TABLE,
+    PAGED_SESSION_MESSAGES_TABLE,
+    PAGED_FORWARDS_TABLE,
+    PAGED_INHERITED_FORWARDS_TABLE,
+    REPLICATED_BODY_BLOCKS_TABLE,
+    PAGED_GROUP_MESSAGES_TABLE,
+    OFFLINE_MESSAGE_BUNDLES_TABLE,
 ];
 
-/// A change as it is sent: the index of its table in [`TABLES`], the key, and the value. Without a value, the key is
+/// A change as it is sent: the index of its table in [`TABLES_REPLICATED_TO_KEEPER`], the key, and the value. Without a value, the key is
 /// removed.
 #[derive(Serialize, Deserialize)]
 struct ReplicatedChange<'a>(
@@ -81,24 +86,24 @@ struct ReplicatedChange<'a>(
 
 /// Returns whether any of these changes is in a table that is replicated to the keeper.
 pub(super) fn are_replicated(changes: &StoreChanges) -> bool {
-    TABLES.iter().any(|table| changes.has(*table))
+    TABLES_REPLICATED_TO_KEEPER.iter().any(|table| changes.has(*table))
 }
 
 /// Encodes the changes within `scope` for the keeper. Changes of the replicas that this node holds are left out.
 pub fn write_changes(changes: &StoreChanges, scope: ReplicaScope) -> Vec<u8> {
     let mut bytes = Vec::new();
-    for (table, key, value) in changes.iter().filter(|(table, ..)| *table != KEPT) {
+    for (table, key, value) in changes.iter().filter(|(table, ..)| *table != HELD_REPLICAS_TABLE) {
         match scope {
             ReplicaScope::Sessions => append(&mut bytes, table, key, value),
-            ReplicaScope::Wills if table == WILLS => append(&mut bytes, table, key, value),
-            ReplicaScope::Wills if table == BATCHES => {
+            ReplicaScope::Wills if table == WILLS_TABLE => append(&mut bytes, table, key, value),
+            ReplicaScope::Wills if table == LAST_SAVED_BATCH_TABLE => {
                 append(&mut bytes, table, key, value);
-                append(&mut bytes, table, ONLY_WILLS, Some(&[]));
+                append(&mut bytes, table, WILLS_ONLY_REPLICA_KEY, Some(&[]));
             }
             // The keeper gets only the session's will. The key stays, because sessions and wills share one range of
             // numbers.
-            ReplicaScope::Wills if table == SESSIONS => {
-                append(&mut bytes, WILLS, key, value.and_then(will_of).as_deref())
+            ReplicaScope::Wills if table == SESSION_HEADERS_TABLE => {
+                append(&mut bytes, WILLS_TABLE, key, value.and_then(will_of).as_deref())
             }
             ReplicaScope::Wills => {}
         }
@@ -108,7 +113,9 @@ pub fn write_changes(changes: &StoreChanges, scope: ReplicaScope) -> Vec<u8> {
 
 /// Appends new blocks of message bodies to an encoded batch for the keeper.
 pub fn write_blocks(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
-    blocks.iter().for_each(|(name, block)| append(bytes, BLOCKS, &name.to_be_bytes(), Some(block)));
+    blocks.iter().for_each(|(name, block)| {
+        append(bytes, REPLICATED_BODY_BLOCKS_TABLE, &name.to_be_bytes(), Some(block))
+    });
 }
 
 fn append(bytes: &mut Vec<u8>, table: StoreTable, key: &[u8], value: Option<&[u8]>) {
@@ -124,11 +131,11 @@ fn will_of(session: &[u8]) -> Option<Vec<u8>> {
     Some(write(&SavedWill { client, claim, will: will? }))
 }
 
-/// Returns the index of a table in [`TABLES`], or `u8::MAX`.
+/// Returns the index of a table in [`TABLES_REPLICATED_TO_KEEPER`], or `u8::MAX`.
 const fn place_of(table: StoreTable) -> u8 {
     let mut place = 0;
-    while place < TABLES.len() {
-        if TABLES[place].0.eq_ignore_ascii_case(table.0) {
+    while place < TABLES_REPLICATED_TO_KEEPER.len() {
+        if TABLES_REPLICATED_TO_KEEPER[place].0.eq_ignore_ascii_case(table.0) {
             return place as u8;
         }
         place += 1;

@@ -7,18 +7,19 @@ use rumormq_gossip::{IncarnationId, Stamp};
 use serde::de::DeserializeOwned;
 
 use super::runs::ReplicaBodyBlocks;
-use super::{ONLY_WILLS, place_of};
+use super::{WILLS_ONLY_REPLICA_KEY, place_of};
 use crate::backlog::{BlockStore, MessageRun};
-use crate::broker::persistence::batches::BATCHES;
-use crate::broker::persistence::bundles::{BUNDLES, additions, bundle_of};
+use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
+use crate::broker::persistence::bundles::{OFFLINE_MESSAGE_BUNDLES_TABLE, additions, bundle_of};
 use crate::broker::persistence::entries::{read_number, write};
-use crate::broker::persistence::forwards::{BUFFERED_RUNS, INHERITED_RUNS};
-use crate::broker::persistence::positions::POSITIONS;
+use crate::broker::persistence::forwards::{PAGED_FORWARDS_TABLE, PAGED_INHERITED_FORWARDS_TABLE};
+use crate::broker::persistence::positions::STREAM_POSITIONS_TABLE;
 use crate::broker::persistence::saved_message::SavedMessage;
 use crate::broker::persistence::sessions::{
-    MESSAGES, PROGRESS, QUEUED, RUNS, SESSIONS, read_progress, read_queued_key,
+    PAGED_SESSION_MESSAGES_TABLE, SESSION_DELIVERY_PROGRESS_TABLE, SESSION_HEADERS_TABLE,
+    SESSION_MESSAGES_TABLE, SESSION_QUEUE_ENTRIES_TABLE, read_progress, read_queued_key,
 };
-use crate::broker::persistence::shares::SHARED_RUNS;
+use crate::broker::persistence::shares::PAGED_GROUP_MESSAGES_TABLE;
 use crate::broker::persistence::stored_session::{StoredSession, StoredSessionQueueEntry};
 use crate::broker::record::{SessionSnapshot, SessionSnapshotHeader};
 use crate::custody::{ReplicaMetadata, SessionStreamPosition, SupersededDiskData};
@@ -52,13 +53,17 @@ pub struct HeldNodeReplica {
     last_removal: u64,
 }
 
-/// Flags of an entry. `ON_DISK`: the keeper's disk has the key. `WRITTEN`: the disk also has the current value.
-pub const ON_DISK: u8 = 1;
-const WRITTEN: u8 = 2;
+/// Flags of an entry. `FLAG_KEY_ON_DISK`: the keeper's disk has the key. `FLAG_VALUE_ON_DISK`: the disk also has the current value.
+pub const FLAG_KEY_ON_DISK: u8 = 1;
+const FLAG_VALUE_ON_DISK: u8 = 2;
 
 /// The indexes of the tables whose values are runs: paged-out ranges of a backlog's messages.
-const RUN_TABLES: [u8; 4] =
-    [place_of(RUNS), place_of(BUFFERED_RUNS), place_of(INHERITED_RUNS), place_of(SHARED_RUNS)];
+const PAGED_MESSAGE_TABLE_INDEXES: [u8; 4] = [
+    place_of(PAGED_SESSION_MESSAGES_TABLE),
+    place_of(PAGED_FORWARDS_TABLE),
+    place_of(PAGED_INHERITED_FORWARDS_TABLE),
+    place_of(PAGED_GROUP_MESSAGES_TABLE),
+];
 
 /// Returns the key of a table's entry within a replica: the table's index, followed by `key`.
 pub fn key_in(table: StoreTable, key: &[u8]) -> StoreKey {
@@ -67,7 +72,7 @@ pub fn key_in(table: StoreTable, key: &[u8]) -> StoreKey {
 
 /// Returns whether this key of a replica names a run (a paged-out range of messages) that belongs to a history.
 pub fn is_of_history(key: &[u8]) -> bool {
-    let backlog = key.strip_prefix(&[const { place_of(SHARED_RUNS) }]);
+    let backlog = key.strip_prefix(&[const { place_of(PAGED_GROUP_MESSAGES_TABLE) }]);
     backlog
         .and_then(|it| postcard::from_bytes::<&str>(it).ok())
         .is_some_and(crate::cluster::shared::BacklogKey::is_of_records)
@@ -92,48 +97,51 @@ impl HeldNodeReplica {
     /// need not be written.
     pub fn set(&mut self, key: StoreKey, value: Option<&[u8]>, is_new: bool) {
         let Some((&place, within)) = key.split_first() else { return };
-        if RUN_TABLES.contains(&place) {
+        if PAGED_MESSAGE_TABLE_INDEXES.contains(&place) {
             self.runs.replace(&key, self.values.get(&key), value);
         }
         let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));
-        if place == const { place_of(BATCHES) } && *within == write(&self.head.of) {
+        if place == const { place_of(LAST_SAVED_BATCH_TABLE) } && *within == write(&self.head.of) {
             let batch = value.and_then(|value| postcard::from_bytes(value).ok());
             // This is the first batch seen here, so assume that any batch up to it has removed a session.
             if self.batch.is_none() {
                 self.last_removal = batch.unwrap_or(u64::MAX);
             }
             self.batch = batch;
-        } else if let Some(bundle) = session.filter(|_| place == const { place_of(BUNDLES) }) {
+        } else if let Some(bundle) =
+            session.filter(|_| place == const { place_of(OFFLINE_MESSAGE_BUNDLES_TABLE) })
+        {
             match value {
                 Some(_) => self.changed_bundles.insert(bundle, self.batch.unwrap_or(u64::MAX)),
                 None => self.changed_bundles.remove(&bundle),
             };
-        } else if let Some(session) =
-            session.filter(|_| place <= const { place_of(QUEUED) } || place == const { place_of(RUNS) })
-        {
+        } else if let Some(session) = session.filter(|_| {
+            place <= const { place_of(SESSION_QUEUE_ENTRIES_TABLE) }
+                || place == const { place_of(PAGED_SESSION_MESSAGES_TABLE) }
+        }) {
             if let Some(batch) = self.batch.filter(|_| is_new) {
                 self.changed.insert(&session.to_be_bytes(), &batch.to_be_bytes(), |_| 0);
             }
-            if place == const { place_of(SESSIONS) } {
+            if place == const { place_of(SESSION_HEADERS_TABLE) } {
                 self.note_session(session, value);
-            } else if value.is_none() && self.value(SESSIONS, &session.to_be_bytes()).is_none() {
+            } else if value.is_none() && self.value(SESSION_HEADERS_TABLE, &session.to_be_bytes()).is_none() {
                 self.changed.remove(&session.to_be_bytes());
             }
         }
         let Some(bytes) = value else {
-            if self.values.remove(&key).is_some_and(|flags| flags & ON_DISK != 0) {
+            if self.values.remove(&key).is_some_and(|flags| flags & FLAG_KEY_ON_DISK != 0) {
                 self.unwritten.iter_mut().for_each(|(_, removed)| removed.push(key.clone()));
             }
             return;
         };
         self.values.insert(&key, bytes, |former| {
             if !is_new {
-                return ON_DISK | WRITTEN;
+                return FLAG_KEY_ON_DISK | FLAG_VALUE_ON_DISK;
             }
-            if former.is_none_or(|flags| flags & WRITTEN != 0) {
+            if former.is_none_or(|flags| flags & FLAG_VALUE_ON_DISK != 0) {
                 self.unwritten.iter_mut().for_each(|(added, _)| added.push(key.clone()));
             }
-            former.unwrap_or(0) & ON_DISK
+            former.unwrap_or(0) & FLAG_KEY_ON_DISK
         });
     }
 
@@ -142,15 +150,17 @@ impl HeldNodeReplica {
         let Some((added, removed)) = self.unwritten.as_mut().map(std::mem::take) else { return };
         removed.iter().for_each(|key| write(key, None));
         for key in &added {
-            let entry = self.values.set_flags(key, ON_DISK | WRITTEN);
-            entry.filter(|entry| entry.flags & WRITTEN == 0).inspect(|entry| write(key, Some(entry.value)));
+            let entry = self.values.set_flags(key, FLAG_KEY_ON_DISK | FLAG_VALUE_ON_DISK);
+            entry
+                .filter(|entry| entry.flags & FLAG_VALUE_ON_DISK == 0)
+                .inspect(|entry| write(key, Some(entry.value)));
         }
     }
 
-    /// Consumes the replica, and returns its keys. The keys flagged [`ON_DISK`] have still to be deleted from the disk.
+    /// Consumes the replica, and returns its keys. The keys flagged [`FLAG_KEY_ON_DISK`] have still to be deleted from the disk.
     pub fn into_keys(mut self) -> PackedMap {
         let removed = self.unwritten.into_iter().flat_map(|(_, removed)| removed);
-        removed.for_each(|key| self.values.insert(&key, &[], |_| ON_DISK));
+        removed.for_each(|key| self.values.insert(&key, &[], |_| FLAG_KEY_ON_DISK));
         self.values
     }
 
@@ -166,7 +176,7 @@ impl HeldNodeReplica {
 
     /// Returns the [bytes](ReplicaBodyBlocks::cost) that the replica's paged-out history records take on this node.
     pub fn cost_of_records(&self) -> usize {
-        let table = place_of(SHARED_RUNS);
+        let table = place_of(PAGED_GROUP_MESSAGES_TABLE);
         let runs = self.values.from(&[table]).take_while(|run| run.key[0] == table);
         runs.filter(|run| is_of_history(run.key)).filter_map(|run| self.runs.cost(run.key, run.value)).sum()
     }
@@ -175,7 +185,7 @@ impl HeldNodeReplica {
     /// [bytes](ReplicaBodyBlocks::cost) that they take.
     pub fn costs_of_runs(&self) -> impl Iterator<Item = (StoreKey, usize)> {
         let of_table = |table: u8| self.values.from(&[table]).take_while(move |run| run.key[0] == table);
-        RUN_TABLES
+        PAGED_MESSAGE_TABLE_INDEXES
             .into_iter()
             .flat_map(of_table)
             .filter_map(|run| Some((run.key.into(), self.runs.cost(run.key, run.value)?)))
@@ -195,10 +205,10 @@ impl HeldNodeReplica {
     /// paged-out messages.
     pub fn receiver_of(&self, backlog: &[u8]) -> Option<String> {
         match backlog.split_first()? {
-            (&place, session) if place == place_of(RUNS) => {
-                Some(self.read::<SessionSnapshotHeader>(SESSIONS, session)?.client)
+            (&place, session) if place == place_of(PAGED_SESSION_MESSAGES_TABLE) => {
+                Some(self.read::<SessionSnapshotHeader>(SESSION_HEADERS_TABLE, session)?.client)
             }
-            (&place, share) if place == place_of(SHARED_RUNS) => {
+            (&place, share) if place == place_of(PAGED_GROUP_MESSAGES_TABLE) => {
                 Some(postcard::from_bytes::<SubscriptionFilter>(share).ok()?.to_string())
             }
             _ => None,
@@ -206,7 +216,7 @@ impl HeldNodeReplica {
     }
 
     fn note_session(&mut self, number: u64, value: Option<&[u8]>) {
-        if let Some(former) = self.read::<SessionSnapshotHeader>(SESSIONS, &number.to_be_bytes())
+        if let Some(former) = self.read::<SessionSnapshotHeader>(SESSION_HEADERS_TABLE, &number.to_be_bytes())
             && self.session_of(&former.client).is_some_and(|(other, _)| other == number)
         {
             self.clients.remove(former.client.as_bytes());
@@ -260,7 +270,8 @@ impl HeldNodeReplica {
     /// Returns the claim of a client's session, and that of the client's last connection.
     pub fn claims(&self, client: &str) -> Option<(Stamp, Stamp)> {
         let (number, claim) = self.session_of(client)?;
-        let progress = self.value(PROGRESS, &number.to_be_bytes()).and_then(read_progress);
+        let progress =
+            self.value(SESSION_DELIVERY_PROGRESS_TABLE, &number.to_be_bytes()).and_then(read_progress);
         let version = progress.map(|(_, version, _)| version).filter(SessionVersion::is_known);
         Some((claim, version.map_or(claim, |version| Stamp(version.rank.connected))))
     }
@@ -286,10 +297,13 @@ impl HeldNodeReplica {
     /// Returns which part of a node's disk state this replica supersedes. `last` is the last batch on that disk. See
     /// [`ReplicaHost::outdates`](crate::cluster::host::ReplicaHost::outdates).
     pub fn outdates(&self, last: Option<&(IncarnationId, u64)>) -> SupersededDiskData {
-        let descends = last.is_none_or(|(start, batch)| self.read(BATCHES, &write(start)) >= Some(*batch));
+        let descends = last
+            .is_none_or(|(start, batch)| self.read(LAST_SAVED_BATCH_TABLE, &write(start)) >= Some(*batch));
         match () {
             () if !descends || !self.head.is_complete || self.batch.is_none() => SupersededDiskData::Nothing,
-            () if self.value(BATCHES, ONLY_WILLS).is_some() => SupersededDiskData::Wills,
+            () if self.value(LAST_SAVED_BATCH_TABLE, WILLS_ONLY_REPLICA_KEY).is_some() => {
+                SupersededDiskData::Wills
+            }
             () if self.head.is_partial => SupersededDiskData::Delayed,
             () => SupersededDiskData::Sessions,
         }
@@ -301,22 +315,30 @@ impl HeldNodeReplica {
             return Vec::new();
         };
         let keys = |table| self.values(table, &key).map(move |(key, _)| key_in(table, key));
-        [RUNS, QUEUED, PROGRESS, SESSIONS].into_iter().flat_map(keys).collect()
+        [
+            PAGED_SESSION_MESSAGES_TABLE,
+            SESSION_QUEUE_ENTRIES_TABLE,
+            SESSION_DELIVERY_PROGRESS_TABLE,
+            SESSION_HEADERS_TABLE,
+        ]
+        .into_iter()
+        .flat_map(keys)
+        .collect()
     }
 
     pub fn positions(&self) -> BTreeMap<IncarnationId, SessionStreamPosition> {
         let read = |(key, value)| Some((postcard::from_bytes(key).ok()?, postcard::from_bytes(value).ok()?));
-        self.values(POSITIONS, &[]).filter_map(read).collect()
+        self.values(STREAM_POSITIONS_TABLE, &[]).filter_map(read).collect()
     }
 
     /// Returns the incarnations of the replicated node whose saved state this replica continues.
     pub fn starts(&self) -> impl Iterator<Item = IncarnationId> {
-        self.values(BATCHES, &[]).filter_map(|(start, _)| postcard::from_bytes(start).ok())
+        self.values(LAST_SAVED_BATCH_TABLE, &[]).filter_map(|(start, _)| postcard::from_bytes(start).ok())
     }
 
     /// Returns the message with this number.
     pub fn message(&self, number: u64, clocks: InstantWallConverter) -> Option<Message> {
-        self.read::<SavedMessage>(MESSAGES, &number.to_be_bytes())?.into_message(clocks)
+        self.read::<SavedMessage>(SESSION_MESSAGES_TABLE, &number.to_be_bytes())?.into_message(clocks)
     }
 
     /// Decodes a client's session with its messages. Messages of shared subscriptions are left out if their origin is
@@ -329,14 +351,18 @@ impl HeldNodeReplica {
         clocks: InstantWallConverter,
     ) -> Option<SessionSnapshot> {
         let (session, _) = self.session_of(client)?;
-        let (key, bundle) = (session.to_be_bytes(), self.value(BUNDLES, &bundle_of(session).to_be_bytes()));
+        let (key, bundle) = (
+            session.to_be_bytes(),
+            self.value(OFFLINE_MESSAGE_BUNDLES_TABLE, &bundle_of(session).to_be_bytes()),
+        );
         let bundled: Vec<_> =
             bundle.into_iter().flat_map(additions).filter(|it| it.session == session).collect();
         if !bundled.is_empty() {
             tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "taken over");
         }
-        let single =
-            self.values(QUEUED, &key).filter_map(|(key, value)| Some((read_queued_key(key)?.1, value)));
+        let single = self
+            .values(SESSION_QUEUE_ENTRIES_TABLE, &key)
+            .filter_map(|(key, value)| Some((read_queued_key(key)?.1, value)));
         let queued: BTreeMap<u64, &[u8]> =
             single.chain(bundled.iter().map(|it| (it.number, it.queued))).collect();
         let messages = queued.iter().filter_map(|(&in_session, value)| {
@@ -345,12 +371,17 @@ impl HeldNodeReplica {
             let message = accept.accept_message(self.message(stored.message, clocks)?);
             Some((in_session, stored.into_queued(in_session, message)?))
         });
-        let progress = bundled.iter().rev().find_map(|it| it.progress).or(self.value(PROGRESS, &key))?;
-        let runs: Vec<MessageRun> = self.runs(RUNS, &key).map(|(_, run)| run).collect();
+        let progress = bundled
+            .iter()
+            .rev()
+            .find_map(|it| it.progress)
+            .or(self.value(SESSION_DELIVERY_PROGRESS_TABLE, &key))?;
+        let runs: Vec<MessageRun> =
+            self.runs(PAGED_SESSION_MESSAGES_TABLE, &key).map(|(_, run)| run).collect();
         // Count the messages that were left out, too: the session's version has to say that it has had them.
         let last =
             queued.keys().next_back().copied().unwrap_or(0).max(runs.last().map_or(0, MessageRun::last));
-        let head = self.value(SESSIONS, &key)?;
+        let head = self.value(SESSION_HEADERS_TABLE, &key)?;
         let (mut image, _) = StoredSession { head, progress, messages: messages.collect(), runs }.decode()?;
         image.ancestry.version.advance(last, || getrandom::u64().unwrap_or_default());
         Some(image)

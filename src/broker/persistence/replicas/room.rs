@@ -15,7 +15,7 @@ use crate::store::StoreKey;
 use crate::thin::SmallCodeSort;
 
 /// Replicas may always use the backlog budget divided by this number, however large the keeper's own backlogs are.
-const RESERVED_PART: usize = 8;
+const REPLICA_RESERVED_BUDGET_DIVISOR: usize = 8;
 
 /// The messages of another node's backlog for which this node, its keeper, has no room.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,7 +47,12 @@ impl BrokerStorage {
         answers: impl Fn(&IncarnationId) -> bool,
     ) -> usize {
         let blocks = &self.context.blocks;
-        self.decline(bytes, blocks.budget().of_blocks(blocks.usage()).0 / RESERVED_PART, answers, |_| true)
+        self.decline(
+            bytes,
+            blocks.budget().of_blocks(blocks.usage()).0 / REPLICA_RESERVED_BUDGET_DIVISOR,
+            answers,
+            |_| true,
+        )
     }
 
     /// Like [`BrokerStorage::decline_blocks`], but frees space only from replicated history records, and may drop all of

@@ -7,20 +7,22 @@ use std::time::{Duration, Instant};
 use parking_lot::MutexGuard;
 use rumormq_gossip::{IncarnationId, Stamp};
 
-use super::PUBLISHED;
+use super::PUBLISHED_WILLS_TABLE;
 use super::kept::HeldReplicas;
 use super::replica::key_in;
-use crate::broker::persistence::batches::BATCHES;
+use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
 use crate::broker::persistence::entries::write;
 use crate::broker::persistence::forwards::{
-    BUFFERED, BUFFERED_RUNS, INHERITED, INHERITED_RUNS, PendingForwardEntry, read_buffered_key,
-    read_inherited_key,
+    INHERITED_FORWARDS_TABLE, PAGED_FORWARDS_TABLE, PAGED_INHERITED_FORWARDS_TABLE, PENDING_FORWARDS_TABLE,
+    PendingForwardEntry, read_buffered_key, read_inherited_key,
 };
-use crate::broker::persistence::positions::POSITIONS;
+use crate::broker::persistence::positions::STREAM_POSITIONS_TABLE;
 use crate::broker::persistence::saved_message::SavedDelayedMessage;
-use crate::broker::persistence::shares::{SHARED_RUNS, SHARES, StoredGroupBacklogs};
-use crate::broker::persistence::wills::{SavedWill, WILLS};
-use crate::broker::persistence::{BrokerStorage, DELAYED};
+use crate::broker::persistence::shares::{
+    GROUP_MESSAGES_TABLE, PAGED_GROUP_MESSAGES_TABLE, StoredGroupBacklogs,
+};
+use crate::broker::persistence::wills::{SavedWill, WILLS_TABLE};
+use crate::broker::persistence::{BrokerStorage, DELAYED_MESSAGES_TABLE};
 use crate::broker::record::PendingWill;
 use crate::cluster::forward::ForwardStreamId;
 use crate::cluster::shared::NamedBacklogs;
@@ -38,12 +40,13 @@ impl BrokerStorage {
         let (Some(cluster), clocks) = (self.context.cluster(), InstantWallConverter::read()) else { return };
         let kept = self.replicas.lock();
         let Some(replica) = kept.get(id) else { return };
-        let own = replica.values(BUFFERED, &[]).filter_map(|(key, value)| {
+        let own = replica.values(PENDING_FORWARDS_TABLE, &[]).filter_map(|(key, value)| {
             let (to, sequence) = read_buffered_key(key)?;
             Some(((ForwardStreamId { origin: replica.head.of.clone(), to }, sequence), value))
         });
-        let inherited =
-            replica.values(INHERITED, &[]).filter_map(|(key, value)| Some((read_inherited_key(key)?, value)));
+        let inherited = replica
+            .values(INHERITED_FORWARDS_TABLE, &[])
+            .filter_map(|(key, value)| Some((read_inherited_key(key)?, value)));
         let forwards = own.chain(inherited).filter_map(|(key, value)| {
             let saved = PendingForwardEntry::read(value)?;
             let message = self.context.accept_message(replica.message(saved.message, clocks)?);
@@ -52,11 +55,11 @@ impl BrokerStorage {
         let mut streams: BTreeMap<ForwardStreamId, ForwardStreamSnapshot> = BTreeMap::new();
         forwards
             .for_each(|((name, sequence), it)| streams.entry(name).or_default().loose.push((sequence, it)));
-        let own = replica.runs(BUFFERED_RUNS, &[]).filter_map(|(key, run)| {
+        let own = replica.runs(PAGED_FORWARDS_TABLE, &[]).filter_map(|(key, run)| {
             Some((ForwardStreamId { origin: replica.head.of.clone(), to: read_buffered_key(key)?.0 }, run))
         });
         let inherited = replica
-            .runs(INHERITED_RUNS, &[])
+            .runs(PAGED_INHERITED_FORWARDS_TABLE, &[])
             .filter_map(|(key, run)| Some((read_inherited_key(key)?.0, run)));
         own.chain(inherited).for_each(|(name, run)| streams.entry(name).or_default().runs.push(run));
         drop(kept);
@@ -75,11 +78,11 @@ impl BrokerStorage {
             let kept = self.replicas.lock();
             let Some(replica) = kept.get(id) else { return };
             let mut shares = StoredGroupBacklogs::default();
-            for (key, value) in replica.values(SHARES, &[]) {
+            for (key, value) in replica.values(GROUP_MESSAGES_TABLE, &[]) {
                 shares.add_message(key, value, |number| replica.message(number, clocks).map(Arc::new));
             }
-            replica.runs(SHARED_RUNS, &[]).for_each(|(key, run)| _ = shares.add_run(key, run));
-            (replica.numbered::<SavedDelayedMessage>(DELAYED).collect::<Vec<_>>(), shares)
+            replica.runs(PAGED_GROUP_MESSAGES_TABLE, &[]).for_each(|(key, run)| _ = shares.add_run(key, run));
+            (replica.numbered::<SavedDelayedMessage>(DELAYED_MESSAGES_TABLE).collect::<Vec<_>>(), shares)
         };
         let taken_shares = shares.places();
         let delayed_through = delayed.last().map_or(0, |(number, _)| *number);
@@ -100,7 +103,7 @@ impl BrokerStorage {
                 false => kept.change_head(child, |head| head.parent = None),
             }
         }
-        kept.clear(id, &[BATCHES, POSITIONS, WILLS, PUBLISHED]);
+        kept.clear(id, &[LAST_SAVED_BATCH_TABLE, STREAM_POSITIONS_TABLE, WILLS_TABLE, PUBLISHED_WILLS_TABLE]);
         kept.change_head(id, |head| {
             (head.stage, head.delayed_through, head.has_to_report) =
                 (ReplicaTakeoverStage::Taken, delayed_through, true);
@@ -121,7 +124,7 @@ impl BrokerStorage {
             .replicas
             .lock()
             .get(replica)
-            .map(|replica| replica.numbered(WILLS).collect())
+            .map(|replica| replica.numbered(WILLS_TABLE).collect())
             .unwrap_or_default();
         let (due, waiting): (Vec<_>, Vec<_>) =
             wills.into_iter().partition(|(_, it)| it.will.delay() <= after);
@@ -129,10 +132,10 @@ impl BrokerStorage {
             let is_published =
                 will.into_pending(now).is_some_and(|will| publish(&client, Stamp(claim), will));
             let (mut kept, key) = (self.replicas.lock(), number.to_be_bytes());
-            kept.set(replica, key_in(WILLS, &key), None);
+            kept.set(replica, key_in(WILLS_TABLE, &key), None);
             kept.set(
                 replica,
-                key_in(PUBLISHED, &key),
+                key_in(PUBLISHED_WILLS_TABLE, &key),
                 is_published.then(|| write(&(client, claim))).as_deref(),
             );
             kept.advance(replica, ReplicaTakeoverStage::Used);
@@ -155,24 +158,27 @@ impl HeldReplicas {
     /// Returns up to `max` wills that this keeper has published from a replica, and has not yet reported to the
     /// replicated node.
     pub fn published_wills(&self, replica: ReplicaId, max: usize) -> Vec<PublishedWill> {
-        let wills = self.get(replica).into_iter().flat_map(|replica| replica.numbered(PUBLISHED));
+        let wills = self.get(replica).into_iter().flat_map(|replica| replica.numbered(PUBLISHED_WILLS_TABLE));
         wills.take(max).map(|(number, (client, claim))| (number, client, Stamp(claim))).collect()
     }
 
     /// Notes that a replica's node knows that these wills are published.
     pub fn forget_published(&mut self, replica: ReplicaId, numbers: &[u64]) {
-        let keys = numbers.iter().map(|number| key_in(PUBLISHED, &number.to_be_bytes()));
+        let keys = numbers.iter().map(|number| key_in(PUBLISHED_WILLS_TABLE, &number.to_be_bytes()));
         keys.for_each(|key| self.set(replica, key, None));
     }
 
     /// Drops a replica. If its node has still to learn of a takeover or of published wills, keeps only the entries for
     /// that report.
     pub fn retire(&mut self, replica: ReplicaId) {
-        if self.get(replica).is_some_and(|replica| !replica.has(PUBLISHED) && !replica.head.has_to_report) {
+        if self
+            .get(replica)
+            .is_some_and(|replica| !replica.has(PUBLISHED_WILLS_TABLE) && !replica.head.has_to_report)
+        {
             return self.forget(replica);
         }
         self.children(replica).into_iter().for_each(|child| self.forget(child));
-        self.clear(replica, &[BATCHES, POSITIONS, PUBLISHED]);
+        self.clear(replica, &[LAST_SAVED_BATCH_TABLE, STREAM_POSITIONS_TABLE, PUBLISHED_WILLS_TABLE]);
         self.advance(replica, ReplicaTakeoverStage::Retired);
     }
 }

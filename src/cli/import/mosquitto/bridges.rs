@@ -13,7 +13,7 @@ use crate::thin::SmallCodeSort;
 use crate::topic::Topic;
 
 /// The files in which systems have their authorities.
-const SYSTEM_AUTHORITIES: [&str; 3] =
+const SYSTEM_CA_BUNDLE_PATHS: [&str; 3] =
     ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
 
 pub(super) struct ImportedBridge {
@@ -177,7 +177,7 @@ fn take_tls(
         to.note(line, "only the bridge's own authorities are trusted");
     }
     let of_system =
-        || system.and(SYSTEM_AUTHORITIES.into_iter().find(|it| Path::new(it).exists())).map(quoted);
+        || system.and(SYSTEM_CA_BUNDLE_PATHS.into_iter().find(|it| Path::new(it).exists())).map(quoted);
     let Some(authorities) = own.or_else(of_system) else {
         to.note(first, "its bridge is left out, because no authority is found: give it a bridge_cafile");
         return Ok(None);

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-const MAGIC: &[u8] = b"\x00\xb5\x00mosquitto db";
+const MOSQUITTO_DB_MAGIC: &[u8] = b"\x00\xb5\x00mosquitto db";
 
 /// The content, which borrows from the file.
 #[derive(Default)]
@@ -110,8 +110,9 @@ impl<'a> MosquittoDatabase<'a> {
     pub fn read(bytes: &'a [u8]) -> Result<MosquittoDatabase<'a>, String> {
         let (mut file, mut database) = (MosquittoChunkReader(bytes), MosquittoDatabase::default());
         // A checksum, which is always 0, stands before the version.
-        let version =
-            (file.bytes(MAGIC.len()) == Some(MAGIC)).then(|| file.long().and(file.long())).flatten();
+        let version = (file.bytes(MOSQUITTO_DB_MAGIC.len()) == Some(MOSQUITTO_DB_MAGIC))
+            .then(|| file.long().and(file.long()))
+            .flatten();
         let version = match version.ok_or("it is not a database of Mosquitto")? {
             version @ (5 | 6) => version,
             ..5 => {

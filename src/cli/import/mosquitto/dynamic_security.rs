@@ -13,7 +13,7 @@ use crate::thin::{CollectBTree, SmallCodeSort};
 use crate::topic::TopicFilter;
 
 /// The most rules that are made. Two lists of a user multiply.
-const RULES_MAX: usize = 2_000_000;
+const DYNSEC_RULES_MAX: usize = 2_000_000;
 
 #[derive(Deserialize)]
 struct DynSecFile {
@@ -126,8 +126,11 @@ pub(super) fn translate(text: &str) -> Result<DynSecTranslation, String> {
         let own_groups = in_order(client.groups.iter().map(DynSecNameWithPriority::key).chain(of_groups));
         let holders = std::iter::once(client).chain(own_groups.filter_map(|name| groups.get(name).copied()));
         let own_roles = holders.flat_map(|it| in_order(it.roles.iter().map(DynSecNameWithPriority::key)));
-        let rules: Vec<&DynSecRule> =
-            own_roles.filter_map(|name| roles.get(name)).flat_map(|it| &it.acls).take(RULES_MAX).collect();
+        let rules: Vec<&DynSecRule> = own_roles
+            .filter_map(|name| roles.get(name))
+            .flat_map(|it| &it.acls)
+            .take(DYNSEC_RULES_MAX)
+            .collect();
         to.add_rules(&rules, &file.defaults, Some(&*client.name).filter(|_| has_patterns && index > 0))?;
     }
     Ok(to)
@@ -215,8 +218,8 @@ None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and
             steps("subscribe", false),
         );
         self.work += rules.len() + (receiving.len() + 1) * (subscribing.len() + 1);
-        if self.work > RULES_MAX {
-            return Err(format!("its users have more than {RULES_MAX} rules together"));
+        if self.work > DYNSEC_RULES_MAX {
+            return Err(format!("its users have more than {DYNSEC_RULES_MAX} rules together"));
         }
         sending.iter().for_each(|step| self.write(step, "write"));
         for received in &receiving {

@@ -31,15 +31,17 @@ pub(super) enum ConfKeyImportAction {
     Guard(&'static str),
 }
 
-const LOG: ConfKeyImportAction = NoEffect("the log goes to standard error, by log_level and log_format");
-const CIPHERS: ConfKeyImportAction = NoEffect("TLS has ECDHE with AES-GCM or ChaCha20-Poly1305");
-const RETRIES: ConfKeyImportAction =
+const LOG_SETTING_TREATMENT: ConfKeyImportAction =
+    NoEffect("the log goes to standard error, by log_level and log_format");
+const CIPHER_SETTING_TREATMENT: ConfKeyImportAction =
+    NoEffect("TLS has ECDHE with AES-GCM or ChaCha20-Poly1305");
+const RETRY_SETTING_TREATMENT: ConfKeyImportAction =
     NoEffect("a bridge is always connected, and tries again after 250 ms to 30 s");
 const OBSOLETE: ConfKeyImportAction = NoEffect("Mosquitto ignores it, too");
-const SHARED_KEYS: ConfKeyImportAction = Guard("there is no TLS with shared keys");
+const TLS_PSK_TREATMENT: ConfKeyImportAction = Guard("there is no TLS with shared keys");
 
 /// Each row has keys that are separated by blanks. `a=b` makes `a` another spelling of `b`. `*` stands for any ending.
-const TABLE: &[(ConfKeyScope, &str, ConfKeyImportAction)] = &[
+const MOSQUITTO_CONF_KEYS: &[(ConfKeyScope, &str, ConfKeyImportAction)] = &[
     (Broker, "include_dir per_listener_settings global_plugin plugin_load", Carried),
     (
         Broker,
@@ -56,7 +58,7 @@ const TABLE: &[(ConfKeyScope, &str, ConfKeyImportAction)] = &[
     (
         Broker,
         "log_dest log_facility log_timestamp log_timestamp_format log_type connection_messages websockets_log_level",
-        LOG,
+        LOG_SETTING_TREATMENT,
     ),
     (Broker, "pid_file user", NoEffect("the service manager does that")),
     (
@@ -108,7 +110,7 @@ const TABLE: &[(ConfKeyScope, &str, ConfKeyImportAction)] = &[
         Carried,
     ),
     (Listener, "listener_allow_anonymous plugin_use accept_protocol_versions websockets_origin", Carried),
-    (Listener, "psk_hint", SHARED_KEYS),
+    (Listener, "psk_hint", TLS_PSK_TREATMENT),
     (Listener, "bind_interface", Guard("it cannot be bound to an interface: name an address instead")),
     (Listener, "use_subject_as_username", Guard("only the common name of a certificate can be a user name")),
     (Listener, "use_username_as_clientid", Guard("clients choose their identifiers here")),
@@ -117,7 +119,7 @@ const TABLE: &[(ConfKeyScope, &str, ConfKeyImportAction)] = &[
         "enable_proxy_protocol proxy_protocol_v2_require_tls",
         Guard("the PROXY protocol is for all listeners here: remove the line, and set trusted_proxies"),
     ),
-    (Listener, "ciphers ciphers_tls1.3 dhparamfile", CIPHERS),
+    (Listener, "ciphers ciphers_tls1.3 dhparamfile", CIPHER_SETTING_TREATMENT),
     (Listener, "tls_engine tls_engine_kpass_sha1", NoEffect("keys are read from files")),
     (Listener, "disable_client_cert_date_checks", NoEffect("a certificate that has expired is refused")),
     (Listener, "http_dir", NoEffect("a node serves no files")),
@@ -149,14 +151,18 @@ const TABLE: &[(ConfKeyScope, &str, ConfKeyImportAction)] = &[
         "bridge_cafile bridge_capath bridge_tls_use_os_certs bridge_certfile bridge_keyfile bridge_insecure bridge_alpn",
         Carried,
     ),
-    (Bridge, "bridge_psk bridge_identity", SHARED_KEYS),
+    (Bridge, "bridge_psk bridge_identity", TLS_PSK_TREATMENT),
     (Bridge, "bridge_require_ocsp", Guard("OCSP is not checked")),
     (
         Bridge,
         "bridge_ciphers bridge_ciphers_tls1.3 bridge_tls_version",
         NoEffect("TLS is 1.2 or 1.3, with ECDHE"),
     ),
-    (Bridge, "start_type idle_timeout threshold restart_timeout round_robin bridge_reload_type", RETRIES),
+    (
+        Bridge,
+        "start_type idle_timeout threshold restart_timeout round_robin bridge_reload_type",
+        RETRY_SETTING_TREATMENT,
+    ),
     (
         Bridge,
         "bridge_tcp_keepalive bridge_tcp_user_timeout",
@@ -199,7 +205,7 @@ pub(super) fn most_alike(key: &str) -> Option<&'static str> {
 }
 
 fn all() -> impl Iterator<Item = (&'static str, &'static str, ConfKeyScope, ConfKeyImportAction)> {
-    TABLE.iter().flat_map(|&(owner, keys, fate)| {
+    MOSQUITTO_CONF_KEYS.iter().flat_map(|&(owner, keys, fate)| {
         keys.split(' ').map(move |key| {
             let (written, meant) = key.split_once('=').unwrap_or((key, key));
             (written, meant, owner, fate)

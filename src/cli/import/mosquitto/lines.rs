@@ -11,7 +11,7 @@ use crate::cli::failure::CommandFailure;
 use crate::text_file::{self, TextFileKind};
 
 /// The most unknown keys that a refusal lists.
-const LISTED_MAX: usize = 20;
+const UNKNOWN_KEYS_LISTED_MAX: usize = 20;
 
 /// A setting.
 #[derive(Clone, Debug)]
@@ -66,7 +66,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<ConfLine>, CommandFailure> {
                 ));
             }
         }
-        if mistakes.len() == LISTED_MAX {
+        if mistakes.len() == UNKNOWN_KEYS_LISTED_MAX {
             break;
         }
     }

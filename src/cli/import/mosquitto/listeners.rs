@@ -18,7 +18,7 @@ use crate::thin::SmallCodeSort;
 use crate::topic::SubscriptionFilter;
 
 /// The listener that takes the place of the default one, if Mosquitto has none for plain MQTT.
-const CLOSED: &str = "
+const PLACEHOLDER_LISTENER_TOML: &str = "
 # A node always has a listener for plain MQTT. This one refuses all clients, because none has a user name for its mountpoint.
 [[listener]]
 name = \"mqtt\"
@@ -29,7 +29,7 @@ mountpoint = \"closed/%u/\"
 ";
 
 /// The keys for which Mosquitto opens its default listener beside others.
-const OPEN_DEFAULT: &str = "certfile keyfile cafile capath crlfile ciphers ciphers_tls1.3 dhparamfile psk_hint psk_file mount_point \
+const DEFAULT_LISTENER_CONF_KEYS: &str = "certfile keyfile cafile capath crlfile ciphers ciphers_tls1.3 dhparamfile psk_hint psk_file mount_point \
                             socket_domain password_file plugin";
 
 /// The listeners that are translated.
@@ -131,7 +131,7 @@ impl ImportedListeners {
             ));
         }
         if !listeners.has_plain {
-            listeners.tables += CLOSED;
+            listeners.tables += PLACEHOLDER_LISTENER_TOML;
         }
         Ok(listeners)
     }
@@ -338,7 +338,7 @@ fn with_default_listener(
         "max_connections" => line.first_word() != "-1",
         "max_qos" => line.first_word() != "2",
         "protocol" => line.first_word() != "mqtt",
-        key => OPEN_DEFAULT.split(' ').any(|it| it == key),
+        key => DEFAULT_LISTENER_CONF_KEYS.split(' ').any(|it| it == key),
     };
     let is_port_taken =
         all.iter().any(|lines| lines.0.first().is_some_and(|line| line.first_word() == "1883"));

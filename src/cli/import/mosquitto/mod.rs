@@ -76,7 +76,7 @@ impl ImportMosquittoArgs {
         let dir = std::path::absolute(&self.to).map_err(failed)?;
         let is_new = match fs::read_dir(&dir).map(|mut entries| entries.next().is_none()) {
             Ok(true) => false,
-            Ok(false) if dir.join(UNFINISHED).exists() => {
+            Ok(false) if dir.join(UNFINISHED_CONFIG_FILE_NAME).exists() => {
                 return Err(CommandFailure::Usage(format!(
                     "{} has an import that was interrupted: remove that folder",
                     dir.display()
@@ -96,7 +96,7 @@ impl ImportMosquittoArgs {
             Ok(()) => print(&format!(
                 "{}Start it with: rumormq run --config {}",
                 to.notes(),
-                dir.join(CONFIG).display()
+                dir.join(IMPORTED_CONFIG_FILE_NAME).display()
             )),
             Err(failure) => {
                 for path in fs::read_dir(&dir).into_iter().flatten().flatten().map(|entry| entry.path()) {
@@ -144,15 +144,15 @@ impl ImportMosquittoArgs {
                 .map_err(|error| CommandFailure::File { path: self.to.clone(), error })?;
         }
         // The configuration gets its name last, so no node starts with a part of the data.
-        let unfinished = to.dir.join(UNFINISHED);
+        let unfinished = to.dir.join(UNFINISHED_CONFIG_FILE_NAME);
         state::restore(write(&unfinished, &config, to)?, &database, (&listeners, &bridges), to)?;
-        fs::rename(&unfinished, to.dir.join(CONFIG))
+        fs::rename(&unfinished, to.dir.join(IMPORTED_CONFIG_FILE_NAME))
             .map_err(|error| CommandFailure::File { path: unfinished, error })
     }
 }
 
-const CONFIG: &str = "rumormq.toml";
-const UNFINISHED: &str = "unfinished.toml";
+const IMPORTED_CONFIG_FILE_NAME: &str = "rumormq.toml";
+const UNFINISHED_CONFIG_FILE_NAME: &str = "unfinished.toml";
 
 /// Writes the configuration and its files, and reads them as a node does.
 fn write(path: &PathBuf, config: &str, to: &MosquittoImportOutput) -> Result<Config, CommandFailure> {

@@ -13,7 +13,7 @@ use crate::cli::failure::CommandFailure;
 use crate::text_file::{self, TextFileKind};
 
 /// Bytes of notes after which further ones are only counted.
-const NOTES_MAX: usize = 16 << 20;
+const IMPORT_NOTE_BYTES_MAX: usize = 16 << 20;
 
 pub(super) struct MosquittoImportOutput {
     /// The folder of the new node.
@@ -61,7 +61,7 @@ impl MosquittoImportOutput {
     /// Adds a line for the operator.
     pub fn say(&mut self, text: impl Display) {
         let text = format!("{text}\n");
-        if self.notes.len() > NOTES_MAX {
+        if self.notes.len() > IMPORT_NOTE_BYTES_MAX {
             self.unlisted += 1;
         } else if self.noted.insert(text.clone()) {
             self.notes += &text;

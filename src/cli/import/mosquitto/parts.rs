@@ -8,9 +8,9 @@ use super::output::MosquittoImportOutput;
 use crate::cli::failure::CommandFailure;
 
 /// The most lines of all files together, without comments.
-const LINES_MAX: usize = 100_000;
+const MOSQUITTO_CONF_LINES_MAX: usize = 100_000;
 /// The most listeners, the most bridges and the most plug-ins.
-const PARTS_MAX: usize = 1000;
+const CONF_SECTIONS_PER_KIND_MAX: usize = 1000;
 
 /// A configuration.
 #[derive(Default)]
@@ -46,11 +46,12 @@ impl MosquittoConfSections {
         let (mut listener, mut bridge, mut plugin) = (None, None, None);
         for line in lines::read(path)? {
             self.count += 1;
-            if self.count > LINES_MAX
-                || self.listeners.len().max(self.bridges.len()).max(self.plugins.len()) > PARTS_MAX
+            if self.count > MOSQUITTO_CONF_LINES_MAX
+                || self.listeners.len().max(self.bridges.len()).max(self.plugins.len())
+                    > CONF_SECTIONS_PER_KIND_MAX
             {
                 let reason = format!(
-                    "an import takes {LINES_MAX} settings, and {PARTS_MAX} listeners, bridges and plug-ins each"
+                    "an import takes {MOSQUITTO_CONF_LINES_MAX} settings, and {CONF_SECTIONS_PER_KIND_MAX} listeners, bridges and plug-ins each"
                 );
                 return Err(line.error(&reason));
             }

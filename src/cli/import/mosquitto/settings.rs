@@ -14,10 +14,10 @@ use crate::cli::failure::CommandFailure;
 use crate::config::{LARGEST_PACKET, Limits};
 
 /// The most bytes of `mosquitto.db`.
-const DATABASE_MAX: u64 = 2 << 30;
+const MOSQUITTO_DB_BYTES_MAX: u64 = 2 << 30;
 /// The size of packets that a node takes by default, and room for all that a packet has beside its payload.
-const USUAL_PACKET: u64 = 1 << 20;
-const HEAD_BYTES: u64 = 64 << 10;
+const DEFAULT_PACKET_BYTES_MAX: u64 = 1 << 20;
+const PACKET_HEADER_ALLOWANCE: u64 = 64 << 10;
 const YEAR_SECS: i64 = 365 * 86_400;
 
 /// Takes the limits.
@@ -68,9 +68,13 @@ pub(super) fn translate_limits(
         }
         sizes.extend((size > 0).then_some(size + head));
     }
-    let largest = database.messages.values().map(|it| it.payload.len() as u64 + HEAD_BYTES).max();
-    let size =
-        sizes.into_iter().min().unwrap_or(USUAL_PACKET.max(largest.unwrap_or(0))).clamp(1024, LARGEST_PACKET);
+    let largest =
+        database.messages.values().map(|it| it.payload.len() as u64 + PACKET_HEADER_ALLOWANCE).max();
+    let size = sizes
+        .into_iter()
+        .min()
+        .unwrap_or(DEFAULT_PACKET_BYTES_MAX.max(largest.unwrap_or(0)))
+        .clamp(1024, LARGEST_PACKET);
     to.set("limits", "max_packet_size", size);
     to.say(format_args!(
         "A packet may have {size} bytes, with its topic and properties: see max_packet_size"
@@ -185,10 +189,10 @@ pub(super) fn read_database(
         let (file, mut bytes) = (File::open(&path)?, Vec::new());
         match file.metadata()? {
             facts if !facts.is_file() => Err(io::Error::other("it is no regular file")),
-            facts if facts.len() > DATABASE_MAX => {
+            facts if facts.len() > MOSQUITTO_DB_BYTES_MAX => {
                 Err(io::Error::other("it has more than 2 GiB, the limit for an import"))
             }
-            _ => file.take(DATABASE_MAX).read_to_end(&mut bytes).map(|_| bytes),
+            _ => file.take(MOSQUITTO_DB_BYTES_MAX).read_to_end(&mut bytes).map(|_| bytes),
         }
     };
     let bytes = read().map_err(|error| line.error(&format!("cannot read {}: {error}", path.display())))?;

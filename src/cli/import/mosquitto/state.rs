@@ -14,7 +14,7 @@ use super::database::{
 use super::listeners::ImportedListeners;
 use super::output::MosquittoImportOutput;
 use crate::admin::view::{BackupPage, Encoded, RetainedBackup, SessionBackup};
-use crate::broker::{BRIDGE_CLIENTS, OtherBrokerSession, SessionsBackup, retained_backup};
+use crate::broker::{BRIDGE_CLIENT_ID_PREFIX, OtherBrokerSession, SessionsBackup, retained_backup};
 use crate::cli::client::runtime;
 use crate::cli::failure::CommandFailure;
 use crate::codec;
@@ -29,7 +29,7 @@ use crate::session::InFlight;
 use crate::topic::{SubscriptionFilter, Topic, discouraged_character};
 
 /// The entries and the bytes after which a page ends.
-const PAGE_MAX: (usize, usize) = (2000, 4 << 20);
+const BACKUP_PAGE_ENTRIES_BYTES_MAX: (usize, usize) = (2000, 4 << 20);
 
 /// Makes messages and sessions, and counts what has no counterpart.
 struct MosquittoStateConverter<'a> {
@@ -128,7 +128,9 @@ impl<'a> MosquittoStateConverter<'a> {
             };
             (bytes, count) = (bytes + saved.len(), count + 1);
             page.retained.push(RetainedBackup { topic, message: Encoded(saved) });
-            if page.retained.len() >= PAGE_MAX.0 || bytes >= PAGE_MAX.1 {
+            if page.retained.len() >= BACKUP_PAGE_ENTRIES_BYTES_MAX.0
+                || bytes >= BACKUP_PAGE_ENTRIES_BYTES_MAX.1
+            {
                 bytes = 0;
                 take(std::mem::take(&mut page))?;
             }
@@ -176,7 +178,7 @@ impl<'a> MosquittoStateConverter<'a> {
                 // The bridge subscribes by itself.
                 Some(bridge) => {
                     (session.id, session.is_node, session.expiry) =
-                        (format!("{BRIDGE_CLIENTS}{}/{node}", bridge.name), true, max_expiry)
+                        (format!("{BRIDGE_CLIENT_ID_PREFIX}{}/{node}", bridge.name), true, max_expiry)
                 }
                 None if session.expiry.is_zero() => continue,
                 None => {
@@ -187,7 +189,9 @@ impl<'a> MosquittoStateConverter<'a> {
             }
             (count, self.queued) = (count + 1, self.queued + session.messages());
             backup.add_foreign(session);
-            if backup.sessions.len() >= PAGE_MAX.0 || backup.bytes() >= PAGE_MAX.1 {
+            if backup.sessions.len() >= BACKUP_PAGE_ENTRIES_BYTES_MAX.0
+                || backup.bytes() >= BACKUP_PAGE_ENTRIES_BYTES_MAX.1
+            {
                 self.made.clear();
                 take(page(std::mem::take(&mut backup)))?;
             }

@@ -10,7 +10,7 @@ use crate::access::parse_network;
 use crate::cli::import::terms::{ErlangTerm, ErlangTermError};
 
 /// Most kinds of clients that `and` results in.
-const KINDS_MAX: usize = 1000;
+const EMQX_CLIENT_COMBINATIONS_MAX: usize = 1000;
 
 /// The filter for all topics. To EMQX it also matches those that begin with `$`.
 const ALL_TOPICS: EmqxTopic<'static> = EmqxTopic { text: "#", is_exact: false };
@@ -152,7 +152,10 @@ impl EmqxRuleReader<'_> {
             Some(("and", [ErlangTerm::List(parts)])) => {
                 parts.iter().fold(vec![EmqxClientCondition::ALL], |all, part| {
                     let more = self.clients(part);
-                    if all.len() > 1 && more.len() > 1 && all.len() * more.len() > KINDS_MAX {
+                    if all.len() > 1
+                        && more.len() > 1
+                        && all.len() * more.len() > EMQX_CLIENT_COMBINATIONS_MAX
+                    {
                         return vec![EmqxClientCondition::SOME];
                     }
                     all.iter().flat_map(|one| more.iter().filter_map(|other| one.and(*other))).collect()

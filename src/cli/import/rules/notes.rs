@@ -6,7 +6,7 @@ use std::fmt;
 use crate::thin::SmallCodeSort;
 
 /// Most further lines that a note names.
-const LINES_MAX: usize = 10;
+const LINE_NUMBERS_PER_NOTE_MAX: usize = 10;
 
 /// The lines of `acl.conf` that cause each loss.
 #[derive(Debug, Default)]
@@ -45,12 +45,17 @@ impl AclImportNotes {
     /// Returns the texts for the operator, each with its first line, in the order of these lines.
     pub fn texts(&self) -> Vec<(usize, String)> {
         let text = |(loss, lines): (&AclImportDifference, &BTreeSet<usize>)| {
-            let others: Vec<String> = lines.iter().skip(1).take(LINES_MAX).map(usize::to_string).collect();
+            let others: Vec<String> =
+                lines.iter().skip(1).take(LINE_NUMBERS_PER_NOTE_MAX).map(usize::to_string).collect();
             let also = match lines.len() - 1 {
                 0 => String::new(),
                 1 => format!(" (also line {})", others[0]),
-                2..=LINES_MAX => format!(" (also lines {})", others.join(", ")),
-                count => format!(" (also lines {} and {} more)", others.join(", "), count - LINES_MAX),
+                2..=LINE_NUMBERS_PER_NOTE_MAX => format!(" (also lines {})", others.join(", ")),
+                count => format!(
+                    " (also lines {} and {} more)",
+                    others.join(", "),
+                    count - LINE_NUMBERS_PER_NOTE_MAX
+                ),
             };
             Some((*lines.first()?, format!("{loss}{also}")))
         };

@@ -20,8 +20,8 @@ use crate::cli::table::TextTable;
 use crate::text_file::{self, TextFileKind};
 
 /// The most users of one request.
-const BATCH: usize = 10_000;
-const USERS: &str = "/api/v1/users";
+const USERS_PER_REQUEST_MAX: usize = 10_000;
+const USERS_API_PATH: &str = "/api/v1/users";
 
 /// Arguments of `rumormq users`.
 #[derive(Debug, Args)]
@@ -130,10 +130,10 @@ impl AddUserArgs {
             return change_all(&self.client, read_users(&self.file.unwrap_or_default(), &change)?, "added");
         };
         check_name(&name).map_err(|error| CommandFailure::Usage(error.to_string()))?;
-        let body = self
-            .client
-            .target
-            .post(USERS, &unparse(&UserChange { name, verifiers: verifiers(self.scram)?, ..change })?)?;
+        let body = self.client.target.post(
+            USERS_API_PATH,
+            &unparse(&UserChange { name, verifiers: verifiers(self.scram)?, ..change })?,
+        )?;
         self.client.report(&body, |it: UserDetailsView| {
             name_unknown(it.unknown_roles);
             let state = if it.disabled { "has the password, and stays disabled" } else { "can log in" };
@@ -189,8 +189,8 @@ fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Comman
 fn change_all(client: &ApiClient, users: Vec<UserChange>, state: &str) -> Result<(), CommandFailure> {
     let (mut done, mut unknown_roles, mut missing) = (0, BTreeSet::new(), Vec::new());
     let mut unknown_users = Vec::new();
-    for batch in users.chunks(BATCH) {
-        let answer = client.target.patch(USERS, &unparse(&UserChanges { users: batch.to_vec() })?);
+    for batch in users.chunks(USERS_PER_REQUEST_MAX) {
+        let answer = client.target.patch(USERS_API_PATH, &unparse(&UserChanges { users: batch.to_vec() })?);
         let answer = answer.inspect_err(|_| {
             if done > 0 {
                 tell(&format!("rumormq: the first {done} users are {state}"));
@@ -228,14 +228,15 @@ fn name_unknown(roles: Vec<String>) {
 
 impl RemoveUserArgs {
     fn execute(self) -> Result<(), CommandFailure> {
-        let body = self.client.target.delete(&format!("{USERS}/{}", percent_encoded(&self.name)), &[])?;
+        let body =
+            self.client.target.delete(&format!("{USERS_API_PATH}/{}", percent_encoded(&self.name)), &[])?;
         self.client.report(&body, |user: RemovedUserView| format!("{} is removed", user.name.escape_debug()))
     }
 }
 
 impl ListUsersArgs {
     fn execute(self) -> Result<(), CommandFailure> {
-        self.client.print_list::<UserDetailsPage>(USERS, &[], table)
+        self.client.print_list::<UserDetailsPage>(USERS_API_PATH, &[], table)
     }
 }
 

@@ -7,16 +7,16 @@ use crate::admin::view::UserChange;
 use crate::unit::Unit;
 
 /// The headings of each column, in lower case and without spaces and underscores.
-const HEADINGS: [&[&str]; 4] =
+const USER_CSV_HEADINGS: [&[&str]; 4] =
     [&["name", "user", "username", "userid"], &["password"], &["roles", "role"], &["maxconnections"]];
-const NO_HEADINGS: &str =
+const MISSING_CSV_HEADINGS_ERROR: &str =
     "its first row has to name the columns: name, and password, roles or max_connections";
-const SEPARATORS: [char; 3] = [',', ';', '\t'];
+const CSV_SEPARATORS: [char; 3] = [',', ';', '\t'];
 
 /// Returns whether a text is CSV, and no password file.
 pub(super) fn is_meant(text: &str) -> bool {
     text.lines().any(|line| {
-        line.contains(SEPARATORS)
+        line.contains(CSV_SEPARATORS)
             && !line.contains(':')
             && !line.trim_start().starts_with('#')
             && !line.trim().is_empty()
@@ -29,7 +29,7 @@ fn plain(heading: &str) -> String {
 
 /// Returns whether a row has the headings. A title or Excel's `sep=;` may stand above it.
 fn has_headings<'a>(cells: impl Iterator<Item = &'a str>) -> bool {
-    cells.filter(|it| HEADINGS.concat().contains(&&*plain(it))).count() > 1
+    cells.filter(|it| USER_CSV_HEADINGS.concat().contains(&&*plain(it))).count() > 1
 }
 
 /// Returns the roles in a cell or a flag, such as `sensor, display`.
@@ -39,9 +39,11 @@ pub(super) fn roles_in(text: &str) -> Vec<String> {
 
 /// Returns the users, and the headings of the columns that mean nothing here. `given` stands in for empty cells.
 pub(super) fn parse(text: &str, given: &UserChange) -> Result<(Vec<UserChange>, Vec<String>), String> {
-    let first =
-        text.split(['\r', '\n']).find(|line| has_headings(line.split(SEPARATORS))).ok_or(NO_HEADINGS)?;
-    let separator = SEPARATORS.into_iter().max_by_key(|it| first.matches(*it).count()).unwrap_or(',');
+    let first = text
+        .split(['\r', '\n'])
+        .find(|line| has_headings(line.split(CSV_SEPARATORS)))
+        .ok_or(MISSING_CSV_HEADINGS_ERROR)?;
+    let separator = CSV_SEPARATORS.into_iter().max_by_key(|it| first.matches(*it).count()).unwrap_or(',');
     let reader = csv::ReaderBuilder::new()
         .has_headers(false)
         .flexible(true)
@@ -49,16 +51,16 @@ pub(super) fn parse(text: &str, given: &UserChange) -> Result<(Vec<UserChange>, 
         .from_reader(text.as_bytes());
     let rows = reader.into_records().collect::<Result<Vec<_>, _>>().map_err(|it| it.to_string())?;
     let mut rows = rows.iter().filter(|row| !row.as_slice().trim().is_empty());
-    let headings = rows.find(|row| has_headings(row.iter())).ok_or(NO_HEADINGS)?;
+    let headings = rows.find(|row| has_headings(row.iter())).ok_or(MISSING_CSV_HEADINGS_ERROR)?;
     let mut columns = [None; 4];
-    for (column, names) in columns.iter_mut().zip(HEADINGS) {
+    for (column, names) in columns.iter_mut().zip(USER_CSV_HEADINGS) {
         let mut found = (0..headings.len()).filter(|at| names.contains(&&*plain(&headings[*at])));
         *column = found.next();
         if found.next().is_some() {
             return Err(format!("two columns may have the {}: rename one", names[0]));
         }
     }
-    columns[0].ok_or(NO_HEADINGS)?;
+    columns[0].ok_or(MISSING_CSV_HEADINGS_ERROR)?;
     let (mut users, mut lines) = (Vec::new(), HashMap::new());
     for row in rows {
         let line = row.position().map_or(0, csv::Position::line);

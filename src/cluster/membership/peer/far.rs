@@ -6,7 +6,7 @@ use std::time::Instant;
 use super::{Peer, PeerState};
 
 /// A stream with more unsent messages than this has a backlog, and is sent in step with the other streams to its site.
-const BACKLOG_FROM: u64 = 16;
+const STREAM_BACKLOG_THRESHOLD: u64 = 16;
 
 impl Peer {
     /// Returns whether the peer is in another site.
@@ -45,7 +45,7 @@ impl PeerState {
         let Some(convoy) = &routed.route.convoy else { return u64::MAX };
         let (name, has_backlog) = (
             &routed.route.head.to.name,
-            self.stream.unsent() > if routed.is_in_convoy { 0 } else { BACKLOG_FROM },
+            self.stream.unsent() > if routed.is_in_convoy { 0 } else { STREAM_BACKLOG_THRESHOLD },
         );
         if !has_backlog && std::mem::take(&mut routed.is_in_convoy) {
             convoy.remove(name);

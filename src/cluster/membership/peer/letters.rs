@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
 
-use super::{Peer, PeerState, QUEUE_MAX};
+use super::{PEER_QUEUE_BYTES_MAX, Peer, PeerState};
 use crate::cluster::wire::ReliableFrameHead;
 
 impl Peer {
@@ -49,7 +49,7 @@ impl PeerState {
             (None, None) => return,
         };
         let before = queue.len();
-        self.letters.send(to, queue, QUEUE_MAX);
+        self.letters.send(to, queue, PEER_QUEUE_BYTES_MAX);
         if queue.len() > before {
             self.wake();
         }

@@ -11,7 +11,7 @@ use tokio::sync::Notify;
 
 use super::Peer;
 use crate::cluster::hop::HopQueue;
-use crate::cluster::link::{LinkPingState, QUIET_PROTOCOL};
+use crate::cluster::link::{FIRST_PROTOCOL_WITH_IDLE_LINKS, LinkPingState};
 use crate::cluster::link_state::{LinkLivenessProof, LinkTransport};
 use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters};
 use crate::cluster::wire::relay::RoutedHead;
@@ -19,10 +19,10 @@ use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;
 
 /// A link counts as congested if pings queue for longer than this, and for this long after a read ends within a frame.
-const FULL_FOR: Duration = Duration::from_millis(600);
+const LINK_CONGESTION_THRESHOLD: Duration = Duration::from_millis(600);
 /// With this many unconfirmed messages or bytes, a link gains more from QUIC than the handshake costs on a slow
 /// network.
-const BUSY_FROM: (usize, usize) = (12, 32 << 10);
+const BUSY_LINK_MESSAGES_AND_BYTES: (usize, usize) = (12, 32 << 10);
 
 /// A link that is up.
 #[derive(Debug)]
@@ -149,8 +149,9 @@ impl Link {
     /// Returns whether frames wait behind other data, in either direction.
     pub fn is_full(&self, now: Instant) -> bool {
         let partial = Duration::from_micros(self.partial_micros.load(Ordering::Relaxed));
-        let is_late = now < self.heard() + FULL_FOR && self.queueing_delay() > FULL_FOR;
-        is_late || !partial.is_zero() && now < self.started + partial + FULL_FOR
+        let is_late = now < self.heard() + LINK_CONGESTION_THRESHOLD
+            && self.queueing_delay() > LINK_CONGESTION_THRESHOLD;
+        is_late || !partial.is_zero() && now < self.started + partial + LINK_CONGESTION_THRESHOLD
     }
 
     /// Returns whether many messages wait for the link. `end` is the peer at its other end, or `None` for a WAN link,
@@ -159,8 +160,11 @@ impl Link {
         let (passing, carried) = (self.passing.lock().routed_bytes(), self.carried.peers());
         let mut backlogs = carried.iter().map(|it| &**it).chain(end).map(|it| it.backlog(now));
         // On a recently congested network, small messages are held back to share packets, so only bytes count.
-        passing >= BUSY_FROM.1
-            || backlogs.any(|it| !is_thin && it.messages >= BUSY_FROM.0 || it.bytes >= BUSY_FROM.1)
+        passing >= BUSY_LINK_MESSAGES_AND_BYTES.1
+            || backlogs.any(|it| {
+                !is_thin && it.messages >= BUSY_LINK_MESSAGES_AND_BYTES.0
+                    || it.bytes >= BUSY_LINK_MESSAGES_AND_BYTES.1
+            })
     }
 
     /// Applies `change` to the ping state, and wakes the writer if a ping is due.
@@ -192,7 +196,7 @@ impl Link {
 
     /// Returns whether the peer does without periodic pings and digests. One of release 0.1.2 needs them.
     pub fn is_quiet(&self) -> bool {
-        self.protocol >= QUIET_PROTOCOL
+        self.protocol >= FIRST_PROTOCOL_WITH_IDLE_LINKS
     }
 
     /// Returns when the peer last answered.

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use super::Peer;
 
 /// A stream advances while acknowledgements come within this time.
-const ADVANCES_WITHIN: Duration = Duration::from_secs(30);
+const STREAM_PROGRESS_ACK_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The reason why forwards to a live peer do not advance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,7 +60,8 @@ impl Peer {
     pub(in crate::cluster) fn forwarded_blocks(&self, now: Instant) -> Vec<u64> {
         let mut state = self.state.lock();
         let link = state.link.as_ref().filter(|link| link.is_quiet());
-        let advances = link.is_some_and(|link| now < state.acknowledged.max(link.started) + ADVANCES_WITHIN);
+        let advances =
+            link.is_some_and(|link| now < state.acknowledged.max(link.started) + STREAM_PROGRESS_ACK_TIMEOUT);
         if !advances
             || !state.stream.delay().may_be_thin()
             || state.stream.unsent() == 0

@@ -22,12 +22,12 @@ use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::{RoutedHead, StreamPositionReply, StreamPositionRequest};
 
 /// The peer is asked again for its position if nothing comes back for this time, besides the measured delays. The time
-/// doubles with each further question, [`RETRIES_MAX`] times.
-const WAIT_MAX: Duration = Duration::from_millis(500);
+/// doubles with each further question, [`POSITION_TIMEOUT_DOUBLINGS_MAX`] times.
+const POSITION_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long to wait, besides two round trips, for the peer's first answer on a new path before asking again. The relays
 /// may not all know the path yet.
-const FIRST_WAIT_MAX: Duration = Duration::from_millis(300);
-const RETRIES_MAX: u32 = 3;
+const FIRST_POSITION_QUERY_TIMEOUT: Duration = Duration::from_millis(300);
+const POSITION_TIMEOUT_DOUBLINGS_MAX: u32 = 3;
 
 /// A path to a peer through other nodes.
 #[derive(Debug)]
@@ -252,7 +252,7 @@ impl PeerState {
 
     pub(super) fn ask_if_silent(&mut self, now: Instant) {
         if let Some((_, times)) = self.next_question().filter(|(due, _)| now >= *due) {
-            self.ask((times + 1).min(RETRIES_MAX), now);
+            self.ask((times + 1).min(POSITION_TIMEOUT_DOUBLINGS_MAX), now);
         }
     }
 
@@ -263,7 +263,7 @@ impl PeerState {
         };
         let (at, times) = (*at, if self.progress > *at { 0 } else { *times });
         let patience = match answered_in {
-            None => FIRST_WAIT_MAX + 2 * self.stream.delay().total(),
+            None => FIRST_POSITION_QUERY_TIMEOUT + 2 * self.stream.delay().total(),
             Some(_) => self.patience(),
         };
         let since = if answered_in.is_some() { self.waiting_since() } else { Some(at) };
@@ -274,7 +274,9 @@ impl PeerState {
     pub(super) fn patience(&self) -> Duration {
         let delay = self.stream.delay();
         // The cap matters on a fast path, where a late answer came from a fault and says nothing about the next one.
-        WAIT_MAX + 4 * delay.total() + (4 * self.stream.slowest_answer()).min(64 * delay.round_trip)
+        POSITION_QUERY_TIMEOUT
+            + 4 * delay.total()
+            + (4 * self.stream.slowest_answer()).min(64 * delay.round_trip)
     }
 
     fn ask(&mut self, times: u32, now: Instant) {

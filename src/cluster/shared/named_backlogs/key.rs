@@ -6,7 +6,7 @@ use crate::history::HistoryTrackPages;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The prefix of the stored key of a history's backlog (a [`HistoryTrackPages`]): `$history/NAME/RECORDER/TRACK/BORN/COPY`.
-const RECORDS: &str = "$history/";
+const HISTORY_BACKLOG_KEY_PREFIX: &str = "$history/";
 
 /// The key of a backlog. Disks, replicas and backups have it in the form of a filter.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,8 +21,12 @@ impl BacklogKey {
     /// Parses a key from the subscription filter as which it is stored.
     pub fn from_stored(stored: Arc<SubscriptionFilter>) -> BacklogKey {
         let part = || {
-            let mut levels =
-                stored.filter.as_str().strip_prefix(RECORDS).filter(|_| stored.share.is_none())?.split('/');
+            let mut levels = stored
+                .filter
+                .as_str()
+                .strip_prefix(HISTORY_BACKLOG_KEY_PREFIX)
+                .filter(|_| stored.share.is_none())?
+                .split('/');
             let history = levels.next()?.into();
             let mut number = || u64::from_str_radix(levels.next()?, 16).ok();
             Some(Arc::new(HistoryTrackPages {
@@ -42,18 +46,18 @@ impl BacklogKey {
             BacklogKey::Owed(share) => return share.clone(),
             BacklogKey::Records(part) => &**part,
         };
-        let text = format!("{RECORDS}{history}/{recorder:x}/{track:x}/{born:x}/{copy:x}");
+        let text = format!("{HISTORY_BACKLOG_KEY_PREFIX}{history}/{recorder:x}/{track:x}/{born:x}/{copy:x}");
         Arc::new(TopicFilter::parse(&text).map_or_else(|_| BacklogKey::before_records(), Into::into))
     }
 
     /// Returns a stored key that sorts before the keys of all histories.
     pub fn before_records() -> SubscriptionFilter {
-        TopicFilter::parse(RECORDS).expect("it is a filter").into()
+        TopicFilter::parse(HISTORY_BACKLOG_KEY_PREFIX).expect("it is a filter").into()
     }
 
     /// Returns whether a stored key belongs to a history.
     pub fn is_of_records(stored: &str) -> bool {
-        stored.starts_with(RECORDS)
+        stored.starts_with(HISTORY_BACKLOG_KEY_PREFIX)
     }
 }
 

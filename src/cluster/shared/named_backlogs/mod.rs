@@ -30,7 +30,7 @@ pub use key::BacklogKey;
 pub use pages::StoredHistoryPage;
 
 /// How many positions a backlog reserves at a time. Its positions then have few gaps, so they are stored compactly.
-const PLACES: u64 = 1 << 16;
+const BACKLOG_POSITIONS_RESERVED: u64 = 1 << 16;
 
 /// All of a node's backlogs that have a [`BacklogKey`].
 #[derive(Debug)]
@@ -161,8 +161,8 @@ impl NamedBacklogs {
     fn next_place(&mut self, key: &BacklogKey) -> u64 {
         self.group(key).free_places.next().unwrap_or_else(|| {
             let first = self.last_place + 1;
-            self.last_place += PLACES;
-            self.group(key).free_places = first + 1..first + PLACES;
+            self.last_place += BACKLOG_POSITIONS_RESERVED;
+            self.group(key).free_places = first + 1..first + BACKLOG_POSITIONS_RESERVED;
             first
         })
     }

@@ -16,7 +16,7 @@ use crate::message::PublishId;
 use crate::message::{ApplicationMessage, Message};
 
 /// The number of small pages in a history's backlog at which they are joined. A restart has to read all small pages.
-const SMALL_PAGES_MAX: usize = 1024;
+const SMALL_HISTORY_PAGES_MAX: usize = 1024;
 
 /// A page of a history's records, as found in a backlog.
 #[derive(Debug)]
@@ -47,8 +47,9 @@ impl NamedBacklogs {
     pub fn close_pages(&mut self) {
         for ClosedHistoryPage { part: key, page, last, page_bytes } in self.tracks.close() {
             self.insert_page(&key, page, last, 0);
-            let is_full =
-                |it: &Backlog<_>| it.loose_bytes() >= page_bytes || it.loose().len() >= SMALL_PAGES_MAX;
+            let is_full = |it: &Backlog<_>| {
+                it.loose_bytes() >= page_bytes || it.loose().len() >= SMALL_HISTORY_PAGES_MAX
+            };
             if self.pages(&key).is_some_and(is_full) {
                 self.join_pages(&key);
             }

@@ -12,7 +12,7 @@ use crate::message::JobLeaseId;
 
 /// How many messages a live peer's buffer may hold beyond twice its limit. Clients may already have sent them when it
 /// was full.
-const LIVE_SLACK: usize = 4096;
+const LIVE_PEER_EXTRA_MESSAGES: usize = 4096;
 
 impl ForwardStream {
     /// Drops the oldest forwards until the limits are kept. Returns how many were dropped. For a live peer there is
@@ -24,7 +24,7 @@ impl ForwardStream {
         let ForwardLimits { messages, bytes, overflow, .. } = self.limits;
         let lenient = live || overflow == Overflow::Refuse;
         let (messages, bytes) =
-            if lenient { (2 * messages + LIVE_SLACK, 2 * bytes) } else { (messages, bytes) };
+            if lenient { (2 * messages + LIVE_PEER_EXTRA_MESSAGES, 2 * bytes) } else { (messages, bytes) };
         let mut dropped = 0;
         while (self.waiting().0 > messages || self.waiting().1 > bytes) && !self.is_empty() {
             dropped += self.lose_through(self.first, done);

@@ -9,7 +9,7 @@ use crate::machine::clock::InstantWallConverter;
 
 /// A destination allows a forward's deletion within this time, unless it has failed, or a session elsewhere needs the
 /// forward.
-pub(super) const RELEASED_WITHIN: Duration = Duration::from_secs(1);
+pub(super) const FORWARD_RELEASE_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl ForwardStream {
     /// Moves forwards that will wait for some time into blocks, and asks to load those that are sent next. Call this
@@ -18,7 +18,7 @@ impl ForwardStream {
         let blocks = self.charge.budget().blocks().clone();
         let budget = blocks.budget();
         let window = if is_reachable { budget.window_bytes() + self.under_way } else { 0 };
-        let is_slow = || self.is_late() || self.log.age_from(0, now) >= RELEASED_WITHIN;
+        let is_slow = || self.is_late() || self.log.age_from(0, now) >= FORWARD_RELEASE_TIMEOUT;
         if self.log.has_run_to_seal(window, budget.run_bytes()) && is_slow() {
             self.drop_accepted_shares();
             self.log.backlog.unload(|_| !is_reachable);

@@ -5,7 +5,7 @@
 use std::time::Instant;
 
 use super::ForwardStream;
-use super::paging::RELEASED_WITHIN;
+use super::paging::FORWARD_RELEASE_TIMEOUT;
 use crate::backlog::MessageRun;
 use crate::cluster::host::Receipt;
 use crate::cluster::stream::log::{Forward, ForwardLog, SavedForward};
@@ -57,7 +57,7 @@ impl ForwardStream {
     pub fn review_accepted(&mut self, is_reachable: bool, now: Instant) {
         // Waits much longer on a low-bandwidth network. The destination's replica only lags there, and replicating the
         // forwards from here, too, would slow it down further.
-        let patience = RELEASED_WITHIN * if self.delay().is_thin { 600 } else { 1 }
+        let patience = FORWARD_RELEASE_TIMEOUT * if self.delay().is_thin { 600 } else { 1 }
             + 8 * self.delay().total() * u32::from(!self.pace.is_far);
         let oldest = self.unsaved_accepted().next().map(|forward| forward.since);
         self.is_overdue |= oldest.is_some_and(|since| !is_reachable || now >= since + patience);

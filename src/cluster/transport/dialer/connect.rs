@@ -9,21 +9,21 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::cluster::link::UnauthenticatedConnection;
-use crate::cluster::link_state::{LinkTransport, TransportChoice, UNMEASURED};
+use crate::cluster::link_state::{LinkTransport, TransportChoice, UNMEASURED_PATH_ROUND_TRIP};
 use crate::cluster::transport::ClusterTransport;
 use crate::machine::socket::{self, SocketStream};
 use crate::machine::spawn_in;
 
 /// Longest time for a connection to open.
-pub const CONNECT_MAX: Duration = Duration::from_millis(1500);
-/// The number of round trips that are added to the timeout `CONNECT_MAX`.
-const CONNECT_ROUND_TRIPS: u32 = 8;
+pub const DIAL_CONNECT_TIMEOUT: Duration = Duration::from_millis(1500);
+/// The number of round trips that are added to the timeout `DIAL_CONNECT_TIMEOUT`.
+const CONNECT_TIMEOUT_ROUND_TRIPS: u32 = 8;
 /// The system repeats a lost SYN after a second, and then after two more. Therefore another connection is started at
 /// this interval while none has opened. The first one that opens is used.
-const ANOTHER_AFTER: Duration = Duration::from_millis(250);
+const PARALLEL_CONNECT_EVERY: Duration = Duration::from_millis(250);
 
 /// The most TCP connections that one attempt to dial opens in parallel.
-const CONNECTIONS_MAX: usize = 6;
+const PARALLEL_CONNECTS_MAX: usize = 6;
 
 /// The transports to try in one attempt to dial a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ pub struct Dial {
 impl Dial {
     /// Returns the round trip from which the attempt's time limits follow.
     pub fn delay(self) -> Duration {
-        self.round_trip.unwrap_or(UNMEASURED)
+        self.round_trip.unwrap_or(UNMEASURED_PATH_ROUND_TRIP)
     }
 }
 
@@ -77,7 +77,7 @@ impl ClusterTransport {
             sleep(if transport == first {
                 Duration::ZERO
             } else {
-                ANOTHER_AFTER + 4 * self.conditions().delay.max(dial.round_trip.unwrap_or_default())
+                PARALLEL_CONNECT_EVERY + 4 * self.conditions().delay.max(dial.round_trip.unwrap_or_default())
             })
             .await;
             self.connect_by(transport, address, dial).await
@@ -107,7 +107,12 @@ impl ClusterTransport {
         match (transport, self.quic.get()) {
             (LinkTransport::Tcp, _) => Ok(connect_tcp(address, delay, dial).await?.into()),
             (LinkTransport::Quic, Some(quic)) => Ok(self
-                .within(CONNECT_MAX, 2 * CONNECT_ROUND_TRIPS, dial.delay(), quic.connect(address, delay))
+                .within(
+                    DIAL_CONNECT_TIMEOUT,
+                    2 * CONNECT_TIMEOUT_ROUND_TRIPS,
+                    dial.delay(),
+                    quic.connect(address, delay),
+                )
                 .await??
                 .into()),
             (LinkTransport::Quic, None) => Err(io::ErrorKind::NotConnected.into()),
@@ -116,13 +121,14 @@ impl ClusterTransport {
 }
 
 async fn connect_tcp(address: SocketAddr, delay: Duration, dial: Dial) -> io::Result<SocketStream> {
-    let deadline = Instant::now() + CONNECT_MAX + CONNECT_ROUND_TRIPS * delay.max(dial.delay());
+    let deadline =
+        Instant::now() + DIAL_CONNECT_TIMEOUT + CONNECT_TIMEOUT_ROUND_TRIPS * delay.max(dial.delay());
     let mut attempts = JoinSet::new();
     let mut failure = io::Error::from(io::ErrorKind::TimedOut);
     loop {
         spawn_in(&mut attempts, socket::connect(address));
-        let is_last = dial.is_metered || attempts.len() >= CONNECTIONS_MAX;
-        let another = if is_last { deadline } else { Instant::now() + ANOTHER_AFTER + 4 * delay };
+        let is_last = dial.is_metered || attempts.len() >= PARALLEL_CONNECTS_MAX;
+        let another = if is_last { deadline } else { Instant::now() + PARALLEL_CONNECT_EVERY + 4 * delay };
         loop {
             tokio::select! {
                 opened = attempts.join_next() => match opened {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{HealthFindings, LATE, guide, names};
+use super::{HealthFindings, INTER_NODE_LAG_WARNING_SECS, guide, names};
 use crate::admin::view::{MemberState, NodeOverview, NodeReport};
 use crate::thin::CollectBTree;
 
@@ -144,7 +144,11 @@ impl HealthFindings<'_> {
             );
         }
         if let Some((_, nodes)) = self.sum(|it| {
-            it.stats.peers.iter().any(|peer| peer.state < MemberState::Dead && peer.lag_seconds > LATE).into()
+            it.stats
+                .peers
+                .iter()
+                .any(|peer| peer.state < MemberState::Dead && peer.lag_seconds > INTER_NODE_LAG_WARNING_SECS)
+                .into()
         }) {
             self.add(
                 false,

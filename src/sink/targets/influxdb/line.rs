@@ -8,10 +8,10 @@ use std::fmt::Write;
 
 use crate::rules::{ObjectFields, Row, RowTemplate, RuleFailure, Value};
 use crate::sink::keys::InfluxKeys;
-use crate::sink::targets::times::{A_TIME, nanoseconds};
+use crate::sink::targets::times::{EXPECTED_TIME_FORMATS_HINT, nanoseconds};
 
 /// The longest name of a nested value, in bytes. A longer one is only in its object's JSON.
-const NESTED_NAME_MAX: usize = 256;
+const INFLUX_NESTED_NAME_LEN_MAX: usize = 256;
 
 /// The keys of a sink that shape its lines.
 #[derive(Clone)]
@@ -69,9 +69,8 @@ impl InfluxLineFormat {
         }
         let time = match time.and_then(|name| row.fields.get_key_value(name)).filter(|(_, it)| !it.is_null())
         {
-            Some((name, time)) => {
-                nanoseconds(time).ok_or_else(|| RuleFailure(format!("{name}: {}", time.is_no(A_TIME))))?
-            }
+            Some((name, time)) => nanoseconds(time)
+                .ok_or_else(|| RuleFailure(format!("{name}: {}", time.is_no(EXPECTED_TIME_FORMATS_HINT))))?,
             None => row.id.at_ns.into(),
         };
         if fields.is_empty() {
@@ -85,7 +84,9 @@ impl InfluxLineFormat {
     /// a value that a line cannot have is left out here.
     fn flatten<'a>(&self, path: &str, value: &'a Value, nested: &mut BTreeMap<String, &'a Value>) {
         let Value::Object(fields) = value else { return };
-        for (name, value) in fields.iter().filter(|(name, _)| path.len() + name.len() < NESTED_NAME_MAX) {
+        for (name, value) in
+            fields.iter().filter(|(name, _)| path.len() + name.len() < INFLUX_NESTED_NAME_LEN_MAX)
+        {
             let (path, mut trial) = (format!("{path}_{name}"), String::new());
             self.flatten(&path, value, nested);
             let fits = value.as_float().is_some()

@@ -13,7 +13,7 @@ use super::service::{HttpErrorResponse, SinkHttpService, check_url};
 use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::credentials::{RESERVED, SinkSecrets};
+use crate::sink::credentials::{SinkSecrets, URL_ESCAPED_CHARS};
 use crate::sink::keys::{InfluxKeys, ServerKeys};
 use crate::sink::writing::{SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose};
 use crate::thin::CollectBTree;
@@ -43,7 +43,7 @@ impl InfluxConfig {
                     .to_owned(),
             );
         }
-        let escaped = |text: &str| utf8_percent_encode(text, RESERVED).to_string();
+        let escaped = |text: &str| utf8_percent_encode(text, URL_ESCAPED_CHARS).to_string();
         let database = escaped(
             keys.database.as_deref().ok_or("influxdb needs database, which version 2 calls a bucket")?,
         );

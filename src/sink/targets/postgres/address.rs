@@ -20,7 +20,7 @@ use crate::sink::keys::{PostgresKeys, ServerKeys};
 use crate::sink::writing::TargetUnavailable;
 
 /// The next server is asked after this time, while the sink still waits for the former ones.
-const HEAD_START: Duration = Duration::from_secs(2);
+const POSTGRES_NEXT_SERVER_DELAY: Duration = Duration::from_secs(2);
 
 /// A parameter for a file, in an address such as `postgres://...?a=b` or `host=... a='b'`.
 static FILE_PARAMETER: LazyLock<Regex> = LazyLock::new(|| {
@@ -106,7 +106,7 @@ impl PostgresServers {
             (0..count).map(|turn| self.one((first + turn) % count, &secrets, timeout)).peekable();
         let (tls, mut attempts, mut failures) =
             (MakeRustlsConnect::new(secrets.tls.clone()), JoinSet::new(), Vec::new());
-        let head_start = HEAD_START.min(timeout / (count as u32 + 1));
+        let head_start = POSTGRES_NEXT_SERVER_DELAY.min(timeout / (count as u32 + 1));
         loop {
             if let Some(server) = servers.next() {
                 spawn_in(&mut attempts, connect_to(server, tls.clone()));

@@ -9,7 +9,7 @@ use crate::sink::writing::WriteFailureBlame;
 
 const DAY_NS: i128 = 86_400 * 1_000_000_000;
 /// A time is the present if it is this near to the making of its row.
-const PRESENT_NS: i128 = DAY_NS / 24;
+const CURRENT_TIME_TOLERANCE_NS: i128 = DAY_NS / 24;
 
 /// Returns the party at fault for an error. The first row of the statement was made at `made_ns`.
 pub(super) fn blame(error: &tokio_postgres::Error, made_ns: u64) -> WriteFailureBlame {
@@ -47,8 +47,8 @@ fn is_present(text: &str, made_ns: i128) -> bool {
         time.is_some_and(|time| (time - made_ns).abs() <= distance)
     };
     // A date, and a time without a zone, are those of a zone that the sink does not know.
-    within("", PRESENT_NS)
-        || within(":00", PRESENT_NS)
+    within("", CURRENT_TIME_TOLERANCE_NS)
+        || within(":00", CURRENT_TIME_TOLERANCE_NS)
         || within("Z", DAY_NS * 14 / 24)
         || within("T12:00:00Z", DAY_NS)
 }

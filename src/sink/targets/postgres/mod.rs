@@ -37,9 +37,9 @@ use crate::sink::keys::{PostgresKeys, ServerKeys};
 use crate::sink::writing::{SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose};
 
 /// A connection reads the columns again after this time, even for rows that are older than its last reading.
-const COLUMNS_HOLD: Duration = Duration::from_secs(5);
+const TABLE_SCHEMA_REFRESH_EVERY: Duration = Duration::from_secs(5);
 /// The most fields without a column that a connection reports.
-const REPORTED_MAX: usize = 256;
+const REPORTED_UNKNOWN_FIELDS_MAX: usize = 256;
 
 #[derive(Clone)]
 pub struct PostgresConfig {
@@ -93,7 +93,7 @@ impl PostgresTable {
     /// Reads the columns, unless that was done lately and after these rows were made. Call this before they are encoded.
     pub(in crate::sink) async fn refresh(&mut self, rows: &[Row]) -> Result<(), TargetUnavailable> {
         let (now_ns, read_ns) = (clock::cluster_ns(), self.table_read_ns);
-        let is_recent = Duration::from_nanos(now_ns.abs_diff(read_ns)) < COLUMNS_HOLD;
+        let is_recent = Duration::from_nanos(now_ns.abs_diff(read_ns)) < TABLE_SCHEMA_REFRESH_EVERY;
         // A row with a reason is a dead letter that is tried again, probably after a change of the table.
         if !is_recent || rows.iter().any(|row| row.id.at_ns >= read_ns || row.reason.is_some()) {
             (self.table, self.table_read_ns) = (TableSchema::read(&self.client, &self.config).await?, now_ns);
@@ -140,7 +140,7 @@ impl PostgresTable {
 
     /// Returns whether the log has not had a remark about this field yet. The empty name stands for the table.
     fn is_new_remark(&mut self, about: &str) -> bool {
-        self.reported.len() < REPORTED_MAX && self.reported.insert(about.into())
+        self.reported.len() < REPORTED_UNKNOWN_FIELDS_MAX && self.reported.insert(about.into())
     }
 }
 

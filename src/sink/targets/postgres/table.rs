@@ -12,7 +12,7 @@ use crate::sink::writing::TargetUnavailable;
 /// A row for each column that can be written: its name and its type, for which a domain counts as its base. Each also has
 /// the table's whole name, whether the table allows `ON CONFLICT`, and whether the server counts its new rows. It does
 /// not where a rule or a trigger puts them into other tables.
-const COLUMNS: &str = "WITH own AS (SELECT oid, relnamespace, relname, relkind = 'r' AND relhassubclass AS is_parent, \
+const WRITABLE_COLUMNS_QUERY: &str = "WITH own AS (SELECT oid, relnamespace, relname, relkind = 'r' AND relhassubclass AS is_parent, \
         EXISTS (SELECT FROM pg_rewrite WHERE ev_class = pg_class.oid AND ev_type IN ('2', '3')) AS has_rules \
         FROM pg_class WHERE oid = $1::regclass), \
     facts AS (SELECT oid, relnamespace::regnamespace::text || '.' || quote_ident(relname) AS name, \
@@ -25,9 +25,9 @@ const COLUMNS: &str = "WITH own AS (SELECT oid, relnamespace, relname, relkind =
     FROM facts JOIN pg_attribute ON attrelid = facts.oid \
     WHERE attnum > 0 AND NOT attisdropped AND attidentity <> 'a' AND attgenerated = '' ORDER BY attnum";
 /// The server cuts names to so many bytes.
-const NAME_MAX: usize = 63;
+const POSTGRES_IDENTIFIER_LEN_MAX: usize = 63;
 /// An identifier is no row's if its time is so many nanoseconds ahead. Other programs write random ones.
-const ID_AHEAD_MAX_NS: u64 = 3600 * 1_000_000_000;
+const ROW_ID_TIME_AHEAD_MAX_NS: u64 = 3600 * 1_000_000_000;
 
 /// The keys of a sink that concern its table.
 #[derive(Clone)]
@@ -88,7 +88,8 @@ impl TableSchema {
         config: &PostgresTableConfig,
     ) -> Result<TableSchema, TargetUnavailable> {
         let away = |error| TargetUnavailable::because(cause(&error));
-        let found = client.query_typed(COLUMNS, &[(&config.name, Type::TEXT)]).await.map_err(away)?;
+        let found =
+            client.query_typed(WRITABLE_COLUMNS_QUERY, &[(&config.name, Type::TEXT)]).await.map_err(away)?;
         let first = found.first().ok_or_else(|| TargetUnavailable::because("the table has no column"))?;
         let column = |row: &tokio_postgres::Row| {
             Ok(TableColumn { name: row.try_get(0)?, kind: kind_of(row.try_get(1)?) })
@@ -125,7 +126,7 @@ impl TableSchema {
 
     /// Returns the column of a field, with its index.
     pub fn column_of(&self, field: &str) -> Option<(usize, &TableColumn)> {
-        let field = &field[..field.floor_char_boundary(NAME_MAX)];
+        let field = &field[..field.floor_char_boundary(POSTGRES_IDENTIFIER_LEN_MAX)];
         let columns = || self.columns.iter().enumerate();
         let exact = columns().find(|(_, column)| column.name == field);
         exact.or_else(|| columns().find(|(_, column)| column.name.eq_ignore_ascii_case(field)))
@@ -195,8 +196,10 @@ impl TableSchema {
         let column = |at: usize| format!("{row}.{}", self.quoted(at));
         let id = shape.own_id.map(|at| {
             // Identifiers begin with their time. A uuid has its first hyphen behind these digits.
-            let (id, limit) =
-                (format!("upper({}::text) COLLATE \"C\"", column(at)), clock::cluster_ns() + ID_AHEAD_MAX_NS);
+            let (id, limit) = (
+                format!("upper({}::text) COLLATE \"C\"", column(at)),
+                clock::cluster_ns() + ROW_ID_TIME_AHEAD_MAX_NS,
+            );
             match row {
                 "kept" => format!("(CASE WHEN {id} < '{:08X}' THEN {id} END)", limit >> 32),
                 _ => format!("({id})"),

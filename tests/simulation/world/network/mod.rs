@@ -414,7 +414,7 @@ impl Network {
     }
 
     fn room(&self, id: EndId) -> usize {
-        let window = if self.ends[id].is_emulated { emulation::WINDOW } else { WINDOW };
+        let window = if self.ends[id].is_emulated { emulation::STREAM_UNREAD_BYTES_MAX } else { WINDOW };
         window.saturating_sub(self.ends[id].unsent_bytes + self.ends[id ^ 1].received.len())
     }
 
