@@ -124,7 +124,7 @@ fn password_file(data: &[u8]) {
     if let Ok(file) = PasswordFile::parse(text) {
         let _ = file.user("u");
     }
-    let _ = crate::access::password::file::edit(text, "u", &[]);
+    let _ = crate::access::password::file::replace_user_verifiers(text, "u", &[]);
 }
 
 /// Compares the trie with a list. Each line is a topic, or a sign and a filter that is added or removed: `+` and `-` for a

@@ -119,7 +119,7 @@ impl HttpClient {
                 "the system has no certificates of authorities, so that no service is trusted by https: give it the package \
                  ca-certificates, or name a file with SSL_CERT_FILE"
             );
-            trusting_nobody()
+            https_builder_without_roots()
         });
         HttpClient::with(connector, ServerConnector::default())
     }
@@ -131,7 +131,7 @@ impl HttpClient {
             Some("https") => HttpClient::new(),
             _ => HttpClient {
                 follows_open: true,
-                ..HttpClient::with(trusting_nobody(), ServerConnector::default())
+                ..HttpClient::with(https_builder_without_roots(), ServerConnector::default())
             },
         }
     }
@@ -210,7 +210,7 @@ impl HttpClient {
             let Some(location) = location.filter(|_| status.is_redirection()) else { return Ok(response) };
             let _ = read_body(response.into_body(), REDIRECT_BODY_BYTES_MAX).await; // This keeps the connection.
             let location = String::from_utf8_lossy(location.as_bytes());
-            url = redirect::follow(&method, &url, status, &location, self.follows_open)?;
+            url = redirect::allowed_redirect_target(&method, &url, status, &location, self.follows_open)?;
             credentials = credentials.filter(|_| url.has_origin_of(first_url));
         }
         Err(HttpError::Redirect("again and again"))
@@ -224,7 +224,7 @@ impl HttpClient {
         let Some(request) = request.ok().filter(|_| url.0.scheme_str() == Some("http")) else { return false };
         self.client.request(request).await.err().is_none_or(|error| {
             matches!(
-                innermost(&error).downcast_ref(),
+                innermost_cause(&error).downcast_ref(),
                 Some(TlsError::InvalidCertificate(_) | TlsError::AlertReceived(_))
             )
         })
@@ -253,7 +253,7 @@ pub async fn read_body(body: Incoming, length_max: usize) -> Result<Bytes, HttpE
     }
 }
 
-fn trusting_nobody() -> HttpsConnectorBuilder<WantsSchemes> {
+fn https_builder_without_roots() -> HttpsConnectorBuilder<WantsSchemes> {
     let config = ClientConfig::builder_with_provider(tls_cryptography());
     let config = config.with_safe_default_protocol_versions().expect("ring has them");
     let config = config.with_root_certificates(RootCertStore::empty()).with_no_client_auth();
@@ -267,7 +267,7 @@ impl Default for HttpClient {
 }
 
 /// Returns the innermost cause, which says what went wrong.
-fn innermost<'a>(mut error: &'a (dyn Error + 'static)) -> &'a (dyn Error + 'static) {
+fn innermost_cause<'a>(mut error: &'a (dyn Error + 'static)) -> &'a (dyn Error + 'static) {
     while let Some(cause) =
         error.downcast_ref::<io::Error>().and_then(|it| Some(it.get_ref()? as _)).or(error.source())
     {
@@ -277,7 +277,7 @@ fn innermost<'a>(mut error: &'a (dyn Error + 'static)) -> &'a (dyn Error + 'stat
 }
 
 fn explanation(error: &(dyn Error + 'static)) -> String {
-    crate::pki::explain(innermost(error))
+    crate::pki::explain_tls_error(innermost_cause(error))
 }
 
 /// Returns the value of `max-age` in a Cache-Control header.

@@ -12,9 +12,9 @@ const TIME_FORMATS_HINT: &str = "write an age such as 1h30m, today, yesterday, o
 ///
 /// # Errors
 /// The reason why the text is no time, or more than one.
-pub fn parse(text: &str, now_us: u64, zone: &TimeZone) -> Result<u64, &'static str> {
-    if let Some(age) = age(text.trim()) {
-        return Ok(now_us.saturating_sub(age));
+pub fn parse_time_to_unix_us(text: &str, now_us: u64, zone: &TimeZone) -> Result<u64, &'static str> {
+    if let Some(parse_age_us) = parse_age_us(text.trim()) {
+        return Ok(now_us.saturating_sub(parse_age_us));
     }
     let text = text.trim().to_ascii_lowercase();
     // Seconds, milliseconds and microseconds since 1970 have these lengths from 2001 to 2286.
@@ -55,7 +55,7 @@ pub fn parse(text: &str, now_us: u64, zone: &TimeZone) -> Result<u64, &'static s
 }
 
 /// Reads an age, such as `1h`, `-1h` or `2 days ago`. Returns microseconds.
-pub fn age(text: &str) -> Option<u64> {
+pub fn parse_age_us(text: &str) -> Option<u64> {
     duration(text.strip_prefix('-').or(text.strip_suffix(" ago")).unwrap_or(text))?
         .as_micros()
         .try_into()
@@ -71,7 +71,7 @@ mod tests {
             "2027-01-02T12:00Z".parse::<Timestamp>().unwrap(),
             TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap(),
         );
-        parse(text, now.as_microsecond() as u64, &zone)
+        parse_time_to_unix_us(text, now.as_microsecond() as u64, &zone)
             .map(|us| Timestamp::from_microsecond(us as i64).unwrap().to_string())
     }
 

@@ -102,7 +102,7 @@ impl Interval {
 
     /// Returns the approximate size in memory and on the wire, in bytes.
     pub(crate) fn weight(&self) -> usize {
-        let added: usize = self.added.iter().map(|(_, element)| element_weight(element)).sum();
+        let added: usize = self.added.iter().map(|(_, element)| estimated_element_bytes(element)).sum();
         200 + self.removed.written_len()
             + self.kept.as_ref().map_or(0, |kept| kept.len() as usize / 4)
             + added
@@ -110,7 +110,7 @@ impl Interval {
 }
 
 /// Returns the approximate size of an added element when written, in bytes: the element, its dot and two lengths.
-pub(crate) fn element_weight(element: &Element) -> usize {
+pub(crate) fn estimated_element_bytes(element: &Element) -> usize {
     element.len() + 16
 }
 

@@ -7,7 +7,7 @@ mod dot_map;
 mod staging;
 mod turns;
 
-use crate::delta::{Frontier, Interval, element_weight};
+use crate::delta::{Frontier, Interval, estimated_element_bytes};
 use crate::dots::{DotBitmapBuilder, DotList};
 use crate::element::Element;
 use crate::hash::{LaneKey, SetHash};
@@ -230,7 +230,7 @@ impl Lane {
             let mut more = self.elements.between(covered, self.seq);
             covered = loop {
                 let Some((dot, element)) = more.next() else { break self.seq };
-                let weight = element_weight(element);
+                let weight = estimated_element_bytes(element);
                 if weight > budget && covered > from.covered {
                     break covered;
                 }

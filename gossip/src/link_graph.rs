@@ -49,7 +49,7 @@ impl PeerLinksReport {
 
 /// Returns a short id, for comparisons in which names would be too slow.
 fn id(incarnation_id: &IncarnationId) -> u64 {
-    mix(name_hash(incarnation_id) ^ mix(incarnation_id.incarnation.0))
+    mix_bits(name_hash(incarnation_id) ^ mix_bits(incarnation_id.incarnation.0))
 }
 
 /// Returns the hash of a report.
@@ -253,7 +253,7 @@ impl LinkGraph {
     /// first.
     fn rank(&self, destination: &IncarnationId, peer: &IncarnationId) -> u64 {
         let ends = name_hash(&self.me) ^ name_hash(destination);
-        mix(ends.wrapping_add(mix(name_hash(peer))))
+        mix_bits(ends.wrapping_add(mix_bits(name_hash(peer))))
     }
 
     /// Returns whether the linked peer `through` has a link to `to` that both ends report as working.
@@ -309,7 +309,7 @@ impl ChangeRelay<'_> {
         let Some(owner) = self.owner else { return true };
         // Rendezvous hashing (Thaler and Ravishankar, 1998), with the pair as the key.
         let pair = self.owner_id ^ peer.id;
-        let first = common(&owner.ids, &peer.ids).min_by_key(|id| mix(id ^ pair));
+        let first = common(&owner.ids, &peer.ids).min_by_key(|id| mix_bits(id ^ pair));
         first.is_none_or(|first| first == self.graph.my_id)
     }
 }
@@ -321,7 +321,7 @@ fn name_hash(incarnation_id: &IncarnationId) -> u64 {
 }
 
 /// Mixes the bits of a number (the finisher of SplitMix64): every bit of the result depends on every bit of the number.
-fn mix(number: u64) -> u64 {
+fn mix_bits(number: u64) -> u64 {
     let number = (number ^ (number >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let number = (number ^ (number >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     number ^ (number >> 31)

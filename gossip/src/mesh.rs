@@ -120,19 +120,22 @@ impl MeshGridSize {
         let mut hasher = SipHasher13::new();
         hasher.write(name.as_str().as_bytes());
         let hash = hasher.finish128();
-        MeshGridPosition { row: bucket(hash.h1, self.rows), column: bucket(hash.h2, self.columns) }
+        MeshGridPosition {
+            row: jump_hash_bucket(hash.h1, self.rows),
+            column: jump_hash_bucket(hash.h2, self.columns),
+        }
     }
 }
 
 /// Jump consistent hashing: an additional bucket takes its share from all others, and moves nothing between them.
-fn bucket(mut hash: u64, buckets: u32) -> u32 {
-    let (mut bucket, mut next) = (0, 0);
+fn jump_hash_bucket(mut hash: u64, buckets: u32) -> u32 {
+    let (mut jump_hash_bucket, mut next) = (0, 0);
     while next < u64::from(buckets) {
-        bucket = next;
+        jump_hash_bucket = next;
         hash = hash.wrapping_mul(2_862_933_555_777_941_757).wrapping_add(1);
-        next = ((bucket + 1) << 31) / ((hash >> 33) + 1);
+        next = ((jump_hash_bucket + 1) << 31) / ((hash >> 33) + 1);
     }
-    bucket as u32
+    jump_hash_bucket as u32
 }
 
 #[cfg(test)]

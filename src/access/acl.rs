@@ -16,16 +16,16 @@ use smol_str::SmolStr;
 
 use super::actions::TopicActionSet;
 use super::origin::ClientConnectionInfo;
-use super::pattern::{AclSubject, has_names};
-use super::rule_filter::as_topic;
+use super::pattern::{AclSubject, has_name_placeholders};
+use super::rule_filter::emqx_filter_as_topic;
 use super::rule_set::{AccessRuleSet, AclIndexRoots};
 use crate::topic::{NodeId, Topic, TopicFilter};
 use conditional::ConditionalRules;
 use file::{AclRule, AclRulePrecedence, RuleClients};
 use index::{AclIndex, AclLineNumber};
 
-pub use file::{AclError, AclLineError, is_role_name, is_well_worded};
-pub(super) use file::{AclRuleEffect, AclTopicPermission, permission};
+pub use file::{AclError, AclLineError, is_role_name, is_valid_acl_file_filter};
+pub(super) use file::{AclRuleEffect, AclTopicPermission, parse_permission};
 
 /// The rules of an ACL file. An action that no rule allows is denied. A rule that denies an action beats all rules that
 /// allow it, in any order. With the line `order first-match`, the first rule that matches decides instead.
@@ -302,7 +302,7 @@ impl Acl {
             return covering;
         }
         let denies = self.roots(subject, action, |roots| roots.denies);
-        let denial = self.index.covering_denial(&denies, subject, as_topic(filter).as_str());
+        let denial = self.index.covering_denial(&denies, subject, emqx_filter_as_topic(filter).as_str());
         if denial < self.end_of_denials(exact) { covering } else { exact }
     }
 
@@ -359,7 +359,7 @@ impl Acl {
     }
 
     fn add(&mut self, rule: &AclRule<'_>) {
-        if !rule.is_pattern && has_names(rule.filter.as_str()) {
+        if !rule.is_pattern && has_name_placeholders(rule.filter.as_str()) {
             self.names_as_text.get_or_insert(rule.line);
         }
         let index = &mut self.index;
@@ -401,6 +401,6 @@ impl fmt::Debug for Acl {
 }
 
 /// Returns the name under which only the denying rules of a role apply. No role can have that name.
-pub fn denials_of_role(role: &str) -> smol_str::SmolStr {
+pub fn deny_only_role_name(role: &str) -> smol_str::SmolStr {
     smol_str::format_smolstr!("!{role}")
 }

@@ -103,7 +103,7 @@ impl Bans {
     /// Adds a ban, or replaces the one for the same target.
     pub fn insert(&self, target: BanTarget, ban: Ban) {
         let mut index = self.index.write();
-        let prefix = prefix_of(&target);
+        let prefix = network_prefix_len(&target);
         if index.bans.insert(target, ban).is_none()
             && let Some(prefix) = prefix
         {
@@ -116,7 +116,7 @@ impl Bans {
     pub fn remove(&self, target: &BanTarget) {
         let mut index = self.index.write();
         if index.bans.remove(target).is_some()
-            && let Some(prefix) = prefix_of(target)
+            && let Some(prefix) = network_prefix_len(target)
             && let Some(networks) = index.prefixes.get_mut(&prefix)
         {
             *networks -= 1;
@@ -153,7 +153,7 @@ impl Bans {
     }
 }
 
-fn prefix_of(target: &BanTarget) -> Option<u8> {
+fn network_prefix_len(target: &BanTarget) -> Option<u8> {
     match target {
         BanTarget::Address(network) => Some(network.prefix_len()),
         BanTarget::Client(_) | BanTarget::User(_) => None,

@@ -14,20 +14,20 @@
 const MOUNTED_CLIENT_ID_PREFIX: &str = "$mount/";
 
 /// Returns the whole identifier of a client with this mountpoint.
-pub fn whole_id(mountpoint: &str, own_id: &str) -> String {
+pub fn mounted_client_id(mountpoint: &str, own_id: &str) -> String {
     format!("{MOUNTED_CLIENT_ID_PREFIX}{mountpoint}#{own_id}")
 }
 
 /// Returns the mountpoint and the client's own identifier, if the identifier contains a mountpoint.
 #[inline]
-pub fn split_id(id: &str) -> Option<(&str, &str)> {
+pub fn split_mounted_client_id(id: &str) -> Option<(&str, &str)> {
     id.strip_prefix(MOUNTED_CLIENT_ID_PREFIX)?.split_once('#')
 }
 
 /// Returns the identifier that the client itself uses.
 #[inline]
 pub fn own_id(id: &str) -> &str {
-    split_id(id).map_or(id, |(_, own)| own)
+    split_mounted_client_id(id).map_or(id, |(_, own)| own)
 }
 
 #[cfg(test)]
@@ -39,10 +39,10 @@ mod tests {
         for (mountpoint, own) in
             [("a/", "b/c"), ("a/b/", "c"), ("a/", "b/#c"), ("/", "#"), ("a/", "$mount/c")]
         {
-            assert_eq!(split_id(&whole_id(mountpoint, own)), Some((mountpoint, own)));
+            assert_eq!(split_mounted_client_id(&mounted_client_id(mountpoint, own)), Some((mountpoint, own)));
         }
         for plain in ["", "c", "a/#c", "$mount/c"] {
-            assert_eq!((split_id(plain), own_id(plain)), (None, plain));
+            assert_eq!((split_mounted_client_id(plain), own_id(plain)), (None, plain));
         }
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::lane::{EdgePriorityLane, check_urgent};
+use super::lane::{EdgePriorityLane, check_urgent_filters};
 use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
 use crate::unit::{ByteSize, ConfigDuration};
 
@@ -29,7 +29,7 @@ pub fn edge_name(client_id: &str) -> Option<&str> {
 }
 
 /// Returns the client identifier of one of an edge's sessions at its hub.
-pub fn edge_session(name: &str, lane: EdgePriorityLane) -> String {
+pub fn edge_session_client_id(name: &str, lane: EdgePriorityLane) -> String {
     lane.session(&format!("{EDGE_CLIENT_ID_PREFIX}{name}"))
 }
 
@@ -206,7 +206,10 @@ impl EdgeTopics {
                 ));
             }
         }
-        check_urgent(&self.urgent, &all.into_iter().map(|(_, filter)| filter.clone()).collect::<Vec<_>>())
+        check_urgent_filters(
+            &self.urgent,
+            &all.into_iter().map(|(_, filter)| filter.clone()).collect::<Vec<_>>(),
+        )
     }
 
     /// Returns the filters at the hub of the urgent topics that go to the edge.

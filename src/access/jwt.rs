@@ -266,7 +266,7 @@ impl JwtCheck {
 }
 
 /// Returns whether a text is a token, and not a user name or a password.
-pub fn looks_like_token(text: &[u8]) -> bool {
+pub fn looks_like_jwt(text: &[u8]) -> bool {
     header(text).is_some()
 }
 

@@ -52,7 +52,7 @@ impl PriorityLaneTopics {
 }
 
 /// Checks urgent filters against the filters of the topics that are shared.
-pub fn check_urgent(urgent: &[TopicFilter], shared: &[TopicFilter]) -> Result<(), String> {
+pub fn check_urgent_filters(urgent: &[TopicFilter], shared: &[TopicFilter]) -> Result<(), String> {
     let parts = |filter: &TopicFilter| shared.iter().filter(|shared| shared.overlaps(filter)).count();
     if let Some(futile) = urgent.iter().find(|filter| parts(filter) == 0) {
         return Err(format!("urgent has {futile}, which matches none of the topics that are shared"));

@@ -47,7 +47,7 @@ pub use identity::{Identity, ListenerScope, Roles};
 use jwt::{JwtCheck, JwtConfig};
 use method::AuthMethod;
 use mountpoint::Mountpoint;
-pub use network::{network_of, parse_network};
+pub use network::{parse_network, single_user_network_of};
 use password::check::PasswordCheck;
 use password::file::{PasswordFile, UserVerifiers};
 use password::hashing::PasswordHashingQueue;
@@ -312,7 +312,7 @@ impl AccessControl {
     pub fn whole_id<'a>(&self, identity: &Identity, own_id: &'a str) -> Cow<'a, str> {
         let listener = identity.scope().and_then(|scope| self.listeners.get(&*scope.listener));
         match listener.is_some_and(|listener| listener.config.separate_client_ids) {
-            true => client_id::whole_id(identity.mountpoint(), own_id).into(),
+            true => client_id::mounted_client_id(identity.mountpoint(), own_id).into(),
             false => own_id.into(),
         }
     }

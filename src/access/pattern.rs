@@ -23,19 +23,21 @@ impl AclSubject<'_> {
     /// client gains nothing by calling itself `#`.
     pub fn fill(&self, level: &str) -> Option<SmolStr> {
         let names = (Some(self.client_id), self.username);
-        let (client_id, username) =
-            (names.0.filter(|id| is_level(id)), names.1.filter(|name| is_level(name)));
+        let (client_id, username) = (
+            names.0.filter(|id| fits_one_topic_level(id)),
+            names.1.filter(|name| fits_one_topic_level(name)),
+        );
         match level {
             "%c" => client_id.map(SmolStr::new),
             "%u" => username.map(SmolStr::new),
-            _ => replace_names(level, client_id, username).map(Into::into),
+            _ => fill_name_placeholders(level, client_id, username).map(Into::into),
         }
     }
 
     /// Returns whether the client has a name that [`AclSubject::fill`] does not put into every level of a pattern. The
     /// denials for such a client need [`AclSubject::fill_denial`].
     pub(super) fn has_unusual_name(&self) -> bool {
-        let is_unusual = |name: &str| !is_level(name) || name.starts_with('$');
+        let is_unusual = |name: &str| !fits_one_topic_level(name) || name.starts_with('$');
         is_unusual(self.client_id) || self.username.is_some_and(is_unusual)
     }
 
@@ -46,11 +48,11 @@ impl AclSubject<'_> {
         if self.username.is_none() && pattern.as_str().contains("%u") {
             return None;
         }
-        let client_id = Some(self.client_id).filter(|id| is_text(id));
-        let username = self.username.filter(|name| is_text(name));
+        let client_id = Some(self.client_id).filter(|id| can_appear_in_topic(id));
+        let username = self.username.filter(|name| can_appear_in_topic(name));
         let mut levels = Vec::new();
         for level in pattern.as_str().split('/') {
-            let Some(filled) = replace_names(level, client_id, username) else {
+            let Some(filled) = fill_name_placeholders(level, client_id, username) else {
                 levels.push("#".to_owned());
                 break;
             };
@@ -64,17 +66,17 @@ impl AclSubject<'_> {
 }
 
 /// Returns whether a topic name can contain a name.
-fn is_text(name: &str) -> bool {
+fn can_appear_in_topic(name: &str) -> bool {
     !name.contains(['+', '#', '\0'])
 }
 
 /// Returns whether a name is a text within one level.
-fn is_level(name: &str) -> bool {
+fn fits_one_topic_level(name: &str) -> bool {
     !name.is_empty() && !name.contains(['/', '+', '#', '\0'])
 }
 
 /// Replaces `%c` and `%u`. Returns `None` if one of them has no name.
-fn replace_names(text: &str, client_id: Option<&str>, username: Option<&str>) -> Option<String> {
+fn fill_name_placeholders(text: &str, client_id: Option<&str>, username: Option<&str>) -> Option<String> {
     let mut filled = String::new();
     let mut rest = text;
     while let Some(at) = rest.find('%') {
@@ -93,7 +95,7 @@ fn replace_names(text: &str, client_id: Option<&str>, username: Option<&str>) ->
 }
 
 /// Returns whether a text contains placeholders.
-pub fn has_names(text: &str) -> bool {
+pub fn has_name_placeholders(text: &str) -> bool {
     text.contains("%c") || text.contains("%u")
 }
 

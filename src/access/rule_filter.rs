@@ -46,6 +46,6 @@ impl AccessRuleFilter {
 
 /// Returns the filter that a denial has to cover to beat a later `eq` rule for `filter`. EMQX compares a subscription
 /// with a rule as if it were a topic, so a `+` of the rule matches its `#`.
-pub(super) fn as_topic(filter: &TopicFilter) -> TopicFilter {
+pub(super) fn emqx_filter_as_topic(filter: &TopicFilter) -> TopicFilter {
     TopicFilter::parse(&filter.as_str().replace('#', "+")).unwrap_or_else(|_| filter.clone())
 }

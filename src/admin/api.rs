@@ -67,7 +67,7 @@ use crate::team::{AuditKind, Right};
 /// Creates the router. `view` provides the answers, and `guard` decides which requests are allowed.
 pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
     let endpoints: Vec<_> =
-        [endpoints(), console_endpoints(), team_endpoints()].into_iter().flatten().collect();
+        [endpoints(), console_endpoints(), operator_and_audit_endpoints()].into_iter().flatten().collect();
     let shared = HandlerState {
         view,
         guard,
@@ -88,7 +88,7 @@ pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {
         .fallback(unknown_path.layer(guarded(unknown)))
         .with_state(shared.clone());
     // A layer of the router itself would come after the choice of the path.
-    axum::Router::new().fallback_service(router).layer(map_request(proxy::encode_identifier))
+    axum::Router::new().fallback_service(router).layer(map_request(proxy::reencode_slashes_in_path_id))
 }
 
 /// Returns the table of paths.
@@ -96,7 +96,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
     const OK: StatusCode = StatusCode::OK;
     const NOT_FOUND: StatusCode = StatusCode::NOT_FOUND;
     vec![
-        ApiEndpoint::get("/", "statusPage", "The console, for people.", console::show).needs(Right::None)
+        ApiEndpoint::get("/", "statusPage", "The console, for people.", console::serve_console_page).needs(Right::None)
             .answers_text("text/html", "The page; it asks for what it shows."),
         ApiEndpoint::get("/metrics", "metrics", "All metrics, for Prometheus.", metrics::page).needs(Right::Metrics)
             .query::<metrics::MetricsParameter>()
@@ -492,7 +492,7 @@ fn console_endpoints() -> Vec<ApiEndpoint> {
 }
 
 /// Returns the paths for operators, the audit log and the revisions.
-fn team_endpoints() -> Vec<ApiEndpoint> {
+fn operator_and_audit_endpoints() -> Vec<ApiEndpoint> {
     const OK: StatusCode = StatusCode::OK;
     const NOT_FOUND: StatusCode = StatusCode::NOT_FOUND;
     vec![

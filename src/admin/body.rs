@@ -16,12 +16,12 @@ const REQUEST_BODY_BYTES_MAX: usize = 2 << 20;
 const REQUEST_BODY_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Returns the whole body.
-pub(super) async fn whole(body: Body) -> Result<Bytes, ApiError> {
-    whole_of(body, REQUEST_BODY_BYTES_MAX).await
+pub(super) async fn read_whole_body(body: Body) -> Result<Bytes, ApiError> {
+    read_whole_body_up_to(body, REQUEST_BODY_BYTES_MAX).await
 }
 
 /// Returns the whole body, which has at most `max` bytes.
-pub(super) async fn whole_of(body: Body, max: usize) -> Result<Bytes, ApiError> {
+pub(super) async fn read_whole_body_up_to(body: Body, max: usize) -> Result<Bytes, ApiError> {
     let late = |_| ApiError(StatusCode::REQUEST_TIMEOUT, "the body did not come in time".to_owned());
     let too_large = |_| {
         let why = format!("the body cannot be read, or has more than {max} bytes");

@@ -47,7 +47,7 @@ pub(super) async fn troubleshooting() -> impl IntoResponse {
     )
 }
 
-pub(super) async fn show() -> impl IntoResponse {
+pub(super) async fn serve_console_page() -> impl IntoResponse {
     let headers = [
         (header::CONTENT_TYPE, "text/html; charset=utf-8"),
         (header::CONTENT_SECURITY_POLICY, PAGE.policy.as_str()),

@@ -149,7 +149,7 @@ impl ApiEndpoint {
             );
         }
         if let Some(query) = self.query {
-            parameters.extend(query_parameters(&query(&mut inlined())));
+            parameters.extend(query_parameters(&query(&mut inlining_schema_generator())));
         }
         let mut responses: Map<String, Value> = Map::new();
         for (status, what, content) in &self.answers {
@@ -201,7 +201,7 @@ impl ApiEndpoint {
 }
 
 /// Returns a schema generator that includes types where they are used.
-fn inlined() -> SchemaGenerator {
+fn inlining_schema_generator() -> SchemaGenerator {
     SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true).into_generator()
 }
 

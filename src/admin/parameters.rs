@@ -344,13 +344,19 @@ parameters! {
 }
 
 /// Returns the milliseconds since 1970 that a query has in the parameter `name`, or in that with the suffix `_ms`.
-pub(super) fn time_of(name: &str, text: Option<String>, ms: Option<u64>) -> Result<Option<u64>, ApiError> {
+pub(super) fn parse_time_parameter_ms(
+    name: &str,
+    text: Option<String>,
+    ms: Option<u64>,
+) -> Result<Option<u64>, ApiError> {
     match (text, ms) {
         (None, ms) => Ok(ms),
         (Some(_), Some(_)) => Err(ApiError::bad_request(format!("give either {name} or {name}_ms"))),
-        (Some(text), None) => moment::parse(&text, clock::cluster_us(), &jiff::tz::TimeZone::system())
-            .map(|us| Some(us / 1000))
-            .map_err(|why| ApiError::bad_request(format!("{name}: {why}"))),
+        (Some(text), None) => {
+            moment::parse_time_to_unix_us(&text, clock::cluster_us(), &jiff::tz::TimeZone::system())
+                .map(|us| Some(us / 1000))
+                .map_err(|why| ApiError::bad_request(format!("{name}: {why}")))
+        }
     }
 }
 

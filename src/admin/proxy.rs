@@ -30,7 +30,7 @@ pub(super) fn is_forwarded(version: Version, headers: &HeaderMap) -> bool {
 }
 
 /// Encodes the slashes in the identifier of a path again, which nginx decodes when it removes a prefix.
-pub(super) async fn encode_identifier(mut request: Request) -> Request {
+pub(super) async fn reencode_slashes_in_path_id(mut request: Request) -> Request {
     if let Some(uri) = with_encoded_identifier(request.method(), request.uri()) {
         *request.uri_mut() = uri;
     }

@@ -166,7 +166,7 @@ impl NodeReplies<ClientsPage> {
     /// Returns the clients of all nodes: the first `limit`, and those with the same identifier as the last one.
     pub(super) fn into_clients(self, limit: usize) -> ClientsPage {
         let pages = self.replies.into_iter().map(|(_, page)| (page.clients, page.next));
-        let (clients, next) = join(pages, limit, |client| client.client.clone());
+        let (clients, next) = merge_node_pages(pages, limit, |client| client.client.clone());
         ClientsPage { clients, next, missing: self.missing }
     }
 }
@@ -176,7 +176,7 @@ impl NodeReplies<SubscriptionsPage> {
     pub(super) fn into_subscriptions(self, limit: usize) -> SubscriptionsPage {
         let pages = self.replies.into_iter().map(|(_, page)| (page.subscriptions, page.next));
         let key = |it: &SubscriptionView| SubscriptionsQuery::key(&it.client, &it.filter);
-        let (subscriptions, next) = join(pages, limit, key);
+        let (subscriptions, next) = merge_node_pages(pages, limit, key);
         SubscriptionsPage { subscriptions, next, missing: self.missing }
     }
 }
@@ -185,7 +185,7 @@ impl NodeReplies<SlowSubscribersPage> {
     /// Returns the first `limit` slow subscribers of all nodes.
     pub(super) fn into_slow(self, limit: usize) -> SlowSubscribersPage {
         let pages = self.replies.into_iter().map(|(_, page)| (page.slow_subscribers, page.next));
-        let (slow_subscribers, next) = join(pages, limit, SlowSubscriberView::key);
+        let (slow_subscribers, next) = merge_node_pages(pages, limit, SlowSubscriberView::key);
         SlowSubscribersPage { slow_subscribers, next, missing: self.missing }
     }
 }
@@ -213,7 +213,7 @@ impl NodeReplies<bool> {
 
 /// Joins the pages of all nodes into one. If a node has more entries than are on its page, the result ends before the
 /// first of those could follow. Entries with the same key stay together, so that none is lost between two pages.
-fn join<T>(
+fn merge_node_pages<T>(
     pages: impl Iterator<Item = (Vec<T>, Option<String>)>,
     limit: usize,
     key: impl Fn(&T) -> String,
@@ -262,7 +262,7 @@ mod tests {
                     keys.iter().for_each(|key| first.insert(key.clone(), (key.clone(), node)));
                     first.into_page()
                 });
-                let (entries, next) = join(pages, limit, |(key, _): &(String, usize)| key.clone());
+                let (entries, next) = merge_node_pages(pages, limit, |(key, _): &(String, usize)| key.clone());
                 prop_assert!(entries.len() < limit + nodes.len());
                 prop_assert!(!entries.is_empty() || next.is_none());
                 got.extend(entries);

@@ -118,7 +118,8 @@ async fn accept(
     stopping: &watch::Receiver<()>,
     connections: &mut JoinSet<()>,
 ) {
-    let permits = Arc::new(Semaphore::new(HTTP_CONNECTIONS_MAX.min(crate::machine::files_for_port())));
+    let permits =
+        Arc::new(Semaphore::new(HTTP_CONNECTIONS_MAX.min(crate::machine::untrusted_sockets_per_port())));
     loop {
         let Ok(permit) = permits.clone().acquire_owned().await else { return };
         match listener.accept().await {

@@ -20,14 +20,14 @@ impl From<Counted> for TopicCountReply {
     fn from(counted: Counted) -> TopicCountReply {
         TopicCountReply {
             seconds: counted.time.as_secs_f64(),
-            by_messages: portable(counted.messages),
-            by_bytes: portable(counted.bytes),
+            by_messages: truncate_ranking_for_reply(counted.messages),
+            by_bytes: truncate_ranking_for_reply(counted.bytes),
         }
     }
 }
 
 /// Shortens a ranking so that it fits into an answer. Topics that are left out count as unlisted.
-pub(super) fn portable(ranking: TopicRanking) -> RankingView {
+pub(super) fn truncate_ranking_for_reply(ranking: TopicRanking) -> RankingView {
     let TopicRanking { topics, total, mut unlisted_max } = ranking;
     let (mut shown, mut bytes) = (Vec::new(), 0);
     for topic in topics {

@@ -407,7 +407,7 @@ impl<T: BacklogEntry> Backlog<T> {
         self.loose_bytes -= loose.iter().map(T::size).sum::<usize>();
         self.refund();
         let runs = MessageRun::of(split).into_iter().chain(runs.into_iter().rev()).collect();
-        interleave(loose.into_iter().filter(|entry| !entry.is_loaded()), runs)
+        merge_entries_with_runs(loose.into_iter().filter(|entry| !entry.is_loaded()), runs)
     }
 
     /// Rebuilds the run (stored group of messages) at this index with only the messages that `stays` accepts. Returns
@@ -606,7 +606,7 @@ impl MessageStub {
 }
 
 /// Merges in-memory entries with the stored messages of `runs`, in the order of their numbers.
-pub fn interleave<T: BacklogEntry, I: Iterator<Item = T>>(
+pub fn merge_entries_with_runs<T: BacklogEntry, I: Iterator<Item = T>>(
     loose: I,
     runs: Vec<MessageRun>,
 ) -> impl Iterator<Item = BacklogItem<T>> + use<T, I> {

@@ -109,7 +109,7 @@ impl BlockStore {
 /// Logs a message's publish identifier with its topic and checksum, because later trace events show only the
 /// identifier.
 #[inline(always)]
-pub fn trace_name(publish: PublishId, topic: &str, payload: &[u8]) {
+pub fn trace_publish_identity(publish: PublishId, topic: &str, payload: &[u8]) {
     #[cold]
     fn trace(PublishId { origin, number }: PublishId, topic: &str, payload: &[u8]) {
         let crc32 = crc32fast::hash(payload);

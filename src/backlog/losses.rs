@@ -66,7 +66,7 @@ pub struct UnclearedLosses {
     /// The time of the last loss, in milliseconds since 1970.
     pub last_ms: u64,
     /// How many of `messages` are only possibly lost. A record stored by release 0.1.1 lacks this field.
-    #[serde(deserialize_with = "default_at_end")]
+    #[serde(deserialize_with = "trailing_field_or_default")]
     pub possible: u64,
 }
 
@@ -117,7 +117,7 @@ impl LossReport {
 }
 
 /// Reads a last field that an earlier format does not have.
-pub fn default_at_end<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
+pub fn trailing_field_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
     from: D,
 ) -> Result<T, D::Error> {
     Ok(T::deserialize(from).unwrap_or_default())

@@ -42,11 +42,11 @@ pub use block_ref::BlockRef;
 pub use blocks::{BlockStore, UnusedBlock};
 pub use budget::{BacklogBudget, BacklogSize, BacklogUsage, Overflow, UNLIMITED};
 pub use clock_steps::{ClockStepDetector, ClockSteps};
-pub use entries::{Backlog, BacklogEntry, BacklogItem, interleave};
-pub use exit::{BacklogReceiver, BacklogRemovalReason, NoLongerOwedReason, trace_name};
+pub use entries::{Backlog, BacklogEntry, BacklogItem, merge_entries_with_runs};
+pub use exit::{BacklogReceiver, BacklogRemovalReason, NoLongerOwedReason, trace_publish_identity};
 pub use fetchers::{BacklogLoadShare, BacklogLoaderCount};
 pub use losses::{
-    LossReason, LossReport, LossReportEntry, Losses, ReceiverLoss, UnclearedLosses, default_at_end,
+    LossReason, LossReport, LossReportEntry, Losses, ReceiverLoss, UnclearedLosses, trailing_field_or_default,
 };
 pub use packed::PackedBacklog;
 pub use publish_set::PublishSet;

@@ -55,7 +55,7 @@ impl<T: BacklogEntry> PackedBacklog<T> {
     /// Returns the backlog, and apart from it the entries that have no number yet.
     pub fn unpack(mut self) -> (Backlog<T>, Vec<T>) {
         let (mut backlog, mut links) = (Backlog::new(), self.links.into_iter());
-        decode(&self.runs).for_each(|run| backlog.insert_run(run.with_links(&mut links)));
+        decode_message_runs(&self.runs).for_each(|run| backlog.insert_run(run.with_links(&mut links)));
         let new = self.loose.split_off(first_unnumbered(&self.loose));
         self.loose.into_iter().for_each(|entry| backlog.push(entry));
         backlog.charge = Some(self.charge);
@@ -98,7 +98,8 @@ impl<T: BacklogEntry> PackedBacklog<T> {
                 run.publishes()
                     .any(|(_, origin, numbers)| origin == name.origin && numbers.contains(&name.number))
             };
-            names().take(at).any(|earlier| earlier == Some(name)) || decode(&self.runs).any(has_it)
+            names().take(at).any(|earlier| earlier == Some(name))
+                || decode_message_runs(&self.runs).any(has_it)
         })
     }
 
@@ -140,7 +141,7 @@ fn first_unnumbered(loose: &[impl BacklogEntry]) -> usize {
     loose.partition_point(|entry| entry.number() < u64::MAX)
 }
 
-fn decode(mut runs: &[u8]) -> impl Iterator<Item = MessageRun> {
+fn decode_message_runs(mut runs: &[u8]) -> impl Iterator<Item = MessageRun> {
     std::iter::from_fn(move || {
         (!runs.is_empty()).then(|| {
             let run;

@@ -277,15 +277,22 @@ impl MessageRunBuilder {
             (stub.number, head.count + 1, head.bytes.saturating_add(stub.size));
         head.is_doubtful |= stub.is_doubtful;
         let origin = |publish: PublishId| {
-            (index_in(&mut head.origins, |it| *it == publish.origin, || publish.origin), publish.number)
+            (
+                index_of_or_push(&mut head.origins, |it| *it == publish.origin, || publish.origin),
+                publish.number,
+            )
         };
         let next = ConsecutiveMessages {
             offset: stub.number - head.first,
             count: 1,
             publish: stub.publish.map(origin),
-            block: index_in(&mut self.links, |it| it.name() == stub.block.name(), || stub.block.clone()),
+            block: index_of_or_push(
+                &mut self.links,
+                |it| it.name() == stub.block.name(),
+                || stub.block.clone(),
+            ),
             index: stub.index,
-            how: index_in(&mut head.hows, |it| **it == *stub.how, || stub.how.to_vec()),
+            how: index_of_or_push(&mut head.hows, |it| **it == *stub.how, || stub.how.to_vec()),
         };
         match &mut self.open {
             Some(open) if open.goes_on_with(&next) => open.count += 1,
@@ -310,7 +317,7 @@ impl MessageRunBuilder {
 }
 
 /// Returns the index of an element, which is appended if it is not there.
-fn index_in<T>(all: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce() -> T) -> u32 {
+fn index_of_or_push<T>(all: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce() -> T) -> u32 {
     let at = all.iter().rposition(is_it).unwrap_or_else(|| {
         all.push(new());
         all.len() - 1

@@ -35,13 +35,13 @@ impl<'a> SharedBlockBuilder<'a> {
     pub fn add<T: BacklogEntry>(&mut self, entries: &[T]) {
         let messages = || entries.iter().filter_map(T::sealable);
         if messages().map(|it| body_bytes(it)).sum::<usize>() * BLOCK_REUSE_SHARE_DIVISOR
-            >= shared_bytes(self.blocks)
+            >= shared_block_full_bytes(self.blocks)
         {
             return;
         }
         for message in messages() {
             let block = message.in_block.get().and_then(|(name, _)| self.blocks.find(name, true));
-            let is_written = block.is_some_and(|block| is_small(&block, self.blocks));
+            let is_written = block.is_some_and(|block| is_small_enough_to_share(&block, self.blocks));
             if !is_written && !self.messages.iter().any(|other| Arc::ptr_eq(other, message)) {
                 self.bytes += body_bytes(message);
                 self.messages.push(message.clone());
@@ -51,7 +51,7 @@ impl<'a> SharedBlockBuilder<'a> {
 
     /// Returns whether the block is too large to take the messages of another backlog.
     pub fn is_full(&self) -> bool {
-        self.bytes >= shared_bytes(self.blocks)
+        self.bytes >= shared_block_full_bytes(self.blocks)
     }
 
     /// Creates the block. Keep the returned reference until the backlogs refer to the block themselves, by `seal`.
@@ -64,13 +64,13 @@ impl<'a> SharedBlockBuilder<'a> {
     }
 }
 
-fn shared_bytes(blocks: &BlockStore) -> usize {
+fn shared_block_full_bytes(blocks: &BlockStore) -> usize {
     SHARED_BLOCK_FULL_BYTES.min(blocks.budget().run_bytes() / 2)
 }
 
 /// Returns whether a short backlog may refer to a block for a single message.
-fn is_small(block: &BlockRef, blocks: &BlockStore) -> bool {
-    block.size() <= 2 * shared_bytes(blocks)
+fn is_small_enough_to_share(block: &BlockRef, blocks: &BlockStore) -> bool {
+    block.size() <= 2 * shared_block_full_bytes(blocks)
 }
 
 /// Estimates the bytes that a message takes in a block, including its publish identifier and flags.
@@ -97,7 +97,7 @@ impl<T: BacklogEntry> Backlog<T> {
     }
 
     /// Moves in-memory entries into blocks, except the `window` bytes that a receiver at message `from` takes next. All
-    /// entries must have numbers. `is_shared` says whether other nodes may get the backlog. Returns the moved entries.
+    /// entries must have numbers. `is_payload_shared` says whether other nodes may get the backlog. Returns the moved entries.
     pub fn seal(
         &mut self,
         (from, window): (u64, usize),
@@ -130,7 +130,7 @@ impl<T: BacklogEntry> Backlog<T> {
             let chunk;
             (chunk, rest) =
                 rest.split_at(rest.iter().take(BLOCK_MESSAGES_MAX).take_while(fits).count().max(1));
-            self.push_stubs(stubs_of(chunk, blocks, is_shared, clocks));
+            self.push_stubs(store_bodies_in_blocks(chunk, blocks, is_shared, clocks));
         }
         sealed
     }
@@ -138,7 +138,7 @@ impl<T: BacklogEntry> Backlog<T> {
 
 /// Returns the metadata (stubs) that replaces these entries. Bodies that are in no suitable block yet go into a new
 /// block.
-fn stubs_of<'a, T: BacklogEntry>(
+fn store_bodies_in_blocks<'a, T: BacklogEntry>(
     entries: &'a [T],
     blocks: &BlockStore,
     is_shared: bool,
@@ -152,7 +152,8 @@ fn stubs_of<'a, T: BacklogEntry>(
     }
     let is_worth_it = |(name, bytes): (u64, usize)| {
         let block = blocks.find(name, is_shared)?;
-        let is_short = entries.len() <= PACKED_BACKLOG_ENTRIES_MAX && is_small(&block, blocks);
+        let is_short =
+            entries.len() <= PACKED_BACKLOG_ENTRIES_MAX && is_small_enough_to_share(&block, blocks);
         (is_short || bytes * BLOCK_REUSE_SHARE_DIVISOR >= block.size()).then_some((name, block))
     };
     let known: BTreeMap<u64, BlockRef> = used.into_iter().filter_map(is_worth_it).collect();

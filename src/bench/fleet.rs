@@ -257,7 +257,8 @@ impl FleetBench {
         number: u32,
         packet_id: PacketId,
     ) -> Result<(), BenchClientError> {
-        let (topic, mut payload) = (self.topic_of(to), name_of(to, number as usize).into_bytes());
+        let (topic, mut payload) =
+            (self.topic_of(to), device_payload_prefix(to, number as usize).into_bytes());
         payload.resize(self.plan.size.max(payload.len()), b'.');
         connection.append(&Packet::Publish(Publish {
             dup: false,
@@ -276,7 +277,7 @@ impl FleetBench {
 }
 
 /// Returns the beginning of a payload for a device, or for all.
-fn name_of(device: Option<usize>, number: usize) -> String {
+fn device_payload_prefix(device: Option<usize>, number: usize) -> String {
     device.map_or_else(|| format!("all {number} "), |device| format!("{device} {number} "))
 }
 
@@ -338,7 +339,7 @@ mod tests {
             faults: GuaranteeViolations::default(),
         };
         for (to, number) in [(Some(7), 1), (None, 0), (Some(7), 0), (Some(7), 1), (Some(8), 2), (None, 1)] {
-            inbox.take(name_of(to, number).as_bytes());
+            inbox.take(device_payload_prefix(to, number).as_bytes());
         }
         assert_eq!(inbox.has, [true, true, false, true]);
         assert_eq!(

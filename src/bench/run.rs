@@ -208,7 +208,7 @@ impl BenchRun {
                     spawn_in(&mut publishing, publisher.run(start, stopping.clone()));
                 }
                 None => {
-                    spawn_in(&mut receiving, hold(connection, ending.clone()));
+                    spawn_in(&mut receiving, keep_open_until_end(connection, ending.clone()));
                 }
             }
         }
@@ -359,7 +359,7 @@ async fn open(plan: &BenchPlan, role: BenchRole, number: usize) -> Result<BenchC
 }
 
 /// Keeps a connection open until `end` changes.
-async fn hold(
+async fn keep_open_until_end(
     mut connection: BenchConnection,
     mut end: watch::Receiver<bool>,
 ) -> Result<(), BenchClientError> {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use super::topics::TopicMapping;
-use crate::access::lane::check_urgent;
+use crate::access::lane::check_urgent_filters;
 use crate::broker::bridge_state_name;
 use crate::codec::packet::{ProtocolVersion, QoS};
 use crate::pki::ServerCheck;
@@ -120,7 +120,7 @@ pub struct BridgeTopic {
 struct RawBridgeConfig {
     name: String,
     address: String,
-    #[serde(default = "newest")]
+    #[serde(default = "default_mqtt_version")]
     version: u8,
     client_id: Option<String>,
     username: Option<String>,
@@ -142,7 +142,7 @@ struct RawBridgeConfig {
     without_retain: bool,
     local_state_topic: Option<String>,
     remote_state_topic: Option<String>,
-    #[serde(default = "minute")]
+    #[serde(default = "default_keep_alive_secs")]
     keep_alive_secs: u16,
     topics: Vec<RawBridgeTopicConfig>,
     #[serde(default)]
@@ -172,11 +172,11 @@ enum Direction {
     Both,
 }
 
-fn newest() -> u8 {
+fn default_mqtt_version() -> u8 {
     5
 }
 
-fn minute() -> u16 {
+fn default_keep_alive_secs() -> u16 {
     60
 }
 
@@ -228,7 +228,7 @@ impl BridgeOptions {
             (&self.urgent, |text: &str| TopicFilter::parse(text).map_err(|error| error.to_string()));
         let sides = topics.iter().map(|it| Ok((parse(&it.local.filter)?, parse(&it.remote.filter)?)));
         let (local, remote): (Vec<_>, Vec<_>) = sides.collect::<Result<_, String>>()?;
-        check_urgent(urgent, &local)?;
+        check_urgent_filters(urgent, &local)?;
         // Urgent topics have their own connection. A subscription cannot exclude topics, so if only a part of an
         // incoming filter were urgent, the other broker would send that part on both connections.
         for (_, incoming) in topics.iter().zip(&remote).filter(|(topic, _)| topic.into) {

@@ -42,7 +42,7 @@ impl ConnAckLimits {
         max_inflight: NonZeroU16,
     ) -> ConnAckLimits {
         let said = &connack.properties;
-        let cluster = mark(connack).filter(|name| !name.is_empty());
+        let cluster = remote_cluster_name(connack).filter(|name| !name.is_empty());
         let server_keep_alive = said.server_keep_alive_secs.map(|secs| Duration::from_secs(secs.into()));
         let receive_maximum = said.receive_maximum.unwrap_or(ASSUMED_RECEIVE_MAXIMUM);
         ConnAckLimits {
@@ -52,7 +52,7 @@ impl ConnAckLimits {
                 maximum_qos: said.maximum_qos.unwrap_or(QoS::ExactlyOnce),
                 window: receive_maximum.min(max_inflight).get().into(),
                 retain: said.retain_available != Some(false),
-                is_rumormq: mark(connack).is_some(),
+                is_rumormq: remote_cluster_name(connack).is_some(),
                 cluster: cluster.map(str::to_owned),
                 is_hub: false,
                 refuses_certificates: false,
@@ -77,14 +77,14 @@ impl ConnAckLimits {
 
 /// Returns the user property by which a RumorMQ identifies itself in the CONNACK to a bridge: its cluster name, which
 /// may be empty. Returns `None` for other brokers.
-pub fn mark<'a>(connack: &ConnAck<'a>) -> Option<&'a str> {
+pub fn remote_cluster_name<'a>(connack: &ConnAck<'a>) -> Option<&'a str> {
     let users = &connack.properties.user_properties;
     users.iter().find(|(name, _)| *name == BRIDGE_CLUSTER_PROPERTY).map(|(_, cluster)| *cluster)
 }
 
 /// Returns a DISCONNECT after which no will is published.
 pub fn goodbye(version: ProtocolVersion) -> Vec<u8> {
-    codec::encoded(
+    codec::encode_or_empty(
         &Packet::Disconnect(Disconnect { reason: ReasonCode::Success, properties: Properties::NONE }),
         version,
     )
@@ -101,7 +101,7 @@ pub fn subscribe(packet_id: PacketId, filter: &str, qos: QoS, options: BridgeSub
     };
     let set = PropertySet { subscription_identifiers: Vec::from_iter(identifier), ..PropertySet::EMPTY };
     let subscribe = Subscribe { packet_id, filters: vec![(filter, options)], properties: set.into() };
-    codec::encoded(&Packet::Subscribe(subscribe), version)
+    codec::encode_or_empty(&Packet::Subscribe(subscribe), version)
 }
 
 #[cfg(test)]

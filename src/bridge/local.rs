@@ -14,7 +14,7 @@ use super::subscriptions::BridgeSubscribeOptions;
 use crate::access::lane::EdgePriorityLane;
 use crate::broker::{BRIDGE_CLIENT_ID_PREFIX, BRIDGE_KEEP_ORDER_PROPERTY, Broker, Capabilities, Kick};
 use crate::codec;
-use crate::codec::encoded;
+use crate::codec::encode_or_empty;
 use crate::codec::packet::{
     Connect, Disconnect, Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, RetainHandling,
 };
@@ -195,8 +195,9 @@ impl BridgeLocalSession {
             }
             .into(),
         };
-        let answer =
-            stream.ask(&encoded(&Packet::Connect(Box::new(connect)), BRIDGE_LOCAL_MQTT_VERSION)).await?;
+        let answer = stream
+            .ask(&encode_or_empty(&Packet::Connect(Box::new(connect)), BRIDGE_LOCAL_MQTT_VERSION))
+            .await?;
         match codec::decode(&answer, BRIDGE_LOCAL_MQTT_VERSION) {
             Ok(Packet::ConnAck(connack)) if connack.reason == ReasonCode::Success => {
                 Ok((stream, connack.session_present))
@@ -299,14 +300,16 @@ fn is_system(topic: &str) -> bool {
 /// will. Messages that arrive meanwhile are sent again on the next connection.
 pub async fn close(mut stream: PacketStream) {
     let goodbye = Disconnect { reason: ReasonCode::DisconnectWithWill, properties: Properties::NONE };
-    stream.output.extend_from_slice(&encoded(&Packet::Disconnect(goodbye), BRIDGE_LOCAL_MQTT_VERSION));
+    stream
+        .output
+        .extend_from_slice(&encode_or_empty(&Packet::Disconnect(goodbye), BRIDGE_LOCAL_MQTT_VERSION));
     let closed = async { while stream.ask(&[]).await.is_ok() {} };
     let _ = tokio::time::timeout(BRIDGE_LOCAL_CLOSE_TIMEOUT, closed).await;
 }
 
 /// Unsubscribes the sessions of this node's bridges whose names are not in `kept`, and adds those names to `kept`. A
 /// session for urgent topics is listed as the bridge's name with the suffix of its client identifier.
-pub async fn retire_others(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
+pub async fn unsubscribe_removed_bridges(broker: &Arc<Broker>, node: &str, kept: &mut HashSet<String>) {
     for id in broker.sessions.bridge_sessions() {
         let (lane, ordinary) = EdgePriorityLane::of_session(&id);
         let Some((name, of)) =

@@ -138,7 +138,7 @@ impl BridgeStateFile {
 
 /// Removes the state files of bridges that are not in `configured`, and warns of the sessions that these bridges leave
 /// at other brokers. It blocks.
-pub fn forget_others(dir: &DataDir, configured: &[String]) {
+pub fn delete_removed_bridge_files(dir: &DataDir, configured: &[String]) {
     for file in dir.files().names().unwrap_or_default() {
         let bridge = file
             .strip_prefix(BRIDGE_STATE_FILE_PREFIX)

@@ -153,9 +153,9 @@ impl Bridges {
         self.running.push(spawn(async move {
             let mut kept: HashSet<String> =
                 names.iter().flat_map(|name| EdgePriorityLane::BOTH.map(|lane| lane.session(name))).collect();
-            local::retire_others(&broker, &node, &mut kept).await;
+            local::unsubscribe_removed_bridges(&broker, &node, &mut kept).await;
             if let Some(dir) = dir {
-                let _ = spawn_blocking(move || memory::forget_others(&dir, &names)).await;
+                let _ = spawn_blocking(move || memory::delete_removed_bridge_files(&dir, &names)).await;
             }
             drop(preparing);
             for secs in REMOVED_BRIDGE_SCAN_PAUSES_SECS {
@@ -163,7 +163,7 @@ impl Bridges {
                     () = tokio::time::sleep(Duration::from_secs(secs)) => {}
                     _ = stopping.changed() => return,
                 }
-                local::retire_others(&broker, &node, &mut kept).await;
+                local::unsubscribe_removed_bridges(&broker, &node, &mut kept).await;
             }
         }));
     }

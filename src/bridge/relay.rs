@@ -321,10 +321,14 @@ impl BridgeRelay {
             _ if self.peer.is_hub => false,
             // An outgoing message loops if it has left this cluster before, or has been in the other broker's cluster.
             BridgeSide::Local => {
-                has_mark(users, &self.cluster)
-                    || peer.is_some_and(|peer| has_mark(users, peer) || has_mark(users, &arrival(peer)))
+                has_cluster_mark(users, &self.cluster)
+                    || peer.is_some_and(|peer| {
+                        has_cluster_mark(users, peer) || has_cluster_mark(users, &arrival(peer))
+                    })
             }
-            BridgeSide::Remote => has_mark(users, &self.cluster) || has_mark(users, &self.arrival),
+            BridgeSide::Remote => {
+                has_cluster_mark(users, &self.cluster) || has_cluster_mark(users, &self.arrival)
+            }
         };
         let name = publish.topic.and_then(|topic| way.topics.rename(topic));
         let topic = name.as_deref().and_then(|name| Topic::new(name).ok());
@@ -354,7 +358,9 @@ impl BridgeRelay {
             // Edge nodes may all have the same cluster name, so the hub adds the properties that prevent loops.
             _ if self.peer.is_hub => [None; 2],
             BridgeSide::Local => [None, Some(self.cluster.as_str())],
-            BridgeSide::Remote => [peer.filter(|peer| !has_mark(users, peer)), Some(self.arrival.as_str())],
+            BridgeSide::Remote => {
+                [peer.filter(|peer| !has_cluster_mark(users, peer)), Some(self.arrival.as_str())]
+            }
         };
         set.user_properties.extend(marks.into_iter().flatten().map(|mark| (BRIDGE_CLUSTER_PROPERTY, mark)));
         let retain =
@@ -500,7 +506,7 @@ fn decode(from: BridgeSide, frame: &[u8], version: ProtocolVersion) -> Result<Pa
 /// Returns whether a message has this mark. A bridge adds a user property with the name of each cluster that the
 /// message leaves, and one for each cluster that it arrives in (see [`arrival`]). 3.1.1 has no user properties, so
 /// messages have no marks there.
-fn has_mark(users: &[(&str, &str)], mark: &str) -> bool {
+fn has_cluster_mark(users: &[(&str, &str)], mark: &str) -> bool {
     users.iter().any(|&(name, value)| name == BRIDGE_CLUSTER_PROPERTY && value == mark)
 }
 

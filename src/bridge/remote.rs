@@ -10,7 +10,7 @@ use tokio_rustls::rustls::pki_types::ServerName;
 use super::config::{BridgeConfig, BridgeOptions, BridgeTls};
 use crate::machine::{socket, spawn_blocking};
 use crate::net::packet_stream::Stream;
-use crate::pki::{ClientTlsError, PkiFileError, checking_client_config, explain_to_bridge};
+use crate::pki::{ClientTlsError, PkiFileError, client_config_with_server_check, explain_bridge_tls_error};
 use crate::text_file;
 
 /// The reason why a bridge cannot be set up. The operator must correct all of these.
@@ -99,7 +99,7 @@ impl RemoteBrokerEndpoint {
     /// Connects to the other broker. With `shares_uplink`, the socket keeps its queues short, because the bridge's urgent
     /// and ordinary connections share one WAN link.
     pub async fn connect(&self, shares_uplink: bool) -> io::Result<Box<dyn Stream>> {
-        let stream = socket::connect_in_turn(&self.address, self.turn).await?;
+        let stream = socket::connect_rotating_addresses(&self.address, self.turn).await?;
         if shares_uplink {
             stream.control().tune_for_wan_link();
         }
@@ -107,7 +107,7 @@ impl RemoteBrokerEndpoint {
             None => Ok(Box::new(stream)),
             Some((connector, name)) => match connector.connect(name.clone(), stream).await {
                 Ok(stream) => Ok(Box::new(stream)),
-                Err(error) => Err(explain_to_bridge(&error)),
+                Err(error) => Err(explain_bridge_tls_error(&error)),
             },
         }
     }
@@ -124,12 +124,10 @@ fn connector(
         address: config.address.clone(),
         reason,
     };
-    let mut client =
-        checking_client_config(&tls.ca_file, options.tls_check, tls.identity.as_ref()).map_err(|error| {
-            match error {
-                ClientTlsError::File(error) => pem(error),
-                ClientTlsError::Unfit(error) => unfit(error.to_string()),
-            }
+    let mut client = client_config_with_server_check(&tls.ca_file, options.tls_check, tls.identity.as_ref())
+        .map_err(|error| match error {
+            ClientTlsError::File(error) => pem(error),
+            ClientTlsError::Unfit(error) => unfit(error.to_string()),
         })?;
     client.alpn_protocols.extend(options.tls_alpn.clone().map(String::into_bytes));
     let host = config.address.rsplit_once(':').map_or(config.address.as_str(), |(host, _)| host);

@@ -541,7 +541,7 @@ impl BridgeConnectionPair {
                     handled?;
                 }
                 Err(error) => match codec::frame_len(remote.unread(), 0) {
-                    Err(DecodeError::PacketTooLarge { len, .. }) if is_message(remote.unread()) => {
+                    Err(DecodeError::PacketTooLarge { len, .. }) if is_publish_start(remote.unread()) => {
                         if !exchange.relay.skip_unreadable(remote.unread(), len) {
                             return Ok(());
                         }
@@ -559,6 +559,6 @@ fn random() -> u64 {
 }
 
 /// Returns whether these bytes begin a PUBLISH with a valid QoS.
-fn is_message(bytes: &[u8]) -> bool {
+fn is_publish_start(bytes: &[u8]) -> bool {
     codec::is_publish(bytes) && QoS::from_bits(bytes[0] >> 1 & 0b11).is_some()
 }

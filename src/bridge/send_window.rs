@@ -232,7 +232,7 @@ impl BridgeSendWindow {
             self.finish(&repetition);
         }
         let earlier = self.refused.iter_mut().chain(&mut self.sent).chain(&mut self.waiting);
-        supersede(earlier, frame);
+        clear_superseded_retain_flags(earlier, frame);
         self.output.extend_from_slice(frame);
     }
 
@@ -255,7 +255,10 @@ impl BridgeSendWindow {
             self.refused.push(UnackedBridgeMessage { refusal: None, ..message });
             return AckVerdict::Kept { is_news: false };
         }
-        supersede(self.refused.iter_mut().filter(|other| is_earlier(other)), &message.frame);
+        clear_superseded_retain_flags(
+            self.refused.iter_mut().filter(|other| is_earlier(other)),
+            &message.frame,
+        );
         self.finish(&message);
         AckVerdict::Accepted
     }
@@ -283,7 +286,10 @@ impl BridgeSendWindow {
 
 /// If `newer` is a retained PUBLISH, clears the retain flag of the `earlier` messages on its topic, so that resending
 /// them cannot overwrite it.
-fn supersede<'a>(earlier: impl Iterator<Item = &'a mut UnackedBridgeMessage>, newer: &[u8]) {
+fn clear_superseded_retain_flags<'a>(
+    earlier: impl Iterator<Item = &'a mut UnackedBridgeMessage>,
+    newer: &[u8],
+) {
     if codec::is_publish(newer) && newer[0] & RETAIN != 0 {
         let topic = topic_of(newer);
         for message in earlier.filter(|it| it.frame[0] & RETAIN != 0 && topic_of(&it.frame) == topic) {

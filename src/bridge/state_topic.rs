@@ -1,6 +1,6 @@
 //! The messages that tell whether a bridge is connected: `1` in a publish, and `0` in a will. This module is pure.
 
-use crate::codec::encoded;
+use crate::codec::encode_or_empty;
 use crate::codec::packet::{Packet, Properties, ProtocolVersion, Publish, QoS, Will};
 use crate::topic::Topic;
 
@@ -24,5 +24,5 @@ pub fn connected(topic: Option<&str>, retain: bool, version: ProtocolVersion) ->
         properties,
         payload: b"1",
     };
-    encoded(&Packet::Publish(publish), version)
+    encode_or_empty(&Packet::Publish(publish), version)
 }

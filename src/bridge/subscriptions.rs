@@ -11,7 +11,7 @@ use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
 use super::greeting::subscribe;
-use crate::codec::encoded;
+use crate::codec::encode_or_empty;
 use crate::codec::packet::{
     Packet, PacketId, Properties, ProtocolVersion, QoS, ReasonCode, RetainHandling, Unsubscribe,
 };
@@ -215,7 +215,7 @@ impl RemoteSubscriptions {
     fn unsubscribe(&mut self, filter: &str) {
         let packet_id = self.begin(SubscriptionRequestPurpose::Removal);
         let packet = Unsubscribe { packet_id, filters: vec![filter], properties: Properties::NONE };
-        self.to_remote.extend(encoded(&Packet::Unsubscribe(packet), self.options.version));
+        self.to_remote.extend(encode_or_empty(&Packet::Unsubscribe(packet), self.options.version));
     }
 
     /// Registers a request, and returns its packet identifier. These count down, to avoid those of messages, which

@@ -12,7 +12,7 @@ use super::client::Client;
 use super::connect::{AcceptedConnection, ConnectionEnding};
 use super::context::FlushAndMetricsBatch;
 use super::edges::{EdgePublishChecker, EdgePublishVerdict};
-use super::naming::edge_topic;
+use super::naming::edge_status_topic;
 use super::publish::{
     PublishRejection, PublishSource, PublisherAwaitingAck, RecentPublishTopicCache, acknowledge,
 };
@@ -128,7 +128,7 @@ impl ClientConnection {
                 // If the filters cannot be left to the urgent session yet, the module `edge` tries again later.
                 broker.subscriptions.divert(&self.client, &filters);
                 broker.subscriptions.end_former_diversions(&self.client);
-                broker.publishing.publish_state(&edge_topic(&rights.name, "state"), b"1");
+                broker.publishing.publish_state(&edge_status_topic(&rights.name, "state"), b"1");
             }
         }
     }
@@ -177,7 +177,7 @@ impl ClientConnection {
         backing: Option<&Bytes>,
         batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), PacketCloseReason> {
-        if is_watched(broker) {
+        if is_packet_monitoring_on(broker) {
             self.watch(broker, packet, batch.now);
         }
         let now = batch.now;
@@ -212,7 +212,7 @@ impl ClientConnection {
         mut input: &'a [u8],
         batch: &mut FlushAndMetricsBatch,
     ) -> &'a [u8] {
-        if is_watched(broker) {
+        if is_packet_monitoring_on(broker) {
             return input;
         }
         self.with_session(batch, |session, batch| {
@@ -608,7 +608,7 @@ impl ClientConnection {
 
 /// Returns whether traces or the list of slow subscribers have to see the packets of clients.
 #[inline]
-fn is_watched(broker: &Broker) -> bool {
+fn is_packet_monitoring_on(broker: &Broker) -> bool {
     broker.context.tracer.is_on_clients() | broker.context.slow.is_on()
 }
 

@@ -21,7 +21,7 @@ use crate::codec::packet::{PropertySet, ReasonCode};
 use crate::log_throttle::LogThrottle;
 use crate::message::ApplicationMessage;
 use crate::rules::EDGE_TIME_USER_PROPERTY;
-use crate::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirthTracker, certified_birth};
+use crate::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirthTracker, birth_topic_of_certificate};
 use crate::topic::{Topic, TopicFilter};
 
 /// The user property in which the hub records which edge node a message came from.
@@ -256,7 +256,7 @@ impl EdgePublishChecker {
             });
         };
         let (edge, topic) = (&*rights.name, message.topic.as_str());
-        let certified = certified_birth(topic).and_then(|birth| Topic::new(birth).ok());
+        let certified = birth_topic_of_certificate(topic).and_then(|birth| Topic::new(birth).ok());
         if !rights.topics.goes_up(certified.unwrap_or(message.topic)) {
             links.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
             links.permissions.report_denied(&link.client, "publish", topic, AclRefusal::NotGranted);
@@ -279,8 +279,8 @@ impl EdgePublishChecker {
             );
         }
         // A Sparkplug certificate is exempt from the grant's limits: publishing the birth would create it anyway.
-        let retain =
-            message.retain && (certified.is_some() || has_room(retained, links, rights, message, now));
+        let retain = message.retain
+            && (certified.is_some() || try_reserve_edge_retained(retained, links, rights, message, now));
         if message.retain && !retain {
             // The new message is not retained, so the topic's retained message is out of date.
             links.retained.clear(message.topic, now);
@@ -298,7 +298,7 @@ impl EdgePublishChecker {
 }
 
 /// Returns whether the edge may retain this message, and counts it if so.
-fn has_room(
+fn try_reserve_edge_retained(
     counted: &mut Option<(usize, usize, Instant)>,
     links: &EdgeLinks,
     rights: &EdgeRights,
@@ -310,7 +310,7 @@ fn has_room(
         (messages, bytes, now)
     };
     let held = links.retained.find(message.topic, now);
-    let former = held.and_then(|held| value::with_application(&held.entry, None, retained_size)?);
+    let former = held.and_then(|held| value::with_decoded_retained(&held.entry, None, retained_size)?);
     let new = retained_size(message);
     loop {
         let (messages, bytes, at) = counted.get_or_insert_with(count);

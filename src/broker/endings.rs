@@ -7,7 +7,7 @@ use rumormq_gossip::Stamp;
 
 use super::client::{BrokerCloseReason, Client, ClientGuard, ClientState};
 use super::context::{BrokerContext, FlushAndMetricsBatch};
-use super::naming::is_of_edge_link;
+use super::naming::is_edge_link_client;
 use super::publish::PublishPipeline;
 use super::record::{PendingRetainedDeliveries, SessionTimerKind};
 use super::routing::Routing;
@@ -119,7 +119,7 @@ impl SessionTerminator {
     /// until their own timers fire, because that connection may still be open across a partition.
     fn expire_session(&self, client: &Arc<Client>, state: ClientGuard<'_>, batch: &mut FlushAndMetricsBatch) {
         let (blocks, receiver) = (&self.context.blocks, BacklogReceiver::Client(client.id()));
-        if is_of_edge_link(client.id()) {
+        if is_edge_link_client(client.id()) {
             // Messages published after the expiry will not reach the other end either. They count as one more loss.
             let mut owed = state.session.owed();
             owed.add(&CountedPublishIds::unnamed(1));

@@ -81,8 +81,8 @@ pub use auth::{ClientAccessControl, ConnectRefused};
 use backlogs::BacklogBudgetEnforcer;
 use backup::BackupImporter;
 pub use backup::{
-    OtherBrokerSession, RestoreSkipReason, RestoredMessages, SessionsBackup, retained_backup,
-    session_beginning,
+    OtherBrokerSession, RestoreSkipReason, RestoredMessages, SessionsBackup, backup_session_start_time,
+    retained_backup,
 };
 use client::Subscriber;
 pub use client::{ClientBacklogLag, ClientSummary, DurabilityGate};
@@ -105,11 +105,11 @@ pub use histories::{Histories, HistoryReader, HistorySize, ReplayOutcome};
 use host::ClusterHost;
 use naming::TopicRewriteRules;
 pub(crate) use naming::bridge_state_name;
-pub use naming::{BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, RewriteRule, edge_topic};
+pub use naming::{BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, RewriteRule, edge_status_topic};
 use persistence::RestoredEntryCounts;
 pub use persistence::{
-    AfterSaveActions, BrokerStorage, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters, write_blocks,
-    write_changes,
+    AfterSaveActions, BrokerStorage, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters,
+    append_body_blocks_for_keeper, encode_changes_for_keeper,
 };
 use publish::PublishPipeline;
 pub use publish::{DetailedPublishError, Published, RouteBarrier, TopicResolver, Unpublished};

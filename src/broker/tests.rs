@@ -588,7 +588,11 @@ fn topics_that_only_the_first_release_accepted_reach_no_client() {
         expires_at: None,
     };
     let topic = "b\u{1}";
-    let entry = Entry::new(topic.as_bytes(), Some(&value::write(&application(topic), now)), Stamp(1));
+    let entry = Entry::new(
+        topic.as_bytes(),
+        Some(&value::encode_retained_message(&application(topic), now)),
+        Stamp(1),
+    );
     host.show_retained(&entry, RetainedSource::Learned, HybridTime { now, stamp_ms: 0 });
     let mut late = connect_as(&broker, "l", true, PropertySet::EMPTY);
     handle(&broker, &mut late, subscribe_to("+"));

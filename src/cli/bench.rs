@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 
 use super::failure::CommandFailure;
-use super::remote::ask::{print, tell as tell_line};
+use super::remote::ask::{print, print_to_stderr as tell_line};
 use super::run::{StopSignals, runtime_with};
 use super::table::TextTable;
 use crate::bench::fleet::{FleetBench, FleetBenchStep};
@@ -251,14 +251,14 @@ fn line(progress: &BenchProgress) -> String {
         return format!("connecting: {connections} so far");
     }
     if *published > 0 {
-        line += &format!("  published {}/s", short(*published as f64));
+        line += &format!("  published {}/s", format_four_digits(*published as f64));
     }
     if *received > 0 {
-        line += &format!("  received {}/s", short(*received as f64));
+        line += &format!("  received {}/s", format_four_digits(*received as f64));
         line += &format!("  p50 {}  p99 {}", time(latency.p50), time(latency.p99));
     }
     if *outstanding > 0 {
-        line += &format!("  on their way {}", short(*outstanding as f64));
+        line += &format!("  on their way {}", format_four_digits(*outstanding as f64));
     }
     line
 }
@@ -266,7 +266,7 @@ fn line(progress: &BenchProgress) -> String {
 fn table(plan: &BenchPlan, report: &BenchReport) -> String {
     let mut table = TextTable::new(&["", "COUNT", "A SECOND", "P50", "P99", "P99.9", "LONGEST"]);
     let mut row = |what: &str, count: u64, rate: f64, times: Option<&LatencyPercentiles>| {
-        let rate = if rate > 0.0 { short(rate) } else { String::new() };
+        let rate = if rate > 0.0 { format_four_digits(rate) } else { String::new() };
         let times = times.cloned().unwrap_or_default();
         let times = [times.p50, times.p99, times.p999, times.max].map(time);
         table.push([vec![what.to_owned(), count.to_string(), rate], times.to_vec()].concat());
@@ -293,14 +293,14 @@ fn table(plan: &BenchPlan, report: &BenchReport) -> String {
             report.duplicates,
             report.out_of_order,
             report.unexpected,
-            short(report.bytes_per_second)
+            format_four_digits(report.bytes_per_second)
         );
     }
     text
 }
 
 /// Returns a number in four digits.
-fn short(number: f64) -> String {
+fn format_four_digits(number: f64) -> String {
     match number {
         n if n < 10_000.0 => format!("{n:.0} "),
         n if n < 10_000_000.0 => format!("{:.1} k", n / 1e3),

@@ -81,13 +81,13 @@ impl CheckArgs {
             return verdict;
         }
         if errors.is_empty() {
-            errors.extend(resolution.config.data_dir.iter().flat_map(|path| damage_in(path)));
+            errors.extend(resolution.config.data_dir.iter().flat_map(|path| find_data_dir_damage(path)));
         }
         if resolution.errors.is_empty() {
             errors.extend(resolution.config.futile_rules(&resolution.config));
         }
         if errors.is_empty() && self.sinks {
-            errors.extend(try_targets(&resolution.config)?);
+            errors.extend(probe_sink_targets(&resolution.config)?);
         }
         if resolution.errors.is_empty() {
             for advice in resolution.config.doubts() {
@@ -110,14 +110,14 @@ impl CheckArgs {
 }
 
 /// Connects to the targets that the node would write to. Returns their failures.
-fn try_targets(config: &Config) -> Result<Vec<String>, CommandFailure> {
+fn probe_sink_targets(config: &Config) -> Result<Vec<String>, CommandFailure> {
     let own = config.sink.iter().filter(|sink| sink.is_reached_from(&config.site));
-    let results = runtime()?.block_on(async { join_all(own.map(sink::try_target)).await });
+    let results = runtime()?.block_on(async { join_all(own.map(sink::test_target_connection)).await });
     Ok(results.into_iter().filter_map(Result::err).map(|failure| printable(&failure)).collect())
 }
 
 /// Reads all of a data directory, if it exists and no node uses it. Returns the damage that it has.
-fn damage_in(path: &Path) -> Vec<String> {
+fn find_data_dir_damage(path: &Path) -> Vec<String> {
     match path.exists().then(|| store::check(path)) {
         None => Vec::new(),
         Some(Ok(checked)) if checked.damage.is_empty() => {

@@ -84,9 +84,11 @@ impl ApiClient {
         let limit = MAX_LIMIT.to_string();
         let mut asked: Vec<(&str, &str)> = vec![("limit", &limit)];
         asked.extend(parameters.iter().filter_map(|(name, value)| Some((*name, (*value)?))));
-        let (mut entries, mut next, mut missing) = parse::<T>(&self.ask(path, &asked)?)?.into_parts();
+        let (mut entries, mut next, mut missing) =
+            parse_api_response::<T>(&self.ask(path, &asked)?)?.into_parts();
         while let Some(cursor) = next {
-            let page: T = parse(&self.ask(path, &[&asked[..], &[("cursor", &cursor)]].concat())?)?;
+            let page: T =
+                parse_api_response(&self.ask(path, &[&asked[..], &[("cursor", &cursor)]].concat())?)?;
             let (more, after, missed) = page.into_parts();
             entries.extend(more);
             missing.extend(missed);
@@ -196,7 +198,7 @@ impl NodeApiEndpoint {
             );
             CommandFailure::Usage(format!("{base} cannot be asked for this: {reason}; {advice}"))
         };
-        let (base, basic) = without_user(self.url());
+        let (base, basic) = split_basic_auth_from_url(self.url());
         let url: ServiceUrl = format!("{base}{path}").parse().map_err(|_| unusable("it is no valid URL"))?;
         let mut headers = HeaderMap::new();
         if let Some(value) = token.map(|token| format!("Bearer {token}")).or(basic) {
@@ -232,7 +234,7 @@ impl NodeApiEndpoint {
 
     /// Returns the URL of the node for messages, without a user and a password.
     pub(super) fn base(&self) -> String {
-        let url = without_user(self.url()).0;
+        let url = split_basic_auth_from_url(self.url()).0;
         // An `@` in the path may be the end of a password whose slash is not encoded.
         match (url.split_once("://"), url.rsplit_once('@')) {
             (Some((scheme, _)), Some((_, rest))) => format!("{scheme}://...@{rest}"),
@@ -272,7 +274,7 @@ pub(super) fn runtime() -> Result<&'static Runtime, CommandFailure> {
 }
 
 /// Splits `user:password@` off a URL, as the value of an Authorization header for a proxy in front of the node.
-fn without_user(url: String) -> (String, Option<String>) {
+fn split_basic_auth_from_url(url: String) -> (String, Option<String>) {
     let (scheme, rest) = url.split_once("://").unwrap_or_default();
     let Some(at) = rest.split('/').next().and_then(|authority| authority.rfind('@')) else {
         return (url, None);
@@ -296,13 +298,13 @@ fn with_parameters(path: &str, parameters: &[(&str, &str)]) -> Result<String, Co
 }
 
 /// Parses an answer.
-pub(super) fn parse<T: DeserializeOwned>(body: &str) -> Result<T, CommandFailure> {
+pub(super) fn parse_api_response<T: DeserializeOwned>(body: &str) -> Result<T, CommandFailure> {
     serde_json::from_str(body)
         .map_err(|error| CommandFailure::Answer(format!("the answer is not that of a RumorMQ node: {error}")))
 }
 
 /// Writes an answer that was joined from several ones.
-pub(super) fn unparse(view: &impl Serialize) -> Result<String, CommandFailure> {
+pub(super) fn serialize_api_response(view: &impl Serialize) -> Result<String, CommandFailure> {
     serde_json::to_string(view).map_err(|error| CommandFailure::Answer(error.to_string()))
 }
 
@@ -325,7 +327,10 @@ mod tests {
     #[test]
     fn a_password_is_decoded_and_never_shown() {
         let basic = format!("Basic {}", BASE64_STANDARD.encode("ann:a/b@c%"));
-        assert_eq!(without_user("https://ann:a%2Fb%40c%@host".into()), ("https://host".into(), Some(basic)));
+        assert_eq!(
+            split_basic_auth_from_url("https://ann:a%2Fb%40c%@host".into()),
+            ("https://host".into(), Some(basic))
+        );
         for (http, shown) in [
             ("https://ann:secret@host/x", "https://host/x"),
             ("https://ann:se/cret@host/x", "https://...@host/x"),

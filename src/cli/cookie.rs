@@ -26,10 +26,11 @@ pub(super) struct CookieArgs {
 
 impl CookieArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
-        let line = new_line().map_err(|error| CommandFailure::System("cannot make a cookie", error))?;
+        let line =
+            generate_cookie_line().map_err(|error| CommandFailure::System("cannot make a cookie", error))?;
         match self.file {
             None => print(&line),
-            Some(path) => match write(&path, &line) {
+            Some(path) => match create_cookie_file(&path, &line) {
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
                     Err(CommandFailure::Usage(format!(
                         "{} exists already, and a cluster may rely on it: to change a cookie, add a line to the file",
@@ -42,13 +43,13 @@ impl CookieArgs {
     }
 }
 
-pub(super) fn new_line() -> io::Result<Zeroizing<String>> {
+pub(super) fn generate_cookie_line() -> io::Result<Zeroizing<String>> {
     let mut random = Zeroizing::new([0; COOKIE_RANDOM_BYTES]);
     getrandom::fill(&mut random[..]).map_err(|error| io::Error::other(error.to_string()))?;
     Ok(Zeroizing::new(BASE64_STANDARD.encode(&random[..]) + "\n"))
 }
 
-fn write(path: &Path, line: &str) -> io::Result<()> {
+fn create_cookie_file(path: &Path, line: &str) -> io::Result<()> {
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
     file.write_all(line.as_bytes())?;
     file.sync_all()

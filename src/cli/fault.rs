@@ -4,15 +4,15 @@ use std::backtrace::Backtrace;
 use std::panic::{PanicHookInfo, catch_unwind, set_hook};
 use std::process::ExitCode;
 
-use super::remote::ask::tell;
+use super::remote::ask::print_to_stderr;
 
 /// Runs the command. A panic in it, or in a node's task, is reported in one line, because users of the command have no
 /// use for a backtrace. Developers get one with `RUST_BACKTRACE=full`.
 pub(super) fn guard(command: fn() -> ExitCode) -> ExitCode {
     set_hook(Box::new(|panic| {
-        tell(&line(panic));
+        print_to_stderr(&line(panic));
         if std::env::var_os("RUST_BACKTRACE").is_some_and(|value| value == "full") {
-            tell(&Backtrace::force_capture().to_string());
+            print_to_stderr(&Backtrace::force_capture().to_string());
         }
     }));
     catch_unwind(command).unwrap_or(ExitCode::FAILURE)

@@ -17,7 +17,7 @@ const HELP_COMMAND_GROUPS: [(&str, &str); 8] = [
 ];
 
 /// Returns the command with a help text that lists its subcommands by task.
-pub(super) fn grouped(command: Command) -> Command {
+pub(super) fn with_grouped_help(command: Command) -> Command {
     let mut groups = String::new();
     for (task, names) in HELP_COMMAND_GROUPS {
         let subcommands = names.split(' ').filter_map(|name| command.find_subcommand(name));
@@ -39,7 +39,7 @@ mod tests {
     #[test]
     fn each_command_is_listed_once() {
         let command = crate::cli::Arguments::command();
-        let help = super::grouped(command.clone()).render_help().to_string();
+        let help = super::with_grouped_help(command.clone()).render_help().to_string();
         for name in command.get_subcommands().filter(|it| !it.is_hide_set()).map(|it| it.get_name()) {
             assert_eq!(help.matches(&format!("\n  {name} ")).count(), 1, "{name} in {help}");
         }

@@ -64,30 +64,32 @@ impl TargetNodeFlags {
         let (http, token_file) = match (self.http, self.data_dir, self.config) {
             (Some(http), ..) => return Ok(NodeApiEndpoint { http, http_token_file: self.http_token_file }),
             (None, None, None) => {
-                let of_file = variable(Sources::FILE_VARIABLE).and_then(|it| read_config(it.as_ref()).ok());
+                let of_file = read_env_var(Sources::FILE_VARIABLE)
+                    .and_then(|it| read_http_address_and_token_path(it.as_ref()).ok());
                 let (http, token_file) = of_file.unwrap_or_default();
-                let of_dir = || HttpAddressFile::read(variable("RUMORMQ_DATA_DIR")?.as_ref()).ok();
-                match variable("RUMORMQ_HTTP") {
+                let of_dir = || HttpAddressFile::read(read_env_var("RUMORMQ_DATA_DIR")?.as_ref()).ok();
+                match read_env_var("RUMORMQ_HTTP") {
                     // That may be another node, which must not get this one's token.
                     Some(http) => (Some(http), None),
                     None => (of_dir().or(http), token_file),
                 }
             }
             (None, dir, config) => {
-                let (http, token_file) = config.as_deref().map(read_config).transpose()?.unwrap_or_default();
+                let (http, token_file) =
+                    config.as_deref().map(read_http_address_and_token_path).transpose()?.unwrap_or_default();
                 (dir.as_deref().map(HttpAddressFile::read).transpose()?.or(http), token_file)
             }
         };
         // A user who may not read the token can still ask for what needs none.
         let token_file = token_file
-            .filter(|it| variable("RUMORMQ_HTTP_TOKEN_FILE").is_none() && fs::File::open(it).is_ok());
-        let http = http.map_or_else(|| Config::default().http.to_string(), reachable);
+            .filter(|it| read_env_var("RUMORMQ_HTTP_TOKEN_FILE").is_none() && fs::File::open(it).is_ok());
+        let http = http.map_or_else(|| Config::default().http.to_string(), local_connect_address);
         Ok(NodeApiEndpoint { http, http_token_file: self.http_token_file.or(token_file) })
     }
 }
 
 /// Returns the HTTP address and the token file of a configuration. Its other settings and files are not read.
-fn read_config(path: &Path) -> Result<(Option<String>, Option<PathBuf>), String> {
+fn read_http_address_and_token_path(path: &Path) -> Result<(Option<String>, Option<PathBuf>), String> {
     let name = path.display();
     let text = text_file::read(path, TextFileKind::CONFIGURATION)
         .map_err(|error| format!("cannot read {name}: {error}"))?;
@@ -99,7 +101,7 @@ fn read_config(path: &Path) -> Result<(Option<String>, Option<PathBuf>), String>
 }
 
 /// Returns the address at which this machine reaches a listener.
-fn reachable(http: String) -> String {
+fn local_connect_address(http: String) -> String {
     // The setting may have brackets around IPv4, too.
     match http.parse::<SocketAddr>().or_else(|_| http.replace(['[', ']'], "").parse()) {
         Ok(bound) if bound.ip().is_unspecified() => format!("{}:{}", Ipv4Addr::LOCALHOST, bound.port()),
@@ -108,7 +110,7 @@ fn reachable(http: String) -> String {
     }
 }
 
-fn variable(name: &str) -> Option<String> {
+fn read_env_var(name: &str) -> Option<String> {
     Some(unquoted(&std::env::var(name).ok()?).to_owned()).filter(|value| !value.is_empty())
 }
 

@@ -45,7 +45,7 @@ pub fn main() -> ExitCode {
 }
 
 fn execute() -> ExitCode {
-    let arguments = Arguments::from_arg_matches(&help::grouped(Arguments::command()).get_matches());
+    let arguments = Arguments::from_arg_matches(&help::with_grouped_help(Arguments::command()).get_matches());
     let done = match arguments.unwrap_or_else(|error| error.exit()).command {
         Command::Run(run) => run.execute(),
         Command::Check(check) => check.execute(),
@@ -95,7 +95,7 @@ fn execute() -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             for line in failure.to_string().lines() {
-                remote::ask::tell(&format!("rumormq: {line}"));
+                remote::ask::print_to_stderr(&format!("rumormq: {line}"));
             }
             failure.exit_code()
         }

@@ -7,11 +7,11 @@ use crate::machine::clock;
 
 /// Reads an age or a time. Returns milliseconds since 1970.
 pub(super) fn moment(text: &str) -> Result<u64, &'static str> {
-    crate::moment::parse(text, clock::cluster_us(), &TimeZone::system()).map(|us| us / 1000)
+    crate::moment::parse_time_to_unix_us(text, clock::cluster_us(), &TimeZone::system()).map(|us| us / 1000)
 }
 
 /// Returns milliseconds since 1970 as a time of RFC 3339, in UTC.
-pub(super) fn utc(ms: u64) -> String {
+pub(super) fn format_utc_from_millis(ms: u64) -> String {
     i64::try_from(ms)
         .ok()
         .and_then(|it| Timestamp::from_millisecond(it).ok())
@@ -19,6 +19,6 @@ pub(super) fn utc(ms: u64) -> String {
 }
 
 /// Returns microseconds since 1970 as such a time. It always has six digits after the point, so times sort as texts.
-pub(super) fn utc_exactly(us: u64) -> String {
-    format!("{}.{:06}Z", utc(us / 1_000_000 * 1000).trim_end_matches('Z'), us % 1_000_000)
+pub(super) fn format_utc_from_micros(us: u64) -> String {
+    format!("{}.{:06}Z", format_utc_from_millis(us / 1_000_000 * 1000).trim_end_matches('Z'), us % 1_000_000)
 }

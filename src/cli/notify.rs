@@ -36,7 +36,8 @@ impl ServiceManager {
     /// Returns the service manager that started this process, if one did and expects messages.
     pub(super) fn of_this_process() -> ServiceManager {
         let named = std::env::var("NOTIFY_SOCKET").ok();
-        let socket = named.and_then(|name| open(&name).inspect_err(complain).ok()).map(Arc::new);
+        let socket =
+            named.and_then(|name| open(&name).inspect_err(log_systemd_notify_error).ok()).map(Arc::new);
         let watchdog = sd_notify::watchdog_enabled().filter(|time| !time.is_zero() && socket.is_some());
         let signs_of_life = watchdog.map(|time| {
             let mut ticks = interval(time / 2);
@@ -74,7 +75,7 @@ impl ServiceManager {
     /// Reports that the configuration is being read again, until [`ServiceManager::ready`]. From the time the manager
     /// sees whether this answers its signal (`Type=notify-reload`).
     pub(super) fn reloading(&self) {
-        if let Ok(now) = NotifyState::monotonic_usec_now().inspect_err(complain) {
+        if let Ok(now) = NotifyState::monotonic_usec_now().inspect_err(log_systemd_notify_error) {
             self.send(&[NotifyState::Reloading, now]);
         }
     }
@@ -105,7 +106,7 @@ impl NotifySocket {
     fn send(&self, states: &[NotifyState<'_>]) {
         let text = states.iter().map(NotifyState::to_string).collect::<Vec<_>>().join("\n");
         if let Err(error) = self.0.send_to_addr(text.as_bytes(), &self.1) {
-            complain(&error);
+            log_systemd_notify_error(&error);
         }
     }
 }
@@ -123,6 +124,6 @@ fn open(name: &str) -> io::Result<NotifySocket> {
     Ok(NotifySocket(socket, address))
 }
 
-fn complain(error: &io::Error) {
+fn log_systemd_notify_error(error: &io::Error) {
     tracing::warn!(%error, "cannot tell the service manager how the node is: check NotifyAccess= of its unit");
 }

@@ -10,7 +10,7 @@ const MACOS_OPEN_FILES_MAX: u64 = 10_240;
 const PREALLOCATED_FDS_MAX: u64 = 1 << 17;
 
 /// Raises the limit as far as the process may, and returns it. This is quickest while the process has one thread.
-pub(super) fn raise() -> u64 {
+pub(super) fn raise_open_file_limit() -> u64 {
     let limit = getrlimit(Resource::Nofile);
     let wanted = Rlimit { current: limit.maximum.or(Some(MACOS_OPEN_FILES_MAX)), maximum: limit.maximum };
     let granted = match setrlimit(Resource::Nofile, wanted) {
@@ -25,7 +25,7 @@ pub(super) fn raise() -> u64 {
 
 /// Logs a warning if this number of files does not suffice for `max_connections`.
 pub(super) fn warn_if_too_few(files: u64, max_connections: usize) {
-    let most = crate::machine::files_for_clients();
+    let most = crate::machine::client_sockets_max();
     let is_asked_for = max_connections != Limits::default().max_connections;
     if is_asked_for && most < max_connections {
         tracing::warn!(

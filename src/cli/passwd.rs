@@ -10,7 +10,9 @@ use zeroize::Zeroizing;
 
 use super::failure::CommandFailure;
 use crate::access::password::PasswordVerifier;
-use crate::access::password::file::{PasswordFile, check_form, check_name, edit};
+use crate::access::password::file::{
+    PasswordFile, check_name, check_password_file_format, replace_user_verifiers,
+};
 use crate::access::password::scram::{NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN, ScramVerifier};
 use crate::text_file::{self, TextFileKind, TextLines};
 
@@ -39,10 +41,10 @@ impl PasswdArgs {
             Err(error) => return Err(self.failed(error)),
         };
         // Nothing is written to a file that is not a password file. A password file with errors can be edited.
-        check_form(&content)
+        check_password_file_format(&content)
             .map_err(|error| CommandFailure::Usage(format!("{}: {error}", self.file.display())))?;
         let verifiers = if self.delete { Vec::new() } else { verifiers(self.scram)? };
-        let edited = edit(&content, &self.user, &verifiers)
+        let edited = replace_user_verifiers(&content, &self.user, &verifiers)
             .map_err(|error| CommandFailure::Usage(error.to_string()))?;
         let Some(edited) = edited else {
             return Err(CommandFailure::Usage(format!(
@@ -115,22 +117,22 @@ fn ask() -> io::Result<Zeroizing<String>> {
 fn replace(path: &Path, content: &str) -> io::Result<()> {
     // A link continues to point to its target.
     let path = &fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-    match replace_whole(path, content) {
-        Err(error) if is_refused(&error) && path.exists() => overwrite(path, content),
+    match replace_file_by_rename(path, content) {
+        Err(error) if is_file_replacement_refused(&error) && path.exists() => overwrite(path, content),
         result => result,
     }
 }
 
 /// Returns whether a new file cannot be put there, because that is not permitted, or because the file is a mount of its
 /// own, as in containers.
-fn is_refused(error: &io::Error) -> bool {
+fn is_file_replacement_refused(error: &io::Error) -> bool {
     use io::ErrorKind::{CrossesDevices, PermissionDenied, ReadOnlyFilesystem, ResourceBusy};
     matches!(error.kind(), PermissionDenied | ResourceBusy | CrossesDevices | ReadOnlyFilesystem)
 }
 
-fn replace_whole(path: &Path, content: &str) -> io::Result<()> {
-    let (new, file) = create_beside(path)?;
-    let replaced = fill(file, path, content).and_then(|()| fs::rename(&new, path));
+fn replace_file_by_rename(path: &Path, content: &str) -> io::Result<()> {
+    let (new, file) = create_sibling_temp_file(path)?;
+    let replaced = write_replacement_file(file, path, content).and_then(|()| fs::rename(&new, path));
     if replaced.is_err() {
         let _ = fs::remove_file(&new);
     }
@@ -146,7 +148,7 @@ fn overwrite(path: &Path, content: &str) -> io::Result<()> {
 
 /// Creates a new file in the same directory. No other user can have prepared it, for example as a link to another
 /// place: its name is not known before, and an existing file is not opened.
-fn create_beside(path: &Path) -> io::Result<(PathBuf, fs::File)> {
+fn create_sibling_temp_file(path: &Path) -> io::Result<(PathBuf, fs::File)> {
     let mut name = path.file_name().unwrap_or_default().to_owned();
     let random = getrandom::u64().map_err(|error| io::Error::other(error.to_string()))?;
     name.push(format!(".{random:016x}.new"));
@@ -155,7 +157,7 @@ fn create_beside(path: &Path) -> io::Result<(PathBuf, fs::File)> {
     Ok((new, file))
 }
 
-fn fill(mut file: fs::File, path: &Path, content: &str) -> io::Result<()> {
+fn write_replacement_file(mut file: fs::File, path: &Path, content: &str) -> io::Result<()> {
     if let Ok(old) = fs::metadata(path) {
         let new = file.metadata()?;
         if (new.uid(), new.gid()) != (old.uid(), old.gid()) {

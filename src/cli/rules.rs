@@ -6,9 +6,9 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 
-use super::client::unparse;
+use super::client::serialize_api_response;
 use super::failure::CommandFailure;
-use super::remote::ask::{print, tell};
+use super::remote::ask::{print, print_to_stderr};
 use super::table::printable;
 use crate::machine::clock;
 use crate::rules::{RuleTrialError, TrialMessage};
@@ -82,15 +82,15 @@ impl RulesArgs {
             RuleTrialError::Failed(_) => CommandFailure::Answer(error.to_string()),
         })?;
         match &rows {
-            None => tell("no filter in FROM matches the topic"),
-            Some(rows) if rows.is_empty() && !test.json => tell("the message gives no row"),
+            None => print_to_stderr("no filter in FROM matches the topic"),
+            Some(rows) if rows.is_empty() && !test.json => print_to_stderr("the message gives no row"),
             Some(_) => {}
         }
         let rows = rows.unwrap_or_default();
         if test.json {
-            print(&unparse(&rows)?)
+            print(&serialize_api_response(&rows)?)
         } else {
-            rows.iter().try_for_each(|row| print(&unparse(row)?))
+            rows.iter().try_for_each(|row| print(&serialize_api_response(row)?))
         }
     }
 }

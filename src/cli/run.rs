@@ -39,7 +39,7 @@ impl RunArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
         let settings = LoadedSettings::read(&self.given)?;
         let config = &settings.config;
-        let files = open_files::raise();
+        let files = open_files::raise_open_file_limit();
         let log = logging::init(&config.log_level, config.log_format);
         open_files::warn_if_too_few(files, config.limits.max_connections);
         self.given.warn_of_misspelled();

@@ -66,7 +66,7 @@ pub(super) fn printable(cell: &str) -> String {
 }
 
 /// Escapes the control characters of a text as JSON does, if standard output is a terminal. Line ends and tabs stay.
-pub(super) fn for_stdout(text: &str) -> Cow<'_, str> {
+pub(super) fn escape_controls_on_terminal(text: &str) -> Cow<'_, str> {
     let is_unsafe = |it: char| it.is_control() && !matches!(it, '\n' | '\t');
     match text.contains(is_unsafe) && std::io::stdout().is_terminal() {
         true => text

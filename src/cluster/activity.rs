@@ -87,9 +87,9 @@ impl PeriodicWorkWatch {
     /// Waits for the next round and begins it. Rounds are `busy` apart on an active node, and `idle` apart otherwise.
     /// Returns when the round should have begun.
     pub async fn pause(&mut self, busy: Duration, idle: Duration) -> Instant {
-        let mut due = wakeups::next(clock::now(), idle);
+        let mut due = wakeups::next_aligned_tick(clock::now(), idle);
         if timeout_at(due.into(), self.active()).await.is_ok() {
-            due = due.min(wakeups::next(clock::now(), busy));
+            due = due.min(wakeups::next_aligned_tick(clock::now(), busy));
             sleep_until(due.into()).await;
         }
         self.begin_round();
@@ -99,7 +99,7 @@ impl PeriodicWorkWatch {
 
 /// Reports that the periodic safety check (the sweep) has found work for `part` that no wake-up had signalled. In
 /// production the work is only late, but a simulation fails.
-pub fn report_missed(part: &'static str) {
+pub fn report_missed_wakeup(part: &'static str) {
     tracing::trace!(target: "rumormq::custody", machine = "sweep", state = part);
 }
 

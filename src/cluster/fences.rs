@@ -16,7 +16,7 @@ use super::forward::ForwardStreams;
 use super::sets::{RETAINED_SET, ReplicatedSets, SITE_LOCAL_RETAINED_SET};
 use super::stream::grace_period;
 use super::wire::handover::HandoverMessage;
-use super::wire::origin_of;
+use super::wire::origin_id_of;
 use crate::machine::{spawn, spawn_in};
 
 /// The time between two checks whether a link is still up, and whether a claim still counts.
@@ -105,12 +105,12 @@ impl InFlightPublishFences {
         while let Some(joined) = nodes.join_next().await {
             // While this node stops, the tasks are cancelled.
             let Ok(Ok(Some((incarnation_id, fenced)))) = joined else { continue };
-            result.missing.remove(&origin_of(&incarnation_id));
-            result.received.push((origin_of(&incarnation_id), fenced.publishes));
+            result.missing.remove(&origin_id_of(&incarnation_id));
+            result.received.push((origin_id_of(&incarnation_id), fenced.publishes));
         }
         // Link readers may still be delivering the last publishes that they have received, and local publishers may
         // still be appending to the streams. Wait for both.
-        grace_period::wait().await;
+        grace_period::wait_for_publishes_being_routed().await;
         result
     }
 
@@ -122,7 +122,7 @@ impl InFlightPublishFences {
             let peer = fences.context.peers.find(&origin.name)?;
             let fenced = fences.ask_fence(&origin, None).await?;
             fences.streams.receive(&peer, &origin, fenced.sequence).await;
-            grace_period::wait().await;
+            grace_period::wait_for_publishes_being_routed().await;
             done.send(()).ok()
         }));
         awaited
@@ -147,7 +147,7 @@ impl InFlightPublishFences {
                 return;
             }
             let publishes = fences.streams.publish_count();
-            grace_period::wait().await;
+            grace_period::wait_for_publishes_being_routed().await;
             drop(answers);
             let Some(peer) = fences.context.peers.find(&asker.name) else { return };
             let sequence = peer.last_forward();
@@ -165,7 +165,7 @@ impl InFlightPublishFences {
         let Some(answers) = self.context.enter_answer() else { return };
         let fences = self.clone();
         spawn(async move {
-            grace_period::wait().await;
+            grace_period::wait_for_publishes_being_routed().await;
             fences.settle_publishes().await;
             drop(answers);
             fences.context.send(&asker, &HandoverMessage::Nothing { id });

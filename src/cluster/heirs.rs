@@ -21,7 +21,7 @@ use super::sets::ReplicatedSets;
 use super::transport::ClusterTransport;
 use super::wire::custody::{CustodyMessage, HeirForward, HeirMessage};
 use super::wire::forward::{ForwardRecipients, PublishNumberAndStamp};
-use super::wire::origin_of;
+use super::wire::origin_id_of;
 use crate::machine::{clock, spawn};
 use crate::message::{DeliveryTokenOrigin, PublishId, SharedDeliveryOutcome};
 
@@ -78,9 +78,9 @@ impl EndedOriginForwarder {
         forwards: Vec<HeirForward>,
     ) {
         let Some(answer) = self.context.enter_answer() else { return };
-        if !self.readers.knows(origin_of(&origin)) {
+        if !self.readers.knows(origin_id_of(&origin)) {
             self.sets.note_uncertain([origin.clone()]);
-            self.readers.meet_origins([origin_of(&origin)]);
+            self.readers.meet_origins([origin_id_of(&origin)]);
         }
         let (received, now) = (self.streams.inbound().stream(&origin), clock::now());
         let mut inbound = self.context.host.open_inbound(Arc::new(InheritedStreamOrigin(origin.clone())));
@@ -92,7 +92,7 @@ impl EndedOriginForwarder {
                 && let Some(message) = message.into_message(now).filter(|message| !message.is_expired(now))
             {
                 let (publish, to) =
-                    (PublishId { origin: origin_of(&origin), number }, ForwardRecipients::plain(sequence));
+                    (PublishId { origin: origin_id_of(&origin), number }, ForwardRecipients::plain(sequence));
                 message.with_application(|application| inbound.deliver(publish, application, retained, to));
             }
         }
@@ -104,7 +104,7 @@ impl EndedOriginForwarder {
                 tokio::time::sleep(BATCH_DELIVERED_CHECK_EVERY).await;
             }
             let (accepted, released) =
-                received.lock().acknowledgement_for_heir(&heirs.streams.floors(), origin_of(&origin));
+                received.lock().acknowledgement_for_heir(&heirs.streams.floors(), origin_id_of(&origin));
             heirs.tell_heir(&heir, HeirMessage::Ack(origin, accepted, released));
             drop(answer);
         });

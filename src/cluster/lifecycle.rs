@@ -7,8 +7,10 @@ use rumormq_gossip::chitchat::StartError;
 
 use super::connections::ClusterSockets;
 use super::membership::Peer;
-use super::readers::keep_reading;
-use super::replicas::{await_successors, collect_blocks, fetch_blocks, watch_pulse};
+use super::readers::run_session_catch_up;
+use super::replicas::{
+    fetch_blocks, release_ended_nodes_messages, run_block_garbage_collection, watch_for_process_suspension,
+};
 use super::sets::{ACCESS_CONTROL_SET, RETAINED_SET, SITE_LOCAL_RETAINED_SET};
 use super::wakeups::wait_while;
 use super::wire::NODE_STATUS_KEY;
@@ -33,12 +35,12 @@ impl Cluster {
         let replicas = self.replicas.clone();
         self.transport
             .spawn(self.handovers.clone().run(Arc::new(move |replica| replicas.is_judged(replica))));
-        self.transport.spawn(keep_reading(self.readers.clone()));
-        self.transport.spawn(await_successors(self.replicas.clone()));
+        self.transport.spawn(run_session_catch_up(self.readers.clone()));
+        self.transport.spawn(release_ended_nodes_messages(self.replicas.clone()));
         self.transport.spawn(self.streams.clone().load_runs());
-        self.transport.spawn(watch_pulse(self.replicas.clone()));
+        self.transport.spawn(watch_for_process_suspension(self.replicas.clone()));
         self.transport.spawn(fetch_blocks(self.replicas.clone()));
-        self.transport.spawn(collect_blocks(self.replicas.clone()));
+        self.transport.spawn(run_block_garbage_collection(self.replicas.clone()));
         Ok(())
     }
 

@@ -99,7 +99,7 @@ use sets::SetWatcher;
 pub use sets::{AccessWatermark, ClusterStatus, ReplicatedSets, RetainedWriteOrder, state_label};
 use shared::SharedMessageStore;
 pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
-pub use wire::origin_of;
+pub use wire::origin_id_of;
 
 #[cfg(any(test, fuzzing))]
 pub(crate) use hop::fuzz as fuzz_wan_link;

@@ -18,7 +18,7 @@ use super::link_state::{
 use super::membership::{Link, Peer, RelayPath};
 use super::sets::{LINK_STATE_SET, ReplicatedSets, SetReplication};
 use super::transport::ClusterTransport;
-use super::wire::origin_of;
+use super::wire::origin_id_of;
 use super::wire::relay::RoutedHead;
 use crate::thin::CollectBTree;
 
@@ -85,12 +85,12 @@ impl PeerPaths {
         });
         let kind = (is_slow(network), network.is_thin);
         if std::mem::replace(&mut state.kind, kind) != kind || is_changed {
-            state.paths = state.graph.paths(origin_of(&me), &state.own);
+            state.paths = state.graph.paths(origin_id_of(&me), &state.own);
             // On a shared channel, two hops take twice the airtime of one.
             state.paths.extend(
                 state
                     .graph
-                    .direct_paths(origin_of(&me), &state.own, network.is_thin)
+                    .direct_paths(origin_id_of(&me), &state.own, network.is_thin)
                     .filter(|_| is_slow(network)),
             );
         }
@@ -134,7 +134,7 @@ impl PeerPaths {
             )
         });
         let further = routed().filter(|(_, path)| path.is_sound).map(|(to, path)| {
-            let kind = if links.contains_key(&origin_of(to)) {
+            let kind = if links.contains_key(&origin_id_of(to)) {
                 MemberConnectionKind::Detour
             } else {
                 MemberConnectionKind::Path
@@ -149,7 +149,7 @@ impl PeerPaths {
             // Ping each link that a new detour avoids: its other end may have found it silent.
             let detoured =
                 ways.iter().filter(|way| way.1.kind == MemberConnectionKind::Detour && !shared.contains(way));
-            detoured.filter_map(|(to, _)| links.get(&origin_of(to))).for_each(|link| link.test(now));
+            detoured.filter_map(|(to, _)| links.get(&origin_id_of(to))).for_each(|link| link.test(now));
             *shared = ways;
             drop(shared);
             self.transport.handle_ways();
@@ -253,7 +253,7 @@ impl PeerPaths {
             if peer.review_route(route, delay, is_alive, now) {
                 context.counters.path_changes.inc();
                 context.changes.note();
-                log_way(incarnation_id, path);
+                log_peer_path(incarnation_id, path);
             }
             if path.is_sound && is_alive {
                 // Idle links are pinged rarely, so probes show first that hops have become slower.
@@ -280,7 +280,7 @@ impl PathsState {
             let links = node
                 .elements_of(LINK_STATE_SET, incarnation_id)
                 .filter_map(|it| PublishedLinkQuality::read(it.key(), it.value()));
-            self.graph.set(origin_of(incarnation_id), incarnation_id.name.clone(), links.collect());
+            self.graph.set(origin_id_of(incarnation_id), incarnation_id.name.clone(), links.collect());
         }
         std::mem::replace(&mut self.own, own) != self.own || !changed.is_empty()
     }
@@ -322,7 +322,7 @@ impl PathsState {
     fn members(&mut self, node: &mut Node, now: Instant) -> Vec<MemberPath> {
         let near = node.replicas().filter(|incarnation_id| !node.is_far(incarnation_id));
         let paths: BTreeMap<_, _> =
-            near.map(|it| (it.clone(), self.paths.get(&origin_of(it)).cloned())).collect_map();
+            near.map(|it| (it.clone(), self.paths.get(&origin_id_of(it)).cloned())).collect_map();
         let reached =
             || paths.iter().filter(|(_, path)| is_sound(path)).map(|(incarnation_id, _)| incarnation_id);
         if !reached().eq(&self.reached) {
@@ -340,7 +340,7 @@ fn is_sound(path: &Option<Path>) -> bool {
     path.as_ref().is_some_and(|path| path.is_sound)
 }
 
-fn log_way(peer: &IncarnationId, path: &Path) {
+fn log_peer_path(peer: &IncarnationId, path: &Path) {
     match (path.is_sound, path.through.first()) {
         (true, None) => tracing::info!(%peer, "the peer is reached directly again"),
         (true, Some(via)) => {

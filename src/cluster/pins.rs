@@ -19,7 +19,7 @@ use super::forward::ForwardStreams;
 use super::host::{DepartingSessionHandle, SessionPortion};
 use super::sets::ReplicatedSets;
 use super::wire::handover::{HandoverMessage, STREAM_PINS_PER_REQUEST_MAX};
-use crate::cluster::wakeups::next_slow_round;
+use crate::cluster::wakeups::next_waiting_tick;
 use crate::custody::{
     FinishedCatchUpRange, SessionCatchUpRange, SessionStreamPosition, StreamRetentionPin,
     StreamRetentionPinId,
@@ -64,7 +64,7 @@ impl MovedSessionPins {
 
     /// Returns when to call [`MovedSessionPins::handle_tick`].
     pub(super) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
-        (!self.streams.floors().is_empty()).then(|| next_slow_round(now))
+        (!self.streams.floors().is_empty()).then(|| next_waiting_tick(now))
     }
 
     /// Asks the owners of moved sessions whether origins must still keep messages for them. Releases the pins (marked
@@ -172,7 +172,7 @@ impl MovedSessionPins {
     pub(super) fn keep_routes(&self, client: &str, pins: &[StreamRetentionPinId], filters: Vec<TopicFilter>) {
         let present = if pins.is_empty() { return } else { self.sets.possible_origins() };
         if pins.iter().filter_map(|pin| present.get(&pin.origin)).any(|origin| self.sets.is_member(origin)) {
-            self.sets.add_interest(&unshared(&filters), &[], true, clock::now());
+            self.sets.add_interest(&unshared_subscription_filters(&filters), &[], true, clock::now());
             self.streams.floors().keep_routes(client, filters);
             self.drop_routes_without_pins(client);
         }
@@ -185,7 +185,7 @@ impl MovedSessionPins {
         if filters.is_empty() {
             return;
         }
-        self.sets.add_interest(&unshared(&filters), &[], true, clock::now());
+        self.sets.add_interest(&unshared_subscription_filters(&filters), &[], true, clock::now());
         self.streams.floors().meet(self.streams.number());
         self.streams.open_own_stream();
         if let Some(index) = self.context.peers.index_of(&self.stand_in()) {
@@ -230,7 +230,7 @@ impl MovedSessionPins {
     fn drop_routes_without_pins(&self, client: &str) {
         let filters = self.streams.floors().take_routes(client);
         if let Some(filters) = filters {
-            self.sets.remove_interest(&unshared(&filters), clock::now());
+            self.sets.remove_interest(&unshared_subscription_filters(&filters), clock::now());
         }
     }
 
@@ -285,6 +285,6 @@ impl MovedSessionPins {
     }
 }
 
-fn unshared(filters: &[TopicFilter]) -> Vec<SubscriptionFilter> {
+fn unshared_subscription_filters(filters: &[TopicFilter]) -> Vec<SubscriptionFilter> {
     filters.iter().cloned().map(|filter| SubscriptionFilter { share: None, filter }).collect()
 }

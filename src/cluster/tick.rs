@@ -12,9 +12,9 @@ use std::time::{Duration, Instant};
 
 use tokio::time::timeout;
 
-use super::activity::report_missed;
+use super::activity::report_missed_wakeup;
 use super::sets::ClusterStatusWatcher;
-use super::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_round, next_slow_round};
+use super::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use super::wire::{BACKLOGS_FULL_KEY, REPLICATION_WORK_LEFT_KEYS};
 use super::{Cluster, wakeups};
 use crate::backlog::Overflow;
@@ -77,7 +77,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
     loop {
         let is_active = activity.is_active();
         if is_active || is_changed {
-            due = due.min(next_round(clock::now()));
+            due = due.min(next_busy_tick(clock::now()));
         }
         tokio::select! {
             biased;
@@ -107,12 +107,13 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
             let has_come = timeout(2 * BUSY_JOB_TICK_EVERY, activity.active()).await.is_ok();
             if !has_come && !matches!(changes.has_changed(), Ok(true)) && driver.find_unplanned(now).is_some()
             {
-                report_missed(part);
+                report_missed_wakeup(part);
             }
         }
         let (runs_all, now) = (std::mem::take(&mut is_changed) || is_sweep, clock::now());
         driver.handle_round(runs_all, activity.begin_round(), now);
-        next_sweep = if runs_all { wakeups::next(now, RUN_ALL_PERIODIC_JOBS_EVERY) } else { next_sweep };
+        next_sweep =
+            if runs_all { wakeups::next_aligned_tick(now, RUN_ALL_PERIODIC_JOBS_EVERY) } else { next_sweep };
         due = driver.deadlines.into_iter().flatten().fold(next_sweep, Instant::min);
     }
 }
@@ -126,7 +127,8 @@ impl TickDriver {
                 // done.
                 let wanted = self.poll_timeout(part, now);
                 if wanted.is_none_or(|due| due > now + BUSY_JOB_TICK_EVERY) || wanted == planned {
-                    self.deadlines[at] = earliest([planned, wanted, period.map(|it| wakeups::next(now, it))]);
+                    self.deadlines[at] =
+                        earliest([planned, wanted, period.map(|it| wakeups::next_aligned_tick(now, it))]);
                     continue;
                 }
             }
@@ -148,16 +150,16 @@ impl TickDriver {
         let Cluster { context, sets, streams, replicas, handovers, .. } = &*self.cluster;
         match part {
             PeriodicJob::Sites => self.cluster.poll_sites_timeout(now),
-            PeriodicJob::Life => replicas.has_life_to_review().then(|| next_round(now)),
+            PeriodicJob::Life => replicas.has_life_to_review().then(|| next_busy_tick(now)),
             PeriodicJob::Members => sets.poll_members_timeout(now),
-            PeriodicJob::Streams if sets.has_retained_waiters() => Some(next_round(now)),
+            PeriodicJob::Streams if sets.has_retained_waiters() => Some(next_busy_tick(now)),
             PeriodicJob::Streams => streams.poll_timeout(now),
             PeriodicJob::Replicas => replicas.poll_timeout(now),
-            PeriodicJob::Heirs => streams.has_inherited().then(|| next_round(now)),
+            PeriodicJob::Heirs => streams.has_inherited().then(|| next_busy_tick(now)),
             PeriodicJob::Handovers => handovers.poll_timeout(now),
-            PeriodicJob::Health => self.health.is_behind().then(|| next_slow_round(now)),
+            PeriodicJob::Health => self.health.is_behind().then(|| next_waiting_tick(now)),
             PeriodicJob::Progress => {
-                (context.work.awaited() != self.progress.0).then(|| next_slow_round(now))
+                (context.work.awaited() != self.progress.0).then(|| next_waiting_tick(now))
             }
         }
     }
@@ -188,7 +190,8 @@ impl TickDriver {
                 self.next_health_check = now + 100 * clock::since(now);
             }
             PeriodicJob::Progress if now >= self.progress.1 && context.work.awaited() != self.progress.0 => {
-                self.progress = (context.work.awaited(), wakeups::next(now, ANNOUNCE_WORK_LEFT_EVERY));
+                self.progress =
+                    (context.work.awaited(), wakeups::next_aligned_tick(now, ANNOUNCE_WORK_LEFT_EVERY));
                 for (key, left) in REPLICATION_WORK_LEFT_KEYS.iter().zip(self.progress.0) {
                     transport.announce_within_site(key, left.to_string());
                 }

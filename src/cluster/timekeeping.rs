@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::requests::{InterNodeRequest, RequestClass, RequestFormat};
 use super::time::{CLOCK_VOTERS_MAX, ClockReading};
 use super::{Cluster, wakeups};
-use crate::backlog::default_at_end;
+use crate::backlog::trailing_field_or_default;
 use crate::backoff::Backoff;
 use crate::custody::NodePhase;
 use crate::machine::clock;
@@ -27,7 +27,7 @@ const MEASURE_CLOCK_LEAD_EVERY: (Duration, Duration) = (Duration::from_secs(2), 
 #[derive(Serialize, Deserialize)]
 struct GetTime {
     /// Whether the time of the asking node has moved. Protocol 7 does not have this.
-    #[serde(deserialize_with = "default_at_end")]
+    #[serde(deserialize_with = "trailing_field_or_default")]
     has_moved: bool,
 }
 
@@ -51,7 +51,7 @@ impl Cluster {
         let (time, mut voted, mut repeats) = (&self.context.clock, clock::now(), 0);
         loop {
             // Poll, because the operating system gives no signal when its clock jumps.
-            wakeups::sleep(wakeups::WAITING_JOB_TICK_EVERY).await;
+            wakeups::sleep_to_aligned_tick(wakeups::WAITING_JOB_TICK_EVERY).await;
             let is_contested = time.is_contested() && self.context.phase() == NodePhase::Serving;
             repeats = if is_contested { repeats } else { 0 };
             let pause =
@@ -92,7 +92,7 @@ impl Cluster {
         for peer in due.iter().take(CLOCK_VOTERS_MAX) {
             self.read_clock_of(peer, false).await;
         }
-        wakeups::sleep(wakeups::WAITING_JOB_TICK_EVERY).await;
+        wakeups::sleep_to_aligned_tick(wakeups::WAITING_JOB_TICK_EVERY).await;
     }
 
     async fn read_clock_of(&self, member: &IncarnationId, has_moved: bool) {

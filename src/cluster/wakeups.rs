@@ -64,7 +64,7 @@ impl AsyncCondvar {
             if is_over() {
                 return;
             }
-            let _ = tokio::time::timeout_at(next_round(clock::now()).into(), notified).await;
+            let _ = tokio::time::timeout_at(next_busy_tick(clock::now()).into(), notified).await;
         }
     }
 
@@ -75,19 +75,19 @@ impl AsyncCondvar {
 }
 
 /// Returns the next multiple of `period` after `now`, counted from a fixed instant, so that tasks wake together.
-pub fn next(now: Instant, period: Duration) -> Instant {
-    let passed = now.saturating_duration_since(clock::beginning()).as_nanos() % period.as_nanos();
+pub fn next_aligned_tick(now: Instant, period: Duration) -> Instant {
+    let passed = now.saturating_duration_since(clock::process_base_instant()).as_nanos() % period.as_nanos();
     now + period - Duration::from_nanos(passed as u64)
 }
 
 /// Returns the time of the next [`BUSY_JOB_TICK_EVERY`].
-pub fn next_round(now: Instant) -> Instant {
-    next(now, BUSY_JOB_TICK_EVERY)
+pub fn next_busy_tick(now: Instant) -> Instant {
+    next_aligned_tick(now, BUSY_JOB_TICK_EVERY)
 }
 
 /// Returns the time of the next [`WAITING_JOB_TICK_EVERY`].
-pub fn next_slow_round(now: Instant) -> Instant {
-    next(now, WAITING_JOB_TICK_EVERY)
+pub fn next_waiting_tick(now: Instant) -> Instant {
+    next_aligned_tick(now, WAITING_JOB_TICK_EVERY)
 }
 
 /// Returns the earliest of these deadlines.
@@ -96,9 +96,9 @@ pub fn earliest<const N: usize>(deadlines: [Option<Instant>; N]) -> Option<Insta
 }
 
 /// Sleeps until the next multiple of `period`, at which all tasks with this period wake together.
-pub async fn sleep(period: Duration) {
+pub async fn sleep_to_aligned_tick(period: Duration) {
     let now = tokio::time::Instant::now();
-    tokio::time::sleep_until(next(now.into_std(), period).into()).await;
+    tokio::time::sleep_until(next_aligned_tick(now.into_std(), period).into()).await;
 }
 
 /// Polls `is_waiting` with growing pauses, at most until `deadline`. This is for rare waits that span many parts, such
@@ -113,7 +113,7 @@ pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
 
 /// Waits for `event`, but gives up if the remaining work, which `left` returns, makes no progress for `stall`. Returns
 /// whether the event has come.
-pub async fn while_progressing<K: Ord, L: IntoIterator<Item = (K, u64)>>(
+pub async fn wait_unless_stalled<K: Ord, L: IntoIterator<Item = (K, u64)>>(
     stall: Duration,
     left: impl Fn() -> L,
     event: impl Future,
@@ -138,14 +138,14 @@ mod tests {
     #[test]
     fn tasks_with_related_periods_wake_together() {
         let (short, long) = (Duration::from_millis(100), Duration::from_millis(500));
-        let mut now = clock::beginning();
-        let together = next(now, long);
+        let mut now = clock::process_base_instant();
+        let together = next_aligned_tick(now, long);
         while now < together {
-            let later = next(now, short);
+            let later = next_aligned_tick(now, short);
             assert!(later > now && later <= now + short);
             now = later;
         }
         assert_eq!(now, together);
-        assert_eq!(next(now, long), now + long);
+        assert_eq!(next_aligned_tick(now, long), now + long);
     }
 }

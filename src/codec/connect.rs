@@ -28,18 +28,18 @@ enum StatedProtocol {
 
 /// Returns whether a CONNECT sets the bridge bit, which [`Connect`] does not have.
 pub fn has_bridge_bit(connect: &[u8]) -> bool {
-    level_at(connect).and_then(|at| connect.get(at)).is_some_and(|level| level & BRIDGE_BIT != 0)
+    protocol_level_index(connect).and_then(|at| connect.get(at)).is_some_and(|level| level & BRIDGE_BIT != 0)
 }
 
 /// Sets the bridge bit in an encoded CONNECT of 3.1 or 3.1.1.
 pub fn set_bridge_bit(connect: &mut [u8]) {
-    if let Some(level) = level_at(connect).and_then(|at| connect.get_mut(at)) {
+    if let Some(level) = protocol_level_index(connect).and_then(|at| connect.get_mut(at)) {
         *level |= BRIDGE_BIT;
     }
 }
 
 /// Returns the index of the protocol level. It follows the fixed header and the protocol name with its length.
-fn level_at(connect: &[u8]) -> Option<usize> {
+fn protocol_level_index(connect: &[u8]) -> Option<usize> {
     let (_, width) = variable_byte_integer(connect.get(1..)?).ok()??;
     let name = 1 + width;
     let len = u16::from_be_bytes([*connect.get(name)?, *connect.get(name + 1)?]);
@@ -89,7 +89,7 @@ pub(super) fn decode<'a>(
     };
     header.check_minimal(version)?;
     let flags = body.u8()?;
-    let will_flags = check_flags(flags, version)?;
+    let will_flags = parse_will_flags(flags, version)?;
     let clean_start = flags & CLEAN_START != 0;
     let keep_alive_secs = body.u16()?;
     let properties = property::decode(&mut body, CONNECT, version)?;
@@ -128,7 +128,7 @@ pub(super) fn decode<'a>(
 }
 
 /// Returns Will QoS and Will Retain if there is a will.
-fn check_flags(flags: u8, version: ProtocolVersion) -> Result<Option<(QoS, bool)>, DecodeError> {
+fn parse_will_flags(flags: u8, version: ProtocolVersion) -> Result<Option<(QoS, bool)>, DecodeError> {
     if flags & RESERVED_CONNECT_FLAG != 0 {
         return Err(DecodeError::ConnectFlagReserved);
     }

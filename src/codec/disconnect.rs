@@ -41,7 +41,7 @@ pub(super) fn decode_auth(mut body: PacketReader<'_>) -> Result<Auth<'_>, Decode
         Auth { reason, properties: property::decode(&mut body, AUTH, ProtocolVersion::V500)? }
     };
     // 3.15.2.1 allows a plain success to omit everything; in all other cases 3.15.2.2.2 requires the method.
-    if auth.properties.authentication_method.is_none() && !is_plain(&auth) {
+    if auth.properties.authentication_method.is_none() && !is_bare_success(&auth) {
         return Err(DecodeError::AuthenticationMethodMissing);
     }
     body.finish(auth)
@@ -57,7 +57,7 @@ pub(super) fn encode_auth(
         return Err(EncodeError::NotInVersion);
     }
     frame(PacketType::Auth, out, |out| {
-        if is_plain(auth) {
+        if is_bare_success(auth) {
             return Ok(());
         }
         out.push(reason_code::encode(auth.reason, AUTH)?);
@@ -65,6 +65,6 @@ pub(super) fn encode_auth(
     })
 }
 
-fn is_plain(auth: &Auth<'_>) -> bool {
+fn is_bare_success(auth: &Auth<'_>) -> bool {
     auth.reason == ReasonCode::Success && auth.properties.is_empty()
 }

@@ -3,7 +3,7 @@
 use super::error::DecodeError;
 use super::packet::ProtocolVersion;
 use super::reader::PacketReader;
-use super::variable_byte_integer::{variable_byte_integer, width_of};
+use super::variable_byte_integer::{variable_byte_integer, variable_byte_integer_len};
 
 /// The packet types (2.1.2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -110,8 +110,11 @@ impl FixedHeader {
         if packet_type != PacketType::Publish {
             check_flags(first, packet_type, version)?;
         }
-        let header =
-            FixedHeader { packet_type, flags: first & 0x0F, minimal: width == width_of(len as usize) };
+        let header = FixedHeader {
+            packet_type,
+            flags: first & 0x0F,
+            minimal: width == variable_byte_integer_len(len as usize),
+        };
         if packet_type != PacketType::Connect {
             header.check_minimal(version)?;
         }

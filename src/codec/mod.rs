@@ -93,7 +93,7 @@ pub fn encode(
 }
 
 /// Returns a packet of one of the node's own clients. If a text is too long for MQTT, the result is empty.
-pub(crate) fn encoded(packet: &Packet<'_>, version: ProtocolVersion) -> Vec<u8> {
+pub(crate) fn encode_or_empty(packet: &Packet<'_>, version: ProtocolVersion) -> Vec<u8> {
     let mut frame = Vec::new();
     let _ = encode(packet, version, u32::MAX, &mut frame);
     frame

@@ -9,7 +9,7 @@ use super::fixed_header::{
 };
 use super::packet::{Properties, PropertySet, ProtocolVersion, QoS};
 use super::reader::PacketReader;
-use super::variable_byte_integer::{MAX_VARIABLE_BYTE_INTEGER, width_of};
+use super::variable_byte_integer::{MAX_VARIABLE_BYTE_INTEGER, variable_byte_integer_len};
 use super::writer::{length_prefixed, put_binary, put_string, set_length};
 use crate::topic::Topic;
 
@@ -217,7 +217,7 @@ impl<'a> PropertyField<'a> for Vec<NonZeroU32> {
                 return Err(EncodeError::FieldTooLarge);
             }
             out.push(id);
-            let (at, width) = (out.len(), width_of(value));
+            let (at, width) = (out.len(), variable_byte_integer_len(value));
             out.resize(at + width, 0);
             set_length(out, at, width, value)?;
         }

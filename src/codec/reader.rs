@@ -2,7 +2,7 @@ use std::num::NonZeroU16;
 
 use super::error::DecodeError;
 use super::packet::PacketId;
-use super::variable_byte_integer::{variable_byte_integer, width_of};
+use super::variable_byte_integer::{variable_byte_integer, variable_byte_integer_len};
 use crate::topic::{Topic, TopicError};
 
 /// A cursor over the bytes of a packet. It reads the data types of section 1.5.
@@ -67,7 +67,7 @@ impl<'a> PacketReader<'a> {
     #[inline]
     pub(super) fn variable_byte_integer(&mut self) -> Result<u32, DecodeError> {
         let (value, width) = variable_byte_integer(self.rest)?.ok_or(DecodeError::Truncated)?;
-        if width != width_of(value as usize) {
+        if width != variable_byte_integer_len(value as usize) {
             return Err(DecodeError::VariableByteIntegerNotMinimal);
         }
         self.rest = self.rest.get(width..).ok_or(DecodeError::Truncated)?;

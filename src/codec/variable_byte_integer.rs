@@ -21,7 +21,7 @@ pub(super) fn variable_byte_integer(bytes: &[u8]) -> Result<Option<(u32, usize)>
 
 /// Returns the number of bytes in the shortest form of `value`.
 #[inline]
-pub(super) const fn width_of(value: usize) -> usize {
+pub(super) const fn variable_byte_integer_len(value: usize) -> usize {
     match value {
         0..0x80 => 1,
         0x80..0x4000 => 2,

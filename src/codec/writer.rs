@@ -2,7 +2,7 @@
 
 use super::error::EncodeError;
 use super::fixed_header::PacketType;
-use super::variable_byte_integer::{MAX_VARIABLE_BYTE_INTEGER, width_of};
+use super::variable_byte_integer::{MAX_VARIABLE_BYTE_INTEGER, variable_byte_integer_len};
 
 #[inline]
 pub(super) fn put_u16(value: u16, out: &mut Vec<u8>) {
@@ -34,7 +34,7 @@ pub(super) fn put_length(len: usize, out: &mut Vec<u8>) -> Result<usize, EncodeE
         rest >>= 7;
     }
     out.push(rest as u8);
-    Ok(width_of(len))
+    Ok(variable_byte_integer_len(len))
 }
 
 /// Appends the fixed header of a packet, and then the output of `body`.
@@ -71,7 +71,7 @@ pub(super) fn set_length(
     if len > MAX_VARIABLE_BYTE_INTEGER {
         return Err(EncodeError::TooLarge);
     }
-    let width = width_of(len);
+    let width = variable_byte_integer_len(len);
     if width != reserved {
         out.splice(at..at + reserved, [0; 4].into_iter().take(width));
     }

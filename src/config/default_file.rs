@@ -31,7 +31,7 @@ const CONFIG_COMMENT_WIDTH: usize = 120;
 /// Returns the text of the file.
 pub fn default_file() -> String {
     let mut file = String::new();
-    DEFAULT_CONFIG_HEADER.iter().for_each(|paragraph| comment(&mut file, paragraph));
+    DEFAULT_CONFIG_HEADER.iter().for_each(|paragraph| append_wrapped_comment(&mut file, paragraph));
     let mut section = Section::Top;
     for setting in SETTINGS {
         if setting.section != section {
@@ -39,18 +39,21 @@ pub fn default_file() -> String {
             file += &format!("\n[{}]\n", section.name());
         }
         file += "\n";
-        comment(&mut file, &description(setting));
+        append_wrapped_comment(&mut file, &description(setting));
         // Writing to a string does not fail.
         let _ = writeln!(file, "#{} = {}", setting.name, value(setting));
     }
     file += "\n";
-    comment(
+    append_wrapped_comment(
         &mut file,
         "Lists of tables follow below all sections. By default there are none: see docs/reference/clients.md, docs/reference/extensions.md, \
          docs/reference/bridges.md, docs/reference/rules.md and docs/reference/sinks.md.",
     );
     for list in TABLE_ARRAY_SPECS {
-        comment(&mut file, &format!("[[{}]] with the keys {}.", list.name, (list.keys)().join(", ")));
+        append_wrapped_comment(
+            &mut file,
+            &format!("[[{}]] with the keys {}.", list.name, (list.keys)().join(", ")),
+        );
         for line in list.example {
             file += &format!("#     {line}\n");
         }
@@ -98,7 +101,7 @@ fn value(setting: &Setting) -> String {
 }
 
 /// Adds a comment, wrapped to the width of the file.
-fn comment(file: &mut String, words: &str) {
+fn append_wrapped_comment(file: &mut String, words: &str) {
     let mut line = "#".to_owned();
     for word in words.split_whitespace() {
         if line.len() + 1 + word.len() > CONFIG_COMMENT_WIDTH {

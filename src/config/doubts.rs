@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::{Config, ServerCheck};
-use crate::rules::why_unseen;
+use crate::rules::why_filter_never_reaches_rule;
 
 /// Most names that a warning lists.
 const NAMES_PER_WARNING_MAX: usize = 5;
@@ -71,8 +71,12 @@ impl Config {
         });
         let of_sinks = self.sink.iter().filter_map(|sink| {
             let rule = sink.own_rule()?;
-            let causes: Vec<_> =
-                rule.statement.filters.iter().map(|it| why_unseen(it, delays)).collect::<Option<_>>()?;
+            let causes: Vec<_> = rule
+                .statement
+                .filters
+                .iter()
+                .map(|it| why_filter_never_reaches_rule(it, delays))
+                .collect::<Option<_>>()?;
             Some(format!("sink {}: its topics give no row, because {}", sink.name, causes.first()?))
         });
         of_rules.chain(of_sinks).chain(self.padded_filters()).collect()

@@ -9,7 +9,7 @@ use toml::de::{DeString, DeTable, DeValue};
 
 use super::element::{TomlElement, text_of};
 use super::list::{TABLE_ARRAY_SPECS, TableArraySpec};
-use super::not_toml::{advice, other_broker};
+use super::not_toml::{find_other_broker_line, suggest_toml_fix};
 use super::{Config, ConfigError, Origin, Place, SETTINGS, Section, Setting};
 use crate::text_file::{self, TextFileKind};
 use crate::thin::SmallCodeSort;
@@ -52,7 +52,7 @@ impl ConfigFile {
 
     /// Replaces all errors by a single one if the file is a configuration of another broker.
     fn unless_of_other_broker(self, path: &Path, content: &str) -> ConfigFile {
-        let other = if self.errors.is_empty() { None } else { other_broker(content) };
+        let other = if self.errors.is_empty() { None } else { find_other_broker_line(content) };
         let Some((index, broker)) = other else { return self };
         let place = Place { path: path.to_owned(), line: index + 1, column: 1 };
         let reason = format!(
@@ -91,7 +91,7 @@ impl ConfigParser<'_> {
                 // One mistake may break several rules.
                 if blamed.insert(place.line) {
                     let line = self.content.lines().nth(place.line - 1).unwrap_or_default();
-                    let reason = advice(line).unwrap_or_else(|| one_line(error.message()));
+                    let reason = suggest_toml_fix(line).unwrap_or_else(|| one_line(error.message()));
                     self.file.errors.push(ConfigError::NotToml { place, reason });
                 }
             }
@@ -118,7 +118,7 @@ impl ConfigParser<'_> {
             value.get_ref().as_array().is_some_and(|all| all.iter().any(|it| it.get_ref().is_table()));
         match (value.get_ref().as_table(), Section::named(name)) {
             (Some(table), Some(section)) => {
-                for (key, value) in in_order(table) {
+                for (key, value) in entries_in_file_order(table) {
                     if self.gives_up() {
                         break;
                     }
@@ -163,7 +163,9 @@ impl ConfigParser<'_> {
     fn unknown_keys(&self, list: &TableArraySpec, table: &TomlElement<'_>) -> Vec<ConfigError> {
         let known = (list.keys)();
         let Some(table) = table.get_ref().as_table() else { return Vec::new() };
-        let unknown = in_order(table).into_iter().filter(|(key, _)| !known.contains(&key.get_ref().as_ref()));
+        let unknown = entries_in_file_order(table)
+            .into_iter()
+            .filter(|(key, _)| !known.contains(&key.get_ref().as_ref()));
         let blame = |(key, _): (&TomlKey<'_>, _)| {
             let nearest = known.iter().max_by_key(|known| similarity(key.get_ref(), known)).unwrap_or(&"");
             ConfigError::UnknownKey {
@@ -224,7 +226,7 @@ impl ConfigParser<'_> {
 }
 
 /// Returns the entries in the order of the file. A table is sorted by its keys.
-fn in_order<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(&'a TomlKey<'i>, &'a TomlElement<'i>)> {
+fn entries_in_file_order<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(&'a TomlKey<'i>, &'a TomlElement<'i>)> {
     let mut entries: Vec<_> = table.iter().collect();
     entries.thin_sort_by_key(|(key, _)| key.span().start);
     entries

@@ -76,7 +76,7 @@ impl ListenerConfig {
     pub fn new(name: &str, protocol: ListenerProtocol, address: SocketAddr) -> ListenerConfig {
         let (own, values) = (BTreeMap::new(), Box::default());
         ListenerConfig {
-            name: lasting(name),
+            name: intern_listener_name(name),
             protocol,
             address,
             mountpoint: None,
@@ -209,7 +209,7 @@ impl ListenerConfig {
 
 /// Returns the name with the lifetime that the names of settings have, because both name listeners. Equal names share
 /// their memory, so reading a configuration again needs no more.
-fn lasting(name: &str) -> &'static str {
+fn intern_listener_name(name: &str) -> &'static str {
     static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let mut names = NAMES.lock();
     let known = names.get(name).copied();

@@ -2,7 +2,7 @@
 
 use std::net::Ipv6Addr;
 
-use super::validate::field;
+use super::validate::invalid_field_error;
 use super::{Authenticator, Config, ConfigError, PasswordFile};
 use crate::store::StoredMembership;
 
@@ -26,9 +26,11 @@ impl Config {
         let Some(dir) = &self.data_dir else { return Ok(()) };
         if !self.stores_membership() && StoredMembership::is_unfinished(dir) {
             let reason = "the node has not finished joining its cluster: give --invite-file again, or empty the directory";
-            return Err(field("data_dir", reason.to_owned()));
+            return Err(invalid_field_error("data_dir", reason.to_owned()));
         }
-        if let Some(stored) = StoredMembership::peek(dir).map_err(|it| field("data_dir", it.to_string()))? {
+        if let Some(stored) =
+            StoredMembership::peek(dir).map_err(|it| invalid_field_error("data_dir", it.to_string()))?
+        {
             self.has_membership = true;
             self.take_names(&stored);
         }
@@ -63,6 +65,6 @@ impl Config {
         } else {
             return None;
         };
-        Some(field(if is_invited { "invite_file" } else { "new_cluster" }, reason.to_owned()))
+        Some(invalid_field_error(if is_invited { "invite_file" } else { "new_cluster" }, reason.to_owned()))
     }
 }

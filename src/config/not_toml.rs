@@ -37,7 +37,7 @@ const EMQX_VERNEMQ_KEY_PREFIXES: [&str; 5] = ["listener.", "listeners.", "node."
 
 /// Returns the first line that belongs to a configuration of another broker, counted from 0, with the name of the
 /// broker.
-pub(super) fn other_broker(content: &str) -> Option<(usize, &'static str)> {
+pub(super) fn find_other_broker_line(content: &str) -> Option<(usize, &'static str)> {
     let mut is_in_text = false;
     content.lines().enumerate().find_map(|(index, line)| {
         // Access rules and statements in a text of several lines look like settings of others.
@@ -60,25 +60,29 @@ pub(super) fn other_broker(content: &str) -> Option<(usize, &'static str)> {
 
 /// Returns what is wrong with a line that is not valid TOML, and the corrected line. Returns `None` if the intended
 /// line is not clear.
-pub(super) fn advice(line: &str) -> Option<String> {
+pub(super) fn suggest_toml_fix(line: &str) -> Option<String> {
     let is_toml = |line: &String| DeTable::parse(line).is_ok();
     let straight = line.trim().replace(TYPOGRAPHIC_QUOTES, "\"");
     if straight != line.trim() {
-        let meant = Some(straight.clone()).filter(is_toml).or_else(|| quoted(&straight).filter(is_toml))?;
+        let meant = Some(straight.clone())
+            .filter(is_toml)
+            .or_else(|| line_with_quoted_value(&straight).filter(is_toml))?;
         return Some(format!("it has typographic quotes; write {meant}"));
     }
     // A web page or a word processor puts no-break spaces, which look like others.
     let spaced = line.trim().replace(|c: char| c.is_whitespace() && !c.is_ascii(), " ");
     if spaced != line.trim() {
-        let meant = Some(spaced.clone()).filter(is_toml).or_else(|| quoted(&spaced).filter(is_toml))?;
+        let meant = Some(spaced.clone())
+            .filter(is_toml)
+            .or_else(|| line_with_quoted_value(&spaced).filter(is_toml))?;
         return Some(format!("it has a no-break space; write {meant}, with plain spaces"));
     }
-    let meant = quoted(line).filter(is_toml)?;
+    let meant = line_with_quoted_value(line).filter(is_toml)?;
     Some(format!("write {meant}"))
 }
 
 /// Returns the setting with its value in quotes, or as `true` or `false`.
-fn quoted(line: &str) -> Option<String> {
+fn line_with_quoted_value(line: &str) -> Option<String> {
     let (key, value) = line.split_once(['=', ':'])?;
     let value = value.split(" #").next()?.trim().trim_matches(['"', '\'']);
     if value.is_empty() || value.starts_with(['[', '{']) {
@@ -112,10 +116,10 @@ mod tests {
             ),
             ("join = [„a:1“, \"b:2\"]", "it has typographic quotes; write join = [\"a:1\", \"b:2\"]"),
         ] {
-            assert_eq!(advice(line).as_deref(), Some(expected));
+            assert_eq!(suggest_toml_fix(line).as_deref(), Some(expected));
         }
         for line in ["[limits", "join = [a:1]", "max_qos 1", "= 1", ""] {
-            assert_eq!(advice(line), None, "{line}");
+            assert_eq!(suggest_toml_fix(line), None, "{line}");
         }
     }
 
@@ -131,7 +135,7 @@ mod tests {
             ("[access]\nacl = '''\nuser ada\ntopic #\n'''\nuser mosquitto", Some((5, "Mosquitto"))),
             ("[[bridge]]\ntopics = [\n  { filter = \"a\" },\n{\n filter = \"b\" }]\naddress = \"h:1\"", None),
         ] {
-            assert_eq!(other_broker(content), expected, "{content}");
+            assert_eq!(find_other_broker_line(content), expected, "{content}");
         }
     }
 }

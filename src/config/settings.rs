@@ -20,7 +20,7 @@ const fn text(
     Setting { name, section, value_name, help, field: SettingField::Text(field) }
 }
 
-const fn number(
+const fn number_setting(
     section: Section,
     name: &'static str,
     unit: Unit,
@@ -63,7 +63,7 @@ pub const SETTINGS: &[Setting] = &[
         "When changes to the data directory are flushed to disk: always, interval (50 ms) or never",
         |c| &mut c.fsync,
     ),
-    number(
+    number_setting(
         Top,
         "qos0_write_interval",
         Millis,
@@ -306,7 +306,7 @@ pub const SETTINGS: &[Setting] = &[
         "Headers for the requests to auth_url, such as a credential",
         |c| &mut c.auth_header_file,
     ),
-    number(
+    number_setting(
         Access,
         "auth_timeout",
         Millis,
@@ -410,13 +410,18 @@ pub const SETTINGS: &[Setting] = &[
         "The revocation lists (CRL) for certificates of nodes",
         |c| &mut c.cluster_tls_crl_file,
     ),
-    number(Cluster, "gossip_interval", Millis, 20..=10 * SECOND, "Time unit of failure detection", |c| {
-        &mut c.gossip_interval
-    }),
+    number_setting(
+        Cluster,
+        "gossip_interval",
+        Millis,
+        20..=10 * SECOND,
+        "Time unit of failure detection",
+        |c| &mut c.gossip_interval,
+    ),
     text(Cluster, "phi", "N", "Silence after which a node counts as dead, in gossip intervals", |c| {
         &mut c.phi
     }),
-    number(
+    number_setting(
         Cluster,
         "full_mesh_up_to",
         Count,
@@ -424,7 +429,7 @@ pub const SETTINGS: &[Setting] = &[
         "Up to this number of nodes, every node has a link to every other",
         |c| &mut c.full_mesh_up_to,
     ),
-    number(
+    number_setting(
         Cluster,
         "join_grace",
         Millis,
@@ -432,7 +437,7 @@ pub const SETTINGS: &[Setting] = &[
         "Longest wait for the state of other nodes before clients are accepted",
         |c| &mut c.join_grace,
     ),
-    number(
+    number_setting(
         Cluster,
         "suback_timeout",
         Millis,
@@ -440,7 +445,7 @@ pub const SETTINGS: &[Setting] = &[
         "Longest time that a SUBACK waits until peers have the route",
         |c| &mut c.suback_timeout,
     ),
-    number(
+    number_setting(
         Cluster,
         "puback_timeout",
         Millis,
@@ -448,7 +453,7 @@ pub const SETTINGS: &[Setting] = &[
         "Longest time that a PUBACK waits for a node that does not answer",
         |c| &mut c.puback_timeout,
     ),
-    number(
+    number_setting(
         Cluster,
         "takeover_timeout",
         Millis,
@@ -456,7 +461,7 @@ pub const SETTINGS: &[Setting] = &[
         "Longest time that a CONNECT waits for a node that may have the client's session",
         |c| &mut c.takeover_timeout,
     ),
-    number(
+    number_setting(
         Cluster,
         "session_copies",
         Count,
@@ -487,7 +492,7 @@ pub const SETTINGS: &[Setting] = &[
     text(Cluster, "local_topics", "FILTERS", "Topic filters whose messages never leave the site", |c| {
         &mut c.local_topics
     }),
-    number(
+    number_setting(
         Cluster,
         "line_rate",
         Bytes,
@@ -509,7 +514,7 @@ pub const SETTINGS: &[Setting] = &[
         "Whether the only node of a site has its replica in another site",
         |c| &mut c.copy_across_line,
     ),
-    number(
+    number_setting(
         Cluster,
         "minority_wait",
         Millis,
@@ -517,7 +522,7 @@ pub const SETTINGS: &[Setting] = &[
         "How long a node in the minority of a partition waits before it takes over sessions and publishes wills of other nodes",
         |c| &mut c.minority_wait,
     ),
-    number(
+    number_setting(
         Cluster,
         "forget_after",
         Millis,
@@ -525,7 +530,7 @@ pub const SETTINGS: &[Setting] = &[
         "How long a dead or stopped node is remembered",
         |c| &mut c.forget_after,
     ),
-    number(
+    number_setting(
         Cluster,
         "tombstone_ttl",
         Millis,
@@ -533,7 +538,7 @@ pub const SETTINGS: &[Setting] = &[
         "How long a cleared retained message is remembered",
         |c| &mut c.tombstone_ttl,
     ),
-    number(
+    number_setting(
         Cluster,
         "forward_buffer_messages",
         Count,
@@ -541,7 +546,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most unconfirmed messages that are kept for one other node",
         |c| &mut c.forward_buffer_messages,
     ),
-    number(
+    number_setting(
         Cluster,
         "forward_buffer_bytes",
         Bytes,
@@ -549,7 +554,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most bytes of unconfirmed messages that are kept for one other node",
         |c| &mut c.forward_buffer_bytes,
     ),
-    number(
+    number_setting(
         Cluster,
         "forward_buffer_age",
         Millis,
@@ -557,7 +562,7 @@ pub const SETTINGS: &[Setting] = &[
         "How long a message waits for an unreachable node",
         |c| &mut c.forward_buffer_age,
     ),
-    number(
+    number_setting(
         Cluster,
         "forward_total_bytes",
         Bytes,
@@ -572,7 +577,7 @@ pub const SETTINGS: &[Setting] = &[
         "What to do if the buffer for an unreachable node is full: drop_oldest or refuse",
         |c| &mut c.forward_overflow,
     ),
-    number(
+    number_setting(
         Cluster,
         "shared_buffer_bytes",
         Bytes,
@@ -587,7 +592,7 @@ pub const SETTINGS: &[Setting] = &[
         "Which member of a shared subscription gets a message: random, round_robin, local_first, hash_client, hash_topic or sticky",
         |c| &mut c.limits.shared_strategy,
     ),
-    number(
+    number_setting(
         Limits,
         "max_packet_size",
         Bytes,
@@ -595,10 +600,10 @@ pub const SETTINGS: &[Setting] = &[
         "Largest packet a client may send",
         |c| &mut c.limits.max_packet_size,
     ),
-    number(Limits, "max_client_id_len", Bytes, 23..=65_535, "Longest client identifier", |c| {
+    number_setting(Limits, "max_client_id_len", Bytes, 23..=65_535, "Longest client identifier", |c| {
         &mut c.limits.max_client_id_len
     }),
-    number(
+    number_setting(
         Limits,
         "max_connections",
         Count,
@@ -606,7 +611,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most open client connections",
         |c| &mut c.limits.max_connections,
     ),
-    number(
+    number_setting(
         Limits,
         "max_sessions",
         Count,
@@ -614,7 +619,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most sessions, of connected and offline clients together",
         |c| &mut c.limits.max_sessions,
     ),
-    number(
+    number_setting(
         Limits,
         "max_subscriptions",
         Count,
@@ -622,13 +627,13 @@ pub const SETTINGS: &[Setting] = &[
         "Most subscriptions of a client",
         |c| &mut c.limits.max_subscriptions,
     ),
-    number(Limits, "max_filter_levels", Count, 1..=65_535, "Most levels of a topic filter", |c| {
+    number_setting(Limits, "max_filter_levels", Count, 1..=65_535, "Most levels of a topic filter", |c| {
         &mut c.limits.max_filter_levels
     }),
-    number(Limits, "max_filter_len", Bytes, 1..=65_535, "Longest topic filter", |c| {
+    number_setting(Limits, "max_filter_len", Bytes, 1..=65_535, "Longest topic filter", |c| {
         &mut c.limits.max_filter_len
     }),
-    number(
+    number_setting(
         Limits,
         "max_filters_per_subscribe",
         Count,
@@ -636,7 +641,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most topic filters in a SUBSCRIBE or UNSUBSCRIBE",
         |c| &mut c.limits.max_filters_per_subscribe,
     ),
-    number(
+    number_setting(
         Limits,
         "max_pending_subscribes",
         Count,
@@ -644,7 +649,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most SUBSCRIBEs of a client that may wait for other nodes",
         |c| &mut c.limits.max_pending_subscribes,
     ),
-    number(
+    number_setting(
         Limits,
         "topic_alias_maximum",
         Count,
@@ -652,7 +657,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most topic aliases that a client may set",
         |c| &mut c.limits.topic_alias_maximum,
     ),
-    number(
+    number_setting(
         Limits,
         "max_session_expiry",
         Millis,
@@ -660,13 +665,18 @@ pub const SETTINGS: &[Setting] = &[
         "Longest time that the session of an offline client is kept",
         |c| &mut c.limits.max_session_expiry,
     ),
-    number(Limits, "connect_timeout", Millis, 100..=HOUR, "Time a new connection has for its CONNECT", |c| {
-        &mut c.limits.connect_timeout
-    }),
-    number(Limits, "max_connect_size", Bytes, 1024..=LARGEST_PACKET, "Largest CONNECT", |c| {
+    number_setting(
+        Limits,
+        "connect_timeout",
+        Millis,
+        100..=HOUR,
+        "Time a new connection has for its CONNECT",
+        |c| &mut c.limits.connect_timeout,
+    ),
+    number_setting(Limits, "max_connect_size", Bytes, 1024..=LARGEST_PACKET, "Largest CONNECT", |c| {
         &mut c.limits.max_connect_size
     }),
-    number(
+    number_setting(
         Limits,
         "max_connecting_bytes",
         Bytes,
@@ -674,7 +684,7 @@ pub const SETTINGS: &[Setting] = &[
         "Memory for CONNECTs that are not answered yet",
         |c| &mut c.limits.max_connecting_bytes,
     ),
-    number(
+    number_setting(
         Limits,
         "max_pending_authentications",
         Count,
@@ -682,7 +692,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most clients that may wait for a password check",
         |c| &mut c.limits.max_pending_authentications,
     ),
-    number(
+    number_setting(
         Limits,
         "max_connect_rate",
         Count,
@@ -690,7 +700,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most new connections per second; 0: no limit",
         |c| &mut c.limits.rates.max_connect_rate,
     ),
-    number(
+    number_setting(
         Limits,
         "max_connect_rate_per_address",
         Count,
@@ -698,7 +708,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most new connections per second from one address; 0: no limit",
         |c| &mut c.limits.rates.max_connect_rate_per_address,
     ),
-    number(
+    number_setting(
         Limits,
         "max_connections_per_address",
         Count,
@@ -706,7 +716,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most open connections from one address; 0: no limit",
         |c| &mut c.limits.rates.max_connections_per_address,
     ),
-    number(
+    number_setting(
         Limits,
         "max_message_rate",
         Count,
@@ -714,7 +724,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most publishes per second that are read from a client; 0: no limit",
         |c| &mut c.limits.rates.max_message_rate,
     ),
-    number(
+    number_setting(
         Limits,
         "max_byte_rate",
         Bytes,
@@ -722,7 +732,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most bytes per second that are read from a client; 0: no limit",
         |c| &mut c.limits.rates.max_byte_rate,
     ),
-    number(
+    number_setting(
         Limits,
         "max_memory",
         Bytes,
@@ -730,7 +740,7 @@ pub const SETTINGS: &[Setting] = &[
         "Memory use above which the node refuses new clients; 0: no limit",
         |c| &mut c.limits.rates.max_memory,
     ),
-    number(
+    number_setting(
         Limits,
         "max_lag",
         Millis,
@@ -738,7 +748,7 @@ pub const SETTINGS: &[Setting] = &[
         "Delay of the node's tasks above which it refuses new clients; 0: no limit",
         |c| &mut c.limits.rates.max_lag,
     ),
-    number(
+    number_setting(
         Limits,
         "ban_after_failures",
         Count,
@@ -746,7 +756,7 @@ pub const SETTINGS: &[Setting] = &[
         "Failed authentications in a minute after which an address is banned; 0: never",
         |c| &mut c.limits.rates.ban_after_failures,
     ),
-    number(
+    number_setting(
         Limits,
         "ban_after_connects",
         Count,
@@ -754,16 +764,26 @@ pub const SETTINGS: &[Setting] = &[
         "Connects in a minute after which a client is banned; 0: never",
         |c| &mut c.limits.rates.ban_after_connects,
     ),
-    number(Limits, "ban_time", Millis, SECOND..=YEAR, "Duration of an automatic ban", |c| {
+    number_setting(Limits, "ban_time", Millis, SECOND..=YEAR, "Duration of an automatic ban", |c| {
         &mut c.limits.rates.ban_time
     }),
-    number(Limits, "max_bans", Count, 0..=1_000_000, "Most bans of clients, users and addresses", |c| {
-        &mut c.limits.max_bans
-    }),
-    number(Limits, "max_users", Count, 0..=10_000_000, "Most users that `rumormq users` may add", |c| {
-        &mut c.limits.max_users
-    }),
-    number(
+    number_setting(
+        Limits,
+        "max_bans",
+        Count,
+        0..=1_000_000,
+        "Most bans of clients, users and addresses",
+        |c| &mut c.limits.max_bans,
+    ),
+    number_setting(
+        Limits,
+        "max_users",
+        Count,
+        0..=10_000_000,
+        "Most users that `rumormq users` may add",
+        |c| &mut c.limits.max_users,
+    ),
+    number_setting(
         Limits,
         "max_retained_messages",
         Count,
@@ -771,7 +791,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most retained messages",
         |c| &mut c.limits.max_retained_messages,
     ),
-    number(
+    number_setting(
         Limits,
         "max_retained_bytes",
         Bytes,
@@ -779,7 +799,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most bytes of retained messages",
         |c| &mut c.limits.max_retained_bytes,
     ),
-    number(
+    number_setting(
         Limits,
         "max_delayed_messages",
         Count,
@@ -787,7 +807,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most publishes to $delayed/SECONDS/TOPIC that may wait; 0: the feature is off",
         |c| &mut c.extras.max_delayed_messages,
     ),
-    number(
+    number_setting(
         Limits,
         "max_delayed_bytes",
         Bytes,
@@ -795,10 +815,15 @@ pub const SETTINGS: &[Setting] = &[
         "Most bytes of delayed publishes",
         |c| &mut c.extras.max_delayed_bytes,
     ),
-    number(Limits, "max_inflight", Count, 1..=65_535, "Most unacknowledged messages to a client", |c| {
-        &mut session(c).max_inflight
-    }),
-    number(
+    number_setting(
+        Limits,
+        "max_inflight",
+        Count,
+        1..=65_535,
+        "Most unacknowledged messages to a client",
+        |c| &mut session(c).max_inflight,
+    ),
+    number_setting(
         Limits,
         "receive_maximum",
         Count,
@@ -806,7 +831,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most unacknowledged publishes from a client",
         |c| &mut session(c).receive_maximum,
     ),
-    number(
+    number_setting(
         Limits,
         "backlog_memory",
         Bytes,
@@ -814,7 +839,7 @@ pub const SETTINGS: &[Setting] = &[
         "Memory for backlogs (queued messages); 0: a quarter of the memory",
         |c| &mut c.backlog_memory,
     ),
-    number(
+    number_setting(
         Limits,
         "backlog_disk",
         Bytes,
@@ -829,7 +854,7 @@ pub const SETTINGS: &[Setting] = &[
         "What to do if the memory or disk space for backlogs is used up: drop_oldest or refuse",
         |c| &mut c.backlog_overflow,
     ),
-    number(
+    number_setting(
         Limits,
         "max_queued_messages",
         Count,
@@ -837,7 +862,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most messages queued for an offline or slow client",
         |c| &mut session(c).max_queued_messages,
     ),
-    number(
+    number_setting(
         Limits,
         "max_queued_bytes",
         Bytes,
@@ -845,7 +870,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most bytes queued for an offline or slow client",
         |c| &mut session(c).max_queued_bytes,
     ),
-    number(
+    number_setting(
         Limits,
         "max_outbox_bytes",
         Bytes,
@@ -853,7 +878,7 @@ pub const SETTINGS: &[Setting] = &[
         "Most bytes that wait for a client's socket",
         |c| &mut session(c).max_outbox_bytes,
     ),
-    number(Broker, "max_qos", Count, 0..=2, "Highest QoS of a publish", |c| {
+    number_setting(Broker, "max_qos", Count, 0..=2, "Highest QoS of a publish", |c| {
         &mut c.limits.capabilities.max_qos
     }),
     text(Broker, "retain_available", "", "Whether messages may be retained", |c| {
@@ -875,7 +900,7 @@ pub const SETTINGS: &[Setting] = &[
     text(Broker, "subscription_identifiers", "", "Whether subscriptions may have identifiers", |c| {
         &mut c.limits.capabilities.subscription_identifiers
     }),
-    number(
+    number_setting(
         Broker,
         "max_keep_alive",
         Millis,
@@ -897,7 +922,7 @@ pub const SETTINGS: &[Setting] = &[
         "The servers to which clients are redirected if this node cannot accept them",
         |c| &mut c.limits.capabilities.server_reference,
     ),
-    number(
+    number_setting(
         Broker,
         "drain_rate",
         Count,
@@ -905,7 +930,7 @@ pub const SETTINGS: &[Setting] = &[
         "Clients that a draining node disconnects per second",
         |c| &mut c.drain_rate,
     ),
-    number(
+    number_setting(
         Broker,
         "drain_grace",
         Millis,
@@ -913,7 +938,7 @@ pub const SETTINGS: &[Setting] = &[
         "How long a draining node is not ready before it disconnects clients",
         |c| &mut c.drain_grace,
     ),
-    number(
+    number_setting(
         Broker,
         "slow_subscriber_threshold",
         Millis,
@@ -921,7 +946,7 @@ pub const SETTINGS: &[Setting] = &[
         "Acknowledgement time from which a client is recorded as slow; 0ms: off",
         |c| &mut c.limits.slow_subscriber_threshold,
     ),
-    number(
+    number_setting(
         Broker,
         "sys_interval",
         Millis,

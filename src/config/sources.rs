@@ -97,7 +97,7 @@ impl Sources<'_> {
             if is_blank && setting.show(&Config::default()).is_empty() {
                 continue;
             }
-            let read = as_meant(setting, &origin, text)
+            let read = strip_leftover_quotes(setting, &origin, text)
                 .and_then(|text| setting.set(&mut config, &text).map(|()| text));
             match read {
                 Ok(text) => {
@@ -192,7 +192,7 @@ impl Sources<'_> {
 }
 
 /// Removes the quotes that `docker run --env-file` and lists in YAML leave around the text of a flag or a variable.
-fn as_meant(setting: &Setting, origin: &Origin, text: String) -> Result<String, String> {
+fn strip_leftover_quotes(setting: &Setting, origin: &Origin, text: String) -> Result<String, String> {
     let plain = unquoted(&text);
     let has_quotes = plain != text.trim();
     match origin {

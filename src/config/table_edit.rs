@@ -92,7 +92,7 @@ impl TableEdit {
             (None, None) => return Err(TableEditError::Unwritable("an edit needs from or to".to_owned())),
             (None, Some(to)) => {
                 let gap = if edited.is_empty() || edited.ends_with("\n\n") { "" } else { "\n" };
-                edited += &format!("{gap}[[{key}]]\n{}", lines_of(to.iter()));
+                edited += &format!("{gap}[[{key}]]\n{}", format_toml_lines(to.iter()));
                 tables.push(to.clone());
             }
             (Some(at), to) => {
@@ -168,7 +168,7 @@ impl TableEdit {
             }
         }
         let next_line = end + text[end..].find('\n')? + 1;
-        changed.push((next_line..next_line, lines_of(added.iter())));
+        changed.push((next_line..next_line, format_toml_lines(added.iter())));
         Some([changed, removed].concat())
     }
 }
@@ -207,15 +207,15 @@ fn has_null(value: &Value) -> bool {
     }
 }
 
-pub(super) fn lines_of<'a>(entries: impl Iterator<Item = (&'a String, &'a Value)>) -> String {
+pub(super) fn format_toml_lines<'a>(entries: impl Iterator<Item = (&'a String, &'a Value)>) -> String {
     let mut entries: Vec<_> = entries.collect();
     entries.thin_sort_by_key(|(key, _)| {
         FIRST_KEYS_IN_NEW_TABLE.iter().position(|it| it == key).unwrap_or(usize::MAX)
     });
-    entries.into_iter().map(|entry| entry_of(entry) + "\n").collect()
+    entries.into_iter().map(|entry| format_toml_entry(entry) + "\n").collect()
 }
 
-fn entry_of((key, value): (&String, &Value)) -> String {
+fn format_toml_entry((key, value): (&String, &Value)) -> String {
     let is_bare = !key.is_empty() && key.chars().all(|it| it.is_ascii_alphanumeric() || "_-".contains(it));
     format!("{} = {}", if is_bare { key.clone() } else { basic_string(key) }, toml_of(key, value))
 }
@@ -229,7 +229,7 @@ fn toml_of(key: &str, value: &Value) -> String {
             format!("[{}]", values.iter().map(|value| toml_of("", value)).collect::<Vec<_>>().join(", "))
         }
         Value::Object(table) => {
-            format!("{{ {} }}", table.iter().map(entry_of).collect::<Vec<_>>().join(", "))
+            format!("{{ {} }}", table.iter().map(format_toml_entry).collect::<Vec<_>>().join(", "))
         }
         value => value.to_string(),
     }

@@ -5,7 +5,7 @@ mod sign_on;
 use std::collections::BTreeSet;
 
 use super::{Authenticator, ClientListener, Config, ConfigError, Origin, SETTINGS, advertised};
-use crate::rules::nearest;
+use crate::rules::most_similar_name;
 
 impl Config {
     /// Checks every field, and whether the fields fit together. Returns the first error.
@@ -19,27 +19,27 @@ impl Config {
         let mut copy = self.clone();
         for setting in SETTINGS {
             if let Err(reason) = setting.check(&mut copy) {
-                found.push(field(setting.name, reason));
+                found.push(invalid_field_error(setting.name, reason));
             }
         }
         if !(1.0..=100.0).contains(&self.phi) {
-            found.push(field("phi", format!("{} is not between 1 and 100", self.phi)));
+            found.push(invalid_field_error("phi", format!("{} is not between 1 and 100", self.phi)));
         }
         let name_fits = (1..=255).contains(&self.cluster_name.len())
             && self.cluster_name.bytes().all(|byte| byte.is_ascii_graphic());
         if !name_fits {
             let reason =
                 format!("{:?} is not 1 to 255 printable ASCII characters without spaces", self.cluster_name);
-            found.push(field("cluster_name", reason));
+            found.push(invalid_field_error("cluster_name", reason));
         }
         if !crate::cluster::sites::SiteHandshakeSettings::is_name(&self.site) {
-            found.push(field(
+            found.push(invalid_field_error(
                 "site",
                 format!("{:?} is not 1 to 63 small letters, digits, '-', '_' and '.'", self.site),
             ));
         }
         if (1..1000).contains(&self.line_rate) {
-            found.push(field(
+            found.push(invalid_field_error(
                 "line_rate",
                 format!("{} bytes a second are too few: give at least 1000, or 0", self.line_rate),
             ));
@@ -47,7 +47,7 @@ impl Config {
         if self.tombstone_ttl <= self.forget_after {
             let reason = "tombstone_ttl must be longer than forget_after: otherwise a node that was unreachable could bring \
                           back retained messages that were cleared meanwhile";
-            found.push(field("tombstone_ttl", reason.to_owned()));
+            found.push(invalid_field_error("tombstone_ttl", reason.to_owned()));
         }
         found.extend(self.mistakes_in_listeners());
         found.extend(self.mistakes_in_sign_on());
@@ -55,7 +55,7 @@ impl Config {
         let may_show_one = listeners.iter().any(ClientListener::asks_for_certificates);
         if self.certificate_as_username && !may_show_one {
             let reason = "no client can show a certificate: this needs --mqtts or --wss, and --tls-client-ca-file FILE";
-            found.push(field("certificate_as_username", reason.to_owned()));
+            found.push(invalid_field_error("certificate_as_username", reason.to_owned()));
         }
         found.extend(self.idle_authenticators());
         for (name, is_set) in [
@@ -65,7 +65,7 @@ impl Config {
         ] {
             if is_set && !self.accepts_tokens() {
                 let reason = "no JWT is accepted: this needs --jwt-key-file FILE or --jwt-key-url URL";
-                found.push(field(name, reason.to_owned()));
+                found.push(invalid_field_error(name, reason.to_owned()));
             }
         }
         for (name, is_set, has_authorities, needed) in [
@@ -83,7 +83,10 @@ impl Config {
             ),
         ] {
             if is_set && !has_authorities {
-                found.push(field(name, format!("no certificates are asked for: this needs {needed} FILE")));
+                found.push(invalid_field_error(
+                    name,
+                    format!("no certificates are asked for: this needs {needed} FILE"),
+                ));
             }
         }
         found.extend(self.cluster_tls_files().err());
@@ -93,32 +96,53 @@ impl Config {
         }
         for (index, bridge) in self.bridge.iter().enumerate() {
             if self.bridge[..index].iter().any(|other| other.name == bridge.name) {
-                found.push(field("bridge", format!("two bridges are called {:?}", bridge.name)));
+                found
+                    .push(invalid_field_error("bridge", format!("two bridges are called {:?}", bridge.name)));
             }
         }
         for (name, options) in &self.bridge_options {
             let bridge = self.bridge.iter().find(|bridge| bridge.name == *name);
             let checked = bridge.map_or(Err("there is no such bridge".to_owned()), |it| options.check(it));
-            found.extend(checked.err().map(|reason| field("bridge_options", format!("{name}: {reason}"))));
+            found.extend(
+                checked
+                    .err()
+                    .map(|reason| invalid_field_error("bridge_options", format!("{name}: {reason}"))),
+            );
         }
         found.extend(self.mistakes_in_rules());
         let mut queues = std::collections::BTreeSet::new();
         for queue in self.queue.iter().filter(|queue| !queues.insert(&queue.name)) {
-            found.push(field("queue", format!("two queues are called {:?}: rename one", queue.name)));
+            found.push(invalid_field_error(
+                "queue",
+                format!("two queues are called {:?}: rename one", queue.name),
+            ));
         }
         if self.queue.len() > super::QueueConfig::MAX {
-            found.push(field("queue", format!("there can be {} queues", super::QueueConfig::MAX)));
+            found.push(invalid_field_error(
+                "queue",
+                format!("there can be {} queues", super::QueueConfig::MAX),
+            ));
         }
         let mut histories = std::collections::BTreeSet::new();
         for history in self.history.iter().filter(|history| !histories.insert(&history.name)) {
-            found.push(field("history", format!("two histories are called {:?}: rename one", history.name)));
+            found.push(invalid_field_error(
+                "history",
+                format!("two histories are called {:?}: rename one", history.name),
+            ));
         }
         if self.history.len() > super::HistoryConfig::MAX {
-            found.push(field("history", format!("there can be {} histories", super::HistoryConfig::MAX)));
+            found.push(invalid_field_error(
+                "history",
+                format!("there can be {} histories", super::HistoryConfig::MAX),
+            ));
         }
-        found.extend(super::GrantConfig::check_all(&self.grant).err().map(|reason| field("grant", reason)));
+        found.extend(
+            super::GrantConfig::check_all(&self.grant)
+                .err()
+                .map(|reason| invalid_field_error("grant", reason)),
+        );
         if self.edge_token.is_some() && self.data_dir.is_none() {
-            found.push(field(
+            found.push(invalid_field_error(
                 "edge_token_file",
                 "an edge keeps its secret on disk: give --data-dir DIR".to_owned(),
             ));
@@ -150,17 +174,23 @@ impl Config {
     fn mistakes_in_rules(&self) -> Vec<ConfigError> {
         let (mut found, mut sinks, mut rules) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
         for sink in self.sink.iter().filter(|sink| !sinks.insert(sink.name.as_str())) {
-            found.push(field("sink", format!("two sinks are called {:?}: rename one", sink.name)));
+            found.push(invalid_field_error(
+                "sink",
+                format!("two sinks are called {:?}: rename one", sink.name),
+            ));
         }
         for rule in &self.rule {
             if !rules.insert(&rule.name) {
-                found.push(field("rule", format!("two SQL rules are called {:?}: rename one", rule.name)));
+                found.push(invalid_field_error(
+                    "rule",
+                    format!("two SQL rules are called {:?}: rename one", rule.name),
+                ));
             }
             for sink in rule.to.iter().filter(|sink| !sinks.contains(sink.as_str())) {
-                let known = nearest(sink, sinks.iter().copied());
+                let known = most_similar_name(sink, sinks.iter().copied());
                 let advice =
                     known.map_or("add a [[sink]]".to_owned(), |known| format!("did you mean {known:?}?"));
-                found.push(field(
+                found.push(invalid_field_error(
                     "rule",
                     format!("rule {} goes to {sink:?}, which is no sink: {advice}", rule.name),
                 ));
@@ -186,7 +216,7 @@ impl Config {
             let names: Vec<&str> = by.iter().map(|one| one.name()).collect();
             let reason =
                 format!("{setting} has no effect without {}: add it to the list", names.join(" or "));
-            field("authenticators", reason)
+            invalid_field_error("authenticators", reason)
         })
     }
 
@@ -202,6 +232,6 @@ impl Config {
     }
 }
 
-pub(super) fn field(name: &'static str, reason: String) -> ConfigError {
+pub(super) fn invalid_field_error(name: &'static str, reason: String) -> ConfigError {
     ConfigError::Value { origin: Origin::Field(name), reason }
 }

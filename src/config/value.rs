@@ -84,14 +84,14 @@ texts! {
     ClientCertificates: |text| parse_word(text, "required or optional"), ToString::to_string;
     LogFilter: parse_explained, ToString::to_string;
     LogFormat: |text| parse_word(text, "text or json"), ToString::to_string;
-    Strategy: |text| one_of(text, Strategy::ALL, Strategy::name), |it| it.name().to_owned();
-    TransportChoice: |text| one_of(text, TransportChoice::ALL, TransportChoice::name), |it| it.name().to_owned();
-    WaitFor: |text| one_of(text, WaitFor::ALL, WaitFor::name), |it| it.name().to_owned();
-    Overflow: |text| one_of(text, Overflow::ALL, Overflow::name), |it| it.name().to_owned();
-    super::TlsVersion: |text| one_of(text, super::TlsVersion::ALL, super::TlsVersion::name), |it| it.name().to_owned();
-    super::GuestAccess: |text| one_of(text, super::GuestAccess::ALL, super::GuestAccess::name), |it| it.name().to_owned();
-    OverlappingSubscriptions: |text| one_of(text, OverlappingSubscriptions::ALL, OverlappingSubscriptions::name), |it| it.name().to_owned();
-    Fsync: |text| one_of(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
+    Strategy: |text| parse_named_variant(text, Strategy::ALL, Strategy::name), |it| it.name().to_owned();
+    TransportChoice: |text| parse_named_variant(text, TransportChoice::ALL, TransportChoice::name), |it| it.name().to_owned();
+    WaitFor: |text| parse_named_variant(text, WaitFor::ALL, WaitFor::name), |it| it.name().to_owned();
+    Overflow: |text| parse_named_variant(text, Overflow::ALL, Overflow::name), |it| it.name().to_owned();
+    super::TlsVersion: |text| parse_named_variant(text, super::TlsVersion::ALL, super::TlsVersion::name), |it| it.name().to_owned();
+    super::GuestAccess: |text| parse_named_variant(text, super::GuestAccess::ALL, super::GuestAccess::name), |it| it.name().to_owned();
+    OverlappingSubscriptions: |text| parse_named_variant(text, OverlappingSubscriptions::ALL, OverlappingSubscriptions::name), |it| it.name().to_owned();
+    Fsync: |text| parse_named_variant(text, Fsync::ALL, Fsync::name), |it| it.name().to_owned();
 
     Option<String>: |text| Ok((!text.is_empty()).then(|| text.to_owned())), |it| show_all(it);
     Option<char>: |text| parse(text, "one character, such as , or |").map(Some), |it| show_all(it);
@@ -103,22 +103,22 @@ texts! {
     Option<ResponseTopic>: |text| parse_explained(text).map(Some), |it| show_all(it);
     Option<ServerReference>: |text| parse_explained(text).map(Some), |it| show_all(it);
 
-    Vec<HostPort>: |text| items(text).map(seed).collect(), |it| show_all(it);
-    Vec<PageOrigin>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
-    Vec<SecretSource>: |text| items(text).map(parse_explained).collect(), |it| show_all(it);
+    Vec<HostPort>: |text| comma_separated_items(text).map(seed).collect(), |it| show_all(it);
+    Vec<PageOrigin>: |text| comma_separated_items(text).map(parse_explained).collect(), |it| show_all(it);
+    Vec<SecretSource>: |text| comma_separated_items(text).map(parse_explained).collect(), |it| show_all(it);
     Vec<super::RoleMapping>: |text| super::RoleMapping::split_list(text).into_iter().map(parse_explained).collect(), |it| show_all(it);
-    Vec<IpNet>: |text| items(text).map(network).collect(), |it| show_all(it);
-    Vec<TopicFilter>: |text| items(text).map(local_filter).collect(), |it| show_all(it);
+    Vec<IpNet>: |text| comma_separated_items(text).map(network).collect(), |it| show_all(it);
+    Vec<TopicFilter>: |text| comma_separated_items(text).map(local_filter).collect(), |it| show_all(it);
     Vec<Authenticator>: authenticators, |it| show_all(it);
 
     // The text is the path of a file. The content may be secret, and is never shown.
-    Vec<Cookie>: |path| read_binary_file(path, TextFileKind::SECRET, Cookie::parse_file), hide;
-    Option<AdminToken>: |path| read_file(path, TextFileKind::SECRET, |it| AdminToken::parse_file(it.as_bytes())).map(Some), hide;
-    Option<super::EdgeToken>: |path| read_file(path, TextFileKind::SECRET, super::EdgeToken::parse).map(Some), hide;
-    Option<ServiceHeaders>: |path| read_file(path, TextFileKind::SECRET, ServiceHeaders::parse).map(Some), hide;
-    Option<Arc<PasswordFile>>: |path| read_file(path, TextFileKind::PASSWORDS, PasswordFile::parse).map(shared), hide;
-    Option<Arc<Acl>>: |path| read_file(path, TextFileKind::ACL, Acl::parse).map(shared), hide;
-    Option<Arc<JwtKeys>>: |path| read_binary_file(path, TextFileKind::TOKEN_KEYS, JwtKeys::parse).map(shared), hide;
+    Vec<Cookie>: |path| read_binary_file(path, TextFileKind::SECRET, Cookie::parse_file), show_as_redacted;
+    Option<AdminToken>: |path| read_file(path, TextFileKind::SECRET, |it| AdminToken::parse_file(it.as_bytes())).map(Some), show_as_redacted;
+    Option<super::EdgeToken>: |path| read_file(path, TextFileKind::SECRET, super::EdgeToken::parse).map(Some), show_as_redacted;
+    Option<ServiceHeaders>: |path| read_file(path, TextFileKind::SECRET, ServiceHeaders::parse).map(Some), show_as_redacted;
+    Option<Arc<PasswordFile>>: |path| read_file(path, TextFileKind::PASSWORDS, PasswordFile::parse).map(shared), show_as_redacted;
+    Option<Arc<Acl>>: |path| read_file(path, TextFileKind::ACL, Acl::parse).map(shared), show_as_redacted;
+    Option<Arc<JwtKeys>>: |path| read_binary_file(path, TextFileKind::TOKEN_KEYS, JwtKeys::parse).map(shared), show_as_redacted;
 }
 
 fn parse<T: FromStr>(text: &str, expected: &str) -> Result<T, String> {
@@ -150,7 +150,7 @@ fn parse_word<T: FromStr>(text: &str, expected: &str) -> Result<T, String> {
 }
 
 /// Returns the value with this name, in any letter case.
-fn one_of<T: Copy, const N: usize>(
+fn parse_named_variant<T: Copy, const N: usize>(
     text: &str,
     all: [T; N],
     name: fn(T) -> &'static str,
@@ -160,7 +160,7 @@ fn one_of<T: Copy, const N: usize>(
 }
 
 /// Returns the items of a list, which are separated by commas.
-fn items(text: &str) -> impl Iterator<Item = &str> {
+fn comma_separated_items(text: &str) -> impl Iterator<Item = &str> {
     text.split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
@@ -169,7 +169,7 @@ fn show_all(values: impl IntoIterator<Item: Display>) -> String {
     values.into_iter().map(|value| value.to_string()).collect::<Vec<_>>().join(",")
 }
 
-fn hide<T>(_: &T) -> String {
+fn show_as_redacted<T>(_: &T) -> String {
     String::new()
 }
 
@@ -198,8 +198,8 @@ fn network(text: &str) -> Result<IpNet, String> {
 /// Reads a list that has each authenticator at most once.
 fn authenticators(text: &str) -> Result<Vec<Authenticator>, String> {
     let mut read = Vec::new();
-    for name in items(text) {
-        let authenticator = one_of(name, Authenticator::ALL, Authenticator::name)?;
+    for name in comma_separated_items(text) {
+        let authenticator = parse_named_variant(name, Authenticator::ALL, Authenticator::name)?;
         if read.contains(&authenticator) {
             return Err(format!("{authenticator} is listed twice"));
         }

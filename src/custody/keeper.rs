@@ -222,7 +222,7 @@ impl Keeper {
     /// Notes that the incarnation `start` has finished recovering its predecessors' state. Returns whether their routes
     /// may be removed now. Sessions in the replicas `replicas` need those routes until they are taken over.
     pub fn handle_settled(&mut self, start: &IncarnationId, replicas: &[ReplicaSummary]) -> bool {
-        let waits = need_routes(replicas, start);
+        let waits = need_predecessor_routes(replicas, start);
         self.settled_early.extend(waits.then(|| start.clone()));
         !waits
     }
@@ -231,7 +231,7 @@ impl Keeper {
     /// and whose predecessors' routes no replica needs any more.
     pub fn handle_replicas(&mut self, replicas: &[ReplicaSummary]) -> Vec<IncarnationId> {
         self.watches.retain(|id, _| replicas.iter().any(|replica| replica.id == *id));
-        self.settled_early.extract_if(.., |start| !need_routes(replicas, start)).collect()
+        self.settled_early.extract_if(.., |start| !need_predecessor_routes(replicas, start)).collect()
     }
 
     /// Returns whether a replica was compared with the disk of its node's next incarnation.
@@ -292,9 +292,9 @@ impl WatchedReplica {
         // A restarted node may have the state on its disk, so it does not count as lost until the disk was compared.
         let is_back = seen.present.as_ref().is_some_and(|present| *present != replica.head.of);
         let is_undecided = is_back && self.outdates.is_none() && !self.is_wanted;
-        let lost_for = passed(self.lost_since.filter(|_| !is_undecided), now);
+        let lost_for = elapsed_or_zero(self.lost_since.filter(|_| !is_undecided), now);
         if replica.is_untaken()
-            && passed(self.unreachable_since, now) >= KEEPER_DELIVERS_FORWARDS_AFTER
+            && elapsed_or_zero(self.unreachable_since, now) >= KEEPER_DELIVERS_FORWARDS_AFTER
             && !self.has_streams
         {
             self.has_streams = true;
@@ -316,18 +316,18 @@ impl WatchedReplica {
         now: Instant,
     ) -> bool {
         // A node that the operator has forgotten may only be behind a partition, and must learn of published wills.
-        let is_gone =
-            seen.has_left && !replica.has_published || passed(self.unreachable_since, now) >= forget_after;
+        let is_gone = seen.has_left && !replica.has_published
+            || elapsed_or_zero(self.unreachable_since, now) >= forget_after;
         !replica.is_untaken() && !replica.has_wills && (is_gone || !replica.has_news())
     }
 }
 
 /// Returns whether one of the replicas is of a predecessor of `start`, and needs its routes until it is taken over.
-fn need_routes(replicas: &[ReplicaSummary], start: &IncarnationId) -> bool {
+fn need_predecessor_routes(replicas: &[ReplicaSummary], start: &IncarnationId) -> bool {
     let mut heads = replicas.iter().filter(|replica| replica.is_untaken()).map(|replica| &replica.head);
     heads.any(|head| head.of.name == start.name && head.of < *start && head.parent.is_none())
 }
 
-fn passed(since: Option<Instant>, now: Instant) -> Duration {
+fn elapsed_or_zero(since: Option<Instant>, now: Instant) -> Duration {
     since.map_or(Duration::ZERO, |since| now.saturating_duration_since(since))
 }

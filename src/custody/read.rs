@@ -68,7 +68,9 @@ impl CatchUpRequest {
     pub fn add(&mut self, mut wanted: Vec<CatchUpStreamSelection>, used: &mut usize) -> bool {
         let bytes = |filter: &TopicFilter| filter.as_str().len();
         if wanted.iter().flat_map(|it| &it.filters).map(bytes).sum::<usize>() > CATCH_UP_FILTER_BYTES_MAX {
-            wanted.iter_mut().for_each(|it| it.filters = it.filters.iter().map(widened).collect());
+            wanted
+                .iter_mut()
+                .for_each(|it| it.filters = it.filters.iter().map(widest_covering_filter).collect());
         }
         if *used > CATCH_UP_FILTER_BYTES_MAX && !self.includes(&wanted) {
             return false;
@@ -108,7 +110,10 @@ impl CatchUpStreamSelection {
         self.to == other.to
             && self.position.sequence <= other.position.sequence
             && self.position.from <= other.position.from
-            && other.filters.iter().all(|it| self.filters.contains(it) || self.filters.contains(&widened(it)))
+            && other
+                .filters
+                .iter()
+                .all(|it| self.filters.contains(it) || self.filters.contains(&widest_covering_filter(it)))
     }
 }
 
@@ -124,7 +129,7 @@ impl<M> StreamReadReply<M> {
 }
 
 /// Returns the widest filter that covers this one. `#` matches no topic that begins with `$` [MQTT-4.7.2-1].
-fn widened(filter: &TopicFilter) -> TopicFilter {
+fn widest_covering_filter(filter: &TopicFilter) -> TopicFilter {
     let first = filter.as_str().split('/').next().filter(|level| level.starts_with('$'));
     first.map_or_else(TopicFilter::everything, |it| {
         TopicFilter::parse(&format!("{it}/#")).unwrap_or_else(|_| filter.clone())

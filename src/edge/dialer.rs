@@ -13,7 +13,7 @@ use crate::http_client::ServerConnector;
 use crate::machine::socket;
 use crate::net::packet_stream::Stream;
 use crate::net::web_socket::WebSocketClient;
-use crate::pki::{client_config, client_config_with, explain_to_client};
+use crate::pki::{client_config, client_config_with, explain_client_tls_error};
 
 /// The most bytes that wait in TLS. A ping cannot overtake them.
 const TLS_UNSENT_BYTES_MAX: usize = 8 << 10;
@@ -75,7 +75,7 @@ impl HubDialer {
         let round = self.turn / self.addresses.len();
         let tcp = match address.has_tls {
             true => self.proxies.connect(&as_https, round).await?,
-            false => socket::connect_in_turn(&server, round).await?,
+            false => socket::connect_rotating_addresses(&server, round).await?,
         };
         tcp.control().tune_for_wan_link();
         let stream: Box<dyn Stream> = match self.tls.as_ref().filter(|_| address.has_tls) {
@@ -84,7 +84,9 @@ impl HubDialer {
                 let name = ServerName::try_from(address.host().to_owned()).map_err(io::Error::other)?;
                 let opening =
                     tls.connect_with(name, tcp, |it| it.set_buffer_limit(Some(TLS_UNSENT_BYTES_MAX)));
-                Box::new(opening.await.map_err(|error| explain_to_client(&error, REPLACE_EDGE_CA_HINT))?)
+                Box::new(
+                    opening.await.map_err(|error| explain_client_tls_error(&error, REPLACE_EDGE_CA_HINT))?,
+                )
             }
         };
         match address.is_web_socket {

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use super::EdgeControlMessage;
 use crate::access::edge::EdgeTopics;
 use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
-use crate::sparkplug::{SPARKPLUG_CERTIFICATE_PREFIX, certified_birth};
+use crate::sparkplug::{SPARKPLUG_CERTIFICATE_PREFIX, birth_topic_of_certificate};
 use crate::thin::CollectBTree;
 use crate::topic::{Topic, TopicFilter};
 
@@ -195,7 +195,9 @@ impl EdgeRetainedMirror {
             };
             let own = digest_of_all(way, store);
             if own != *theirs {
-                for_each(way, store, &mut |topic, digest, _| _ = inventory.insert(topic.to_owned(), digest));
+                for_each_retained_digest(way, store, &mut |topic, digest, _| {
+                    _ = inventory.insert(topic.to_owned(), digest)
+                });
                 filters.push(filter.clone());
                 pairs.push((own, *theirs));
             }
@@ -241,7 +243,7 @@ impl EdgeRetainedMirror {
             let is_of_way = |topic: &&String| way.has(topic);
             let mut cleared: BTreeSet<&str> =
                 inventory.keys().filter(is_of_way).map(String::as_str).collect_set();
-            for_each(way, store, &mut |topic, digest, change| {
+            for_each_retained_digest(way, store, &mut |topic, digest, change| {
                 cleared.remove(topic);
                 if inventory.get(topic).map_or(!is_full, |theirs| *theirs != digest) && change <= last_change
                 {
@@ -257,7 +259,7 @@ impl EdgeRetainedMirror {
 impl MirroredFilter {
     /// Returns whether it has the topic with this name on the edge.
     fn has(&self, name: &str) -> bool {
-        let rest = if self.root.is_empty() { Some(name) } else { certified_birth(name) };
+        let rest = if self.root.is_empty() { Some(name) } else { birth_topic_of_certificate(name) };
         rest.and_then(|rest| Topic::new(rest).ok())
             .is_some_and(|topic| self.filter.matches(topic) && self.lane.has(topic))
     }
@@ -274,7 +276,7 @@ impl MirroredFilter {
 }
 
 /// Calls `visit` with the name on the edge, the digest and the number of the change of each message of a filter.
-fn for_each(
+fn for_each_retained_digest(
     way: &MirroredFilter,
     store: &dyn RetainedMirrorStore,
     visit: &mut dyn FnMut(&str, MirrorDigest, u64),
@@ -293,7 +295,9 @@ fn for_each(
 /// Returns a digest of all messages of a filter, whatever their order is.
 fn digest_of_all(way: &MirroredFilter, store: &dyn RetainedMirrorStore) -> MirrorDigest {
     let mut sum = 0u64;
-    for_each(way, store, &mut |_, digest, _| sum = sum.wrapping_add(u64::from_le_bytes(digest)));
+    for_each_retained_digest(way, store, &mut |_, digest, _| {
+        sum = sum.wrapping_add(u64::from_le_bytes(digest))
+    });
     sum.to_le_bytes()
 }
 

@@ -28,7 +28,7 @@ mod uplink;
 
 use serde::{Deserialize, Serialize};
 
-pub use service::{apply_grants, end_revoked, last_report, serve};
+pub use service::{apply_grants, end_revoked_edge_sessions, last_report, serve_edge_links};
 pub use token::{EdgeToken, HubAddress};
 pub use uplink::{UPLINK_KEEP_ALIVE, Uplink};
 

@@ -9,9 +9,11 @@ use tokio::sync::watch;
 
 use super::mirror::{EdgeRetainedMirror, RetainedMirrorOutput, RetainedMirrorStore};
 use super::{EdgeControlMessage, EdgeSelfReport};
-use crate::access::edge::{EdgeTopics, edge_session};
+use crate::access::edge::{EdgeTopics, edge_session_client_id};
 use crate::access::lane::EdgePriorityLane;
-use crate::broker::{Broker, EDGE_CONTROL_TOPIC, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_topic};
+use crate::broker::{
+    Broker, EDGE_CONTROL_TOPIC, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_status_topic,
+};
 use crate::codec::packet::QoS;
 use crate::machine::{clock, spawn_blocking};
 use crate::topic::{Topic, TopicFilter};
@@ -54,7 +56,7 @@ struct RetainedEdgeReport {
 }
 
 /// Serves the links for ever. `own` has the topics of this node, if it is an edge.
-pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>) {
+pub async fn serve_edge_links(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>) {
     let (links, subscribed) = (Vec::new(), BTreeMap::new());
     let mut service =
         EdgeService { broker: broker.clone(), own, links, version: 0, subscribed, next_review: None };
@@ -71,11 +73,11 @@ pub async fn serve(broker: Arc<Broker>, own: Option<watch::Receiver<EdgeTopics>>
 }
 
 /// Ends the connections and the sessions that revoked edges have on this node.
-pub fn end_revoked(broker: &Broker) {
+pub fn end_revoked_edge_sessions(broker: &Broker) {
     for name in broker.tables.revoked_edges() {
-        broker.endings.kick(&edge_session(&name, EdgePriorityLane::Urgent), Kick::Session);
-        if broker.endings.kick(&edge_session(&name, EdgePriorityLane::Ordinary), Kick::Session) {
-            for topic in ["state", "report"].map(|subject| edge_topic(&name, subject)) {
+        broker.endings.kick(&edge_session_client_id(&name, EdgePriorityLane::Urgent), Kick::Session);
+        if broker.endings.kick(&edge_session_client_id(&name, EdgePriorityLane::Ordinary), Kick::Session) {
+            for topic in ["state", "report"].map(|subject| edge_status_topic(&name, subject)) {
                 Topic::new(&topic)
                     .into_iter()
                     .for_each(|topic| _ = broker.retained.clear(topic, clock::now()));
@@ -90,7 +92,7 @@ pub fn apply_grants(broker: &Broker) {
         broker.tables.edges().into_iter().filter(|edge| broker.tables.edge_rights(&edge.name).is_some());
     let sessions = edges
         .flat_map(|edge| {
-            EdgePriorityLane::BOTH.map(|lane| broker.sessions.find(&edge_session(&edge.name, lane)))
+            EdgePriorityLane::BOTH.map(|lane| broker.sessions.find(&edge_session_client_id(&edge.name, lane)))
         })
         .flatten();
     sessions
@@ -100,11 +102,11 @@ pub fn apply_grants(broker: &Broker) {
 
 /// Returns the last report of an edge, at any node of its hub.
 pub fn last_report(broker: &Broker, name: &str) -> Option<EdgeSelfReport> {
-    kept_report(broker, name).map(|kept| kept.report)
+    retained_edge_report(broker, name).map(|kept| kept.report)
 }
 
-fn kept_report(broker: &Broker, name: &str) -> Option<RetainedEdgeReport> {
-    let topic = edge_topic(name, "report");
+fn retained_edge_report(broker: &Broker, name: &str) -> Option<RetainedEdgeReport> {
+    let topic = edge_status_topic(name, "report");
     broker
         .retained
         .with_payload(Topic::new(&topic).ok()?, clock::now(), |it| serde_json::from_slice(it).ok())?
@@ -161,10 +163,10 @@ impl EdgeService {
     /// Holds the sessions of edges on this node to their grants. Returns whether the cluster has or had any edge.
     fn review(&mut self) -> bool {
         let (broker, mut former) = (&self.broker, std::mem::take(&mut self.subscribed));
-        end_revoked(broker);
+        end_revoked_edge_sessions(broker);
         let edges = broker.tables.edges();
         for (edge, lane) in edges.iter().flat_map(|edge| EdgePriorityLane::BOTH.map(|lane| (edge, lane))) {
-            let id = edge_session(&edge.name, lane);
+            let id = edge_session_client_id(&edge.name, lane);
             let Some(client) = broker.sessions.find(&id) else {
                 continue;
             };
@@ -204,7 +206,7 @@ impl ServedEdgeLink {
             match (control, &link.rights) {
                 (EdgeControlMessage::Report(report), Some(rights)) if now >= self.next_report => {
                     self.next_report = now + STORE_EDGE_REPORT_EVERY;
-                    keep_report(broker, rights, report);
+                    retain_edge_report(broker, rights, report);
                 }
                 (control, _) => self.mirror.handle_control(control, now),
             }
@@ -229,11 +231,12 @@ impl ServedEdgeLink {
     }
 }
 
-fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: EdgeSelfReport) {
+fn retain_edge_report(broker: &Broker, rights: &EdgeRights, mut report: EdgeSelfReport) {
     report.version.retain(|character| character.is_ascii_alphanumeric() || ".-+".contains(character));
     report.version.truncate(EDGE_VERSION_LEN_MAX);
     let new = RetainedEdgeReport { report, enrolment: crc32fast::hash(rights.secret.as_bytes()) };
-    let former = kept_report(broker, &rights.name).filter(|former| former.enrolment == new.enrolment);
+    let former =
+        retained_edge_report(broker, &rights.name).filter(|former| former.enrolment == new.enrolment);
     // One box counts its starts upward.
     if former
         .as_ref()
@@ -243,7 +246,7 @@ fn keep_report(broker: &Broker, rights: &EdgeRights, mut report: EdgeSelfReport)
     }
     if former.as_ref() != Some(&new) {
         let payload = serde_json::to_vec(&new).expect("texts and numbers are JSON");
-        broker.publishing.publish_state(&edge_topic(&rights.name, "report"), &payload);
+        broker.publishing.publish_state(&edge_status_topic(&rights.name, "report"), &payload);
     }
 }
 

@@ -12,14 +12,14 @@ use tokio::sync::watch;
 use super::dialer::HubDialer;
 use super::token::EdgeToken;
 use super::{EdgeControlMessage, EdgeSelfReport};
-use crate::access::edge::{EdgeTopics, edge_session};
+use crate::access::edge::{EdgeTopics, edge_session_client_id};
 use crate::access::lane::EdgePriorityLane;
 use crate::access::token_text::new_secret;
 use crate::broker::{
     BRIDGE_KEEP_ORDER_PROPERTY, EDGE_COMPRESSION_PROPERTY, EDGE_CONTROL_TOPIC, EDGE_GRANT_PROPERTY,
     EDGE_URGENT_SESSION_PROPERTY, Limits,
 };
-use crate::codec::encoded;
+use crate::codec::encode_or_empty;
 use crate::codec::packet::{
     ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, Publish, QoS,
 };
@@ -124,7 +124,7 @@ impl Uplink {
         diverts: bool,
         limits: &Limits,
     ) -> io::Result<(PacketStream, Bytes)> {
-        let id = edge_session(&self.token.name, lane);
+        let id = edge_session_client_id(&self.token.name, lane);
         let checksum = self.saved.topics.urgent_checksum();
         let urgent = diverts.then_some((EDGE_URGENT_SESSION_PROPERTY, &*checksum));
         let password = format!("{}.{}", self.saved.secret, self.token.secret);
@@ -147,7 +147,9 @@ impl Uplink {
             .into(),
         };
         let mut stream = CompressibleStream::new(self.dialer.connect().await?);
-        stream.write_all(&encoded(&Packet::Connect(Box::new(connect)), ProtocolVersion::V500)).await?;
+        stream
+            .write_all(&encode_or_empty(&Packet::Connect(Box::new(connect)), ProtocolVersion::V500))
+            .await?;
         stream.flush().await?;
         let mut received = &[stream.read_u8().await?][..];
         if received == [COMPRESSED_STREAM_FIRST_BYTE] {
@@ -192,7 +194,7 @@ impl Uplink {
             properties: Properties::NONE,
             payload: &EdgeControlMessage::Report(self.report.clone()).encode(),
         };
-        encoded(&Packet::Publish(publish), ProtocolVersion::V500)
+        encode_or_empty(&Packet::Publish(publish), ProtocolVersion::V500)
     }
 }
 

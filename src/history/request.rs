@@ -68,8 +68,8 @@ impl<'a> ReplayRequest<'a> {
             "latest" | "now" => Ok(ReplayStart::Ago(0)),
             "last" => Ok(ReplayStart::Last),
             _ if let (None, Ok(stamp)) = (self.from, text.parse()) => Ok(ReplayStart::At(stamp)),
-            _ if let Some(age) = moment::age(text) => Ok(ReplayStart::Ago(age)),
-            _ => moment::parse(text, now, zone).map(ReplayStart::At).map_err(|why| {
+            _ if let Some(age) = moment::parse_age_us(text) => Ok(ReplayStart::Ago(age)),
+            _ => moment::parse_time_to_unix_us(text, now, zone).map(ReplayStart::At).map_err(|why| {
                 format!(
                     "{} is not earliest, latest, last or a time: {why}",
                     self.from.map_or(ReplayRequest::OFFSET, |_| "FROM")

@@ -165,7 +165,7 @@ pub fn scan(
         newest: VecDeque::new(),
         bytes: 0,
     };
-    let is_wanted = wanted_topics(&query.filter, stays);
+    let is_wanted = record_topic_matcher(&query.filter, stays);
     let (mut scanned, mut is_partial) = (0, false);
     let stopped_before = loop {
         cursors.sort_by_key(HistoryScanCursor::bound);
@@ -201,7 +201,7 @@ pub fn scan(
 }
 
 /// Returns the test for the topics of records. Most filters need only a comparison of bytes.
-fn wanted_topics<'a>(
+fn record_topic_matcher<'a>(
     filter: &'a TopicFilter,
     stays: Option<&'a dyn Fn(&str) -> bool>,
 ) -> impl Fn(&[u8]) -> bool + 'a {

@@ -35,12 +35,12 @@ impl ServerConnector {
         }
     }
 
-    /// Opens a connection to the server of an address. `turn` is that of [`socket::connect_in_turn`].
+    /// Opens a connection to the server of an address. `turn` is that of [`socket::connect_rotating_addresses`].
     pub async fn connect(&self, url: &Uri, turn: usize) -> io::Result<SocketStream> {
         let port = url.port_u16().unwrap_or(if url.scheme_str() == Some("https") { 443 } else { 80 });
         let server = format!("{}:{port}", url.host().unwrap_or_default());
         match self.proxies.as_ref().and_then(|proxies| proxies.for_server(url)) {
-            None => socket::connect_in_turn(&server, turn).await,
+            None => socket::connect_rotating_addresses(&server, turn).await,
             Some(Ok(proxy)) => proxy.open_tunnel(&server, turn).await,
             Some(Err(mistake)) => Err(io::Error::other(mistake.clone())),
         }

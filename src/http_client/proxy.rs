@@ -16,7 +16,7 @@ use hyper_util::client::proxy::matcher::Matcher;
 use hyper_util::rt::TokioIo;
 use percent_encoding::percent_decode_str;
 
-use super::{HTTP_USER_AGENT, innermost};
+use super::{HTTP_USER_AGENT, innermost_cause};
 use crate::machine::socket::{self, SocketStream};
 use crate::machine::spawn_in;
 
@@ -85,8 +85,9 @@ impl Proxy {
     /// Opens a tunnel to `HOST:PORT`, for a protocol in which the client speaks first.
     pub async fn open_tunnel(&self, server: &str, turn: usize) -> io::Result<SocketStream> {
         let opened = self.ask_for_tunnel(server, turn).await;
-        opened
-            .map_err(|error| io::Error::other(format!("the proxy {}: {}", self.address, innermost(&*error))))
+        opened.map_err(|error| {
+            io::Error::other(format!("the proxy {}: {}", self.address, innermost_cause(&*error)))
+        })
     }
 
     async fn ask_for_tunnel(
@@ -98,7 +99,7 @@ impl Proxy {
         if let Some(login) = &self.login {
             request = request.header(PROXY_AUTHORIZATION, format!("Basic {}", BASE64_STANDARD.encode(login)));
         }
-        let stream = TokioIo::new(socket::connect_in_turn(&self.address, turn).await?);
+        let stream = TokioIo::new(socket::connect_rotating_addresses(&self.address, turn).await?);
         let (mut sender, connection) =
             http1::Builder::new().title_case_headers(true).handshake(stream).await?;
         let mut task = tokio::task::JoinSet::new();

@@ -7,7 +7,7 @@ use super::{HttpError, ServiceUrl};
 
 /// Returns the address at which a request goes on. A GET follows to HTTPS anywhere, and without TLS only to the same
 /// server, unless `follows_open` is set. A POST has what clients have told the node, so it never leaves the server.
-pub(super) fn follow(
+pub(super) fn allowed_redirect_target(
     method: &Method,
     from: &ServiceUrl,
     status: StatusCode,
@@ -15,7 +15,9 @@ pub(super) fn follow(
     follows_open: bool,
 ) -> Result<ServiceUrl, HttpError> {
     let refused = |reason| Err(HttpError::Redirect(reason));
-    let Some(to) = resolve(from, location) else { return refused("to something that is not an address") };
+    let Some(to) = resolve_url_reference(from, location) else {
+        return refused("to something that is not an address");
+    };
     let is_same_server = to.has_origin_of(from);
     if *method == Method::GET {
         let is_safe = is_same_server || follows_open || to.0.scheme_str() == Some("https");
@@ -29,7 +31,7 @@ pub(super) fn follow(
     }
 }
 
-fn resolve(base: &ServiceUrl, reference: &str) -> Option<ServiceUrl> {
+fn resolve_url_reference(base: &ServiceUrl, reference: &str) -> Option<ServiceUrl> {
     let base = base.to_string();
     let (base, reference) = (UriAbsoluteStr::new(&base).ok()?, UriReferenceStr::new(reference).ok()?);
     reference.resolve_against(base).to_string().parse().ok()
@@ -59,7 +61,8 @@ mod tests {
             (Method::POST, secure, 302, "/login", None),
         ] {
             let status = StatusCode::from_u16(status).expect("a status");
-            let to = follow(&method, &from.parse().expect("an address"), status, location, false);
+            let to =
+                allowed_redirect_target(&method, &from.parse().expect("an address"), status, location, false);
             assert_eq!(to.ok().map(|to| to.to_string()).as_deref(), expected, "{method} {from} {location}");
         }
     }

@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use super::simulated;
+use super::current_simulated_machine;
 
 /// Returns the time on the monotonic clock, which Tokio's timers use, too.
 #[inline]
@@ -20,21 +20,21 @@ pub fn since(earlier: Instant) -> Duration {
 }
 
 /// Returns a time that stays the same while the process runs, and is not after the first call.
-pub fn beginning() -> Instant {
+pub fn process_base_instant() -> Instant {
     static BEGINNING: OnceLock<Instant> = OnceLock::new();
-    simulated().map_or_else(|| *BEGINNING.get_or_init(now), |machine| machine.started())
+    current_simulated_machine().map_or_else(|| *BEGINNING.get_or_init(now), |machine| machine.started())
 }
 
 /// Returns the time on the wall clock. It may jump in both directions. Only times from outside the cluster, such as
 /// those of certificates, are compared with it.
 pub fn wall() -> SystemTime {
-    simulated().map_or_else(SystemTime::now, |machine| machine.wall_clock())
+    current_simulated_machine().map_or_else(SystemTime::now, |machine| machine.wall_clock())
 }
 
 /// Returns the time of the cluster since 1970. All stamps, stored times and expiries go by it. It begins at the [`wall`] clock,
 /// and then advances with the monotonic clock. Only [`move_cluster_time`] sets it.
 pub fn cluster_time() -> Duration {
-    let (steady, moved_us) = with_steady(|it, time| (time, it.moved_us.load(Ordering::Relaxed)));
+    let (steady, moved_us) = with_cluster_clock(|it, time| (time, it.moved_us.load(Ordering::Relaxed)));
     let moved = Duration::from_micros(moved_us.unsigned_abs());
     if moved_us < 0 { steady.saturating_sub(moved) } else { steady + moved }.saturating_sub(HELD_BACK.get())
 }
@@ -56,26 +56,26 @@ pub fn cluster_ns() -> u64 {
 
 /// Moves the cluster's time for this process by so many microseconds.
 pub fn move_cluster_time(by_us: i64) {
-    with_steady(|it, _| it.moved_us.fetch_add(by_us, Ordering::Relaxed));
+    with_cluster_clock(|it, _| it.moved_us.fetch_add(by_us, Ordering::Relaxed));
 }
 
 /// Returns by how many microseconds the wall clock is ahead of the cluster's time.
 pub fn wall_offset_us() -> i64 {
-    wall_steps_us() - moved_us()
+    wall_clock_jumps_us() - moved_us()
 }
 
 /// Returns by how many microseconds the cluster's time was moved while this process has run.
 pub fn moved_us() -> i64 {
-    with_steady(|it, _| it.moved_us.load(Ordering::Relaxed))
+    with_cluster_clock(|it, _| it.moved_us.load(Ordering::Relaxed))
 }
 
 /// Returns by how many microseconds the wall clock was set forward while this process has run.
-pub fn wall_steps_us() -> i64 {
-    with_steady(|_, time| wall_time().as_micros() as i64 - time.as_micros() as i64)
+pub fn wall_clock_jumps_us() -> i64 {
+    with_cluster_clock(|_, time| wall_since_unix_epoch().as_micros() as i64 - time.as_micros() as i64)
 }
 
 /// Does work for which the cluster's time is earlier by `skipped`. Other threads are not affected.
-pub fn held_back<T>(skipped: Duration, work: impl FnOnce() -> T) -> T {
+pub fn with_earlier_cluster_time<T>(skipped: Duration, work: impl FnOnce() -> T) -> T {
     let outer = HELD_BACK.replace(skipped);
     let result = work();
     HELD_BACK.set(outer);
@@ -95,18 +95,18 @@ pub struct ClusterClockState {
 }
 
 /// Calls `work` with the time that the wall clock would show if it had never been set.
-fn with_steady<T>(work: impl FnOnce(&ClusterClockState, Duration) -> T) -> T {
+fn with_cluster_clock<T>(work: impl FnOnce(&ClusterClockState, Duration) -> T) -> T {
     static STEADY: ClusterClockState =
         ClusterClockState { origin: OnceLock::new(), moved_us: AtomicI64::new(0) };
-    let machine = simulated();
+    let machine = current_simulated_machine();
     // A real process may have several runtimes, each with its own paused clock.
     let (steady, now) =
         machine.as_deref().map_or_else(|| (&STEADY, Instant::now()), |it| (it.steady_clock(), now()));
-    let (at, time) = *steady.origin.get_or_init(|| (now, wall_time()));
+    let (at, time) = *steady.origin.get_or_init(|| (now, wall_since_unix_epoch()));
     work(steady, time + now.saturating_duration_since(at))
 }
 
-fn wall_time() -> Duration {
+fn wall_since_unix_epoch() -> Duration {
     wall().duration_since(UNIX_EPOCH).unwrap_or_default()
 }
 

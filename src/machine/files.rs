@@ -55,8 +55,8 @@ pub trait File: Debug + Send + Sync {
 }
 
 /// Returns the data directory of the simulated machine, if this thread is on one.
-pub fn simulated() -> Option<Box<dyn DirectoryFiles>> {
-    super::simulated().map(|machine| machine.files())
+pub fn simulated_data_dir() -> Option<Box<dyn DirectoryFiles>> {
+    super::current_simulated_machine().map(|machine| machine.files())
 }
 
 /// A directory of the operating system.

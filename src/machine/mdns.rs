@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use mdns_sd::{Receiver, ResolvedService, ServiceDaemon, ServiceEvent, ServiceInfo};
 use tokio::time::sleep_until;
 
-use super::{clock, simulated};
+use super::{clock, current_simulated_machine};
 
 /// The most services that are remembered. A further one replaces the oldest.
 const MDNS_FOUND_SERVICES_MAX: usize = 1024;
@@ -54,7 +54,11 @@ impl Mdns {
     /// Begins to announce services.
     pub fn start(own: Vec<MdnsService>) -> io::Result<Mdns> {
         let interfaces = interfaces_of(&own);
-        let daemon = simulated().is_none().then(ServiceDaemon::new).transpose().map_err(io::Error::other)?;
+        let daemon = current_simulated_machine()
+            .is_none()
+            .then(ServiceDaemon::new)
+            .transpose()
+            .map_err(io::Error::other)?;
         let mdns = Mdns {
             own,
             daemon,
@@ -67,7 +71,7 @@ impl Mdns {
         let Some(daemon) = &mdns.daemon else { return Ok(mdns) };
         mdns.read_interfaces_every(0);
         for service in &mdns.own {
-            info_of(service).and_then(|info| daemon.register(info)).map_err(io::Error::other)?;
+            to_mdns_service_info(service).and_then(|info| daemon.register(info)).map_err(io::Error::other)?;
         }
         Ok(mdns)
     }
@@ -103,7 +107,7 @@ impl Mdns {
 
     /// Waits until [`Mdns::found`] or [`Mdns::is_asking`] may have changed. Cancelling loses no change.
     pub async fn changed(&mut self) {
-        if let Some(machine) = simulated() {
+        if let Some(machine) = current_simulated_machine() {
             loop {
                 sleep_until(self.next_exchange.into()).await;
                 self.next_exchange = clock::now() + SIMULATED_MDNS_EXCHANGE_EVERY;
@@ -169,12 +173,16 @@ impl Drop for Mdns {
 
 /// Returns the indexes of the interfaces that are up and have an address of these services.
 fn interfaces_of(services: &[MdnsService]) -> Vec<Option<u32>> {
-    let all = simulated().is_none().then(if_addrs::get_if_addrs).and_then(Result::ok).unwrap_or_default();
+    let all = current_simulated_machine()
+        .is_none()
+        .then(if_addrs::get_if_addrs)
+        .and_then(Result::ok)
+        .unwrap_or_default();
     let is_used = |ip| services.iter().any(|service| service.addresses.contains(&ip));
     all.iter().filter(|it| it.is_oper_up() && is_used(it.ip())).map(|it| it.index).collect()
 }
 
-fn info_of(
+fn to_mdns_service_info(
     MdnsService { kind, instance, addresses, port, text, ttl }: &MdnsService,
 ) -> mdns_sd::Result<ServiceInfo> {
     let mut info =

@@ -68,7 +68,7 @@ thread_local! {
 }
 
 /// Calls `run` with this thread on a simulated machine.
-pub fn simulate<T>(machine: Arc<dyn SimulatedMachine>, run: impl FnOnce() -> T) -> T {
+pub fn run_on_simulated_machine<T>(machine: Arc<dyn SimulatedMachine>, run: impl FnOnce() -> T) -> T {
     let outer = SIMULATED.replace(Some(machine));
     let result = run();
     SIMULATED.set(outer);
@@ -76,45 +76,47 @@ pub fn simulate<T>(machine: Arc<dyn SimulatedMachine>, run: impl FnOnce() -> T) 
 }
 
 /// Returns the simulated machine that this thread is on, if it is on one.
-fn simulated() -> Option<Arc<dyn SimulatedMachine>> {
+fn current_simulated_machine() -> Option<Arc<dyn SimulatedMachine>> {
     SIMULATED.try_with(|machine| machine.borrow().clone()).ok().flatten()
 }
 
 /// Returns the resident memory of this process. A simulated machine does not know it.
 pub fn resident_bytes() -> Option<usize> {
-    let pages = simulated().is_none().then(|| std::fs::read_to_string("/proc/self/statm").ok())??;
+    let pages =
+        current_simulated_machine().is_none().then(|| std::fs::read_to_string("/proc/self/statm").ok())??;
     let resident: usize = pages.split(' ').nth(1)?.parse().ok()?;
     Some(resident * rustix::param::page_size())
 }
 
 /// Returns the processor time of this process. A simulated machine does not know it.
 pub fn processor_time() -> Option<Duration> {
-    let time =
-        simulated().is_none().then(|| rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime))?;
+    let time = current_simulated_machine()
+        .is_none()
+        .then(|| rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime))?;
     time.try_into().ok()
 }
 
 /// Returns a text that changes each time that the machine boots, if the system has one.
 pub fn boot_id() -> Option<String> {
-    match simulated() {
+    match current_simulated_machine() {
         Some(machine) => Some(machine.boots().to_string()),
         None => Some(std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?.trim().to_owned()),
     }
 }
 
 /// Returns the number of sockets that clients may have. The other files of the process stay free for the store, the links and the API.
-pub fn files_for_clients() -> usize {
+pub fn client_sockets_max() -> usize {
     let files = open_files_max();
     files - (files / 4).min(2048)
 }
 
 /// Returns the number of sockets that strangers may have on a port for links or HTTP.
-pub fn files_for_port() -> usize {
+pub fn untrusted_sockets_per_port() -> usize {
     (open_files_max() / 32).max(2)
 }
 
 fn open_files_max() -> usize {
-    let limit = simulated()
+    let limit = current_simulated_machine()
         .is_none()
         .then(|| rustix::process::getrlimit(rustix::process::Resource::Nofile).current)
         .flatten();

@@ -11,7 +11,7 @@ use std::task::{Context, Poll};
 
 use tokio::task::{AbortHandle, JoinError, JoinHandle, JoinSet};
 
-use super::{SimulatedFuture, simulated};
+use super::{SimulatedFuture, current_simulated_machine};
 
 /// Like [`tokio::spawn`].
 pub fn spawn<T: Send + 'static>(task: impl Future<Output = T> + Send + 'static) -> JoinHandle<T> {
@@ -34,7 +34,7 @@ pub fn spawn_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'stat
 type AnyOutput = Box<dyn Any + Send>;
 
 fn start_blocking(work: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<AnyOutput> {
-    let Some(machine) = simulated() else { return tokio::task::spawn_blocking(work) };
+    let Some(machine) = current_simulated_machine() else { return tokio::task::spawn_blocking(work) };
     spawn(async move {
         let output = work();
         machine.disk_done().await;

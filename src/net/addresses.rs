@@ -10,7 +10,7 @@ use ipnet::IpNet;
 use parking_lot::Mutex;
 
 use super::token_bucket::TokenBucket;
-use crate::access::network_of;
+use crate::access::single_user_network_of;
 use crate::broker::RateLimits;
 use crate::machine::clock;
 
@@ -57,7 +57,7 @@ impl ConnectionsByAddress {
         if rate == 0 && max == 0 {
             return Ok(None);
         }
-        let network = network_of(address);
+        let network = single_user_network_of(address);
         let mut known = self.0.lock();
         if known.addresses.len() >= TRACKED_CLIENT_ADDRESSES_MAX
             && known

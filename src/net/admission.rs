@@ -105,7 +105,7 @@ impl Drop for ConnectionCountGuard {
 impl ConnectionAdmission {
     /// Creates the admission of clients to a broker, within its limits. `proxies` may connect on behalf of clients.
     pub fn new(broker: Arc<Broker>, proxies: TrustedProxies) -> Arc<ConnectionAdmission> {
-        let files = crate::machine::files_for_clients();
+        let files = crate::machine::client_sockets_max();
         Arc::new(ConnectionAdmission {
             files,
             broker,

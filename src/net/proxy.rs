@@ -55,7 +55,10 @@ impl TrustedProxies {
         peer: SocketAddr,
     ) -> Result<Option<TcpTransport>, TransportHandshakeError> {
         if !self.trusts(peer.ip()) {
-            return match begins_as_header(&mut stream).await.map_err(TransportHandshakeError::Proxy)? {
+            return match starts_with_proxy_header(&mut stream)
+                .await
+                .map_err(TransportHandshakeError::Proxy)?
+            {
                 true => Err(TransportHandshakeError::UntrustedProxy(peer.ip())),
                 false => Ok(Some(TcpTransport::new(stream, peer))),
             };
@@ -89,7 +92,7 @@ impl TrustedProxies {
 }
 
 /// Returns whether the first bytes are those of a header. In all protocols the client sends first.
-async fn begins_as_header(stream: &mut SocketStream) -> io::Result<bool> {
+async fn starts_with_proxy_header(stream: &mut SocketStream) -> io::Result<bool> {
     let mut first = [0; 16];
     let count = stream.peek(&mut first).await?;
     let first = first.get(..count).unwrap_or_default();
@@ -124,13 +127,15 @@ fn parse(bytes: &[u8]) -> ParsedProxyHeader {
             length,
             client: header.proxied_address().map(|address| address.source),
         },
-        Err(proxy_header::Error::BufferTooShort) if !is_complete(bytes) => ParsedProxyHeader::Incomplete,
+        Err(proxy_header::Error::BufferTooShort) if !is_proxy_header_complete(bytes) => {
+            ParsedProxyHeader::Incomplete
+        }
         Err(_) => ParsedProxyHeader::Other,
     }
 }
 
 /// Returns whether the header is complete, so that missing parts will not follow.
-fn is_complete(bytes: &[u8]) -> bool {
+fn is_proxy_header_complete(bytes: &[u8]) -> bool {
     match bytes {
         [b'P', ..] => bytes.contains(&b'\n'),
         [_, _, _, _, _, _, _, _, _, _, _, _, _, _, high, low, body @ ..] => {

@@ -22,7 +22,7 @@ use super::opening_error::TransportHandshakeError;
 use super::transport::{ClientTransport, TcpTransport};
 use crate::machine::clock;
 use crate::pki::revocation::{RevokedCertificates, VerifiedClientCertificate};
-use crate::pki::{PkiFileError, certificate, completed, files, has_issuer, tls_cryptography};
+use crate::pki::{PkiFileError, certificate, complete_chain_from_pool, files, has_issuer, tls_cryptography};
 
 static ONLY_NEWEST: [&SupportedProtocolVersion; 1] = [&version::TLS13];
 
@@ -136,7 +136,7 @@ impl ReloadableTlsConfig {
 
     /// Checks that a configuration may replace the present one.
     pub(crate) fn check_renewal(&self, next: &TlsConfig) -> Result<(), ListenerTlsFileError> {
-        Ok(files::check_renewal(&next.files.certificate, self.0.read().expires, next.expires)?)
+        Ok(files::check_certificate_renewal(&next.files.certificate, self.0.read().expires, next.expires)?)
     }
 
     /// Uses a configuration for all later connections.
@@ -187,7 +187,7 @@ impl TlsFiles {
                     format!("none of them has issued the certificate in {}", self.certificate.display());
                 return Err(PkiFileError::Authorities { path: path.clone(), reason, flag }.into());
             }
-            chain = completed(chain, pool);
+            chain = complete_chain_from_pool(chain, pool);
         }
         if let Some(warning) = certificate::validity_warning(&chain[0], clock::wall()) {
             tracing::warn!("the certificate in {} {warning}: replace the file", self.certificate.display());

@@ -34,7 +34,7 @@ impl OwnAddresses {
                     .is_none_or(|it| it.ip().is_loopback());
         let is_open = |at: usize| explicit[at].is_none() && bound[at].ip().is_unspecified();
         let [cluster, mqtt, http] = [0, 1, 2].map(|at| match is_label && explicit[at].is_none() {
-            true => Some(first_address(bound[at]).to_string()),
+            true => Some(first_listener_address(bound[at]).to_string()),
             false => advertised(explicit[at].as_ref(), name, bound[at]).map(|it| it.to_string()),
         });
         let advertise =
@@ -58,7 +58,7 @@ impl OwnAddresses {
 }
 
 /// Returns the first address of a listener. A machine may get its addresses only after the node has started.
-fn first_address(bound: SocketAddr) -> SocketAddr {
+fn first_listener_address(bound: SocketAddr) -> SocketAddr {
     let first =
         socket::own_addresses().ok().and_then(|machine| listening_at(bound, &machine).first().copied());
     first.unwrap_or((Ipv4Addr::LOCALHOST, bound.port()).into())

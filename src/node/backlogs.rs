@@ -41,7 +41,7 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
             cluster.streams.backlog(&peer, clocks.now),
         );
     }
-    for client in (limit > 0).then(|| with_largest_queues(broker, limit)).into_iter().flatten() {
+    for client in (limit > 0).then(|| clients_with_largest_backlogs(broker, limit)).into_iter().flatten() {
         let state = client.lock();
         add(
             ReceiverKind::Client,
@@ -81,7 +81,7 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
 }
 
 /// Returns the `limit` clients for which the most bytes wait. It wakes no session.
-fn with_largest_queues(broker: &Broker, limit: usize) -> impl Iterator<Item = Arc<Client>> {
+fn clients_with_largest_backlogs(broker: &Broker, limit: usize) -> impl Iterator<Item = Arc<Client>> {
     let mut all: Vec<_> =
         broker.sessions.clients().map(|it| (it.queued_bytes().0, it)).filter(|it| it.0 > 0).collect();
     all.thin_sort_by_key(|(bytes, _)| Reverse(*bytes));

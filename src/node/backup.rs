@@ -42,7 +42,9 @@ pub(super) fn sessions(
         // All sessions are on earlier pages.
     } else if let Some((id, from)) = after.as_deref().and_then(|after| after.split_once('\0')) {
         let client = broker.sessions.find(id);
-        let rest = client.and_then(|client| when_here(id, || backup.add(&client, from.parse().ok(), blocks)));
+        let rest = client.and_then(|client| {
+            retry_until_backlog_arrives(id, || backup.add(&client, from.parse().ok(), blocks))
+        });
         next = part_of(id, rest).or_else(|| Some(next_page(id)));
     } else {
         client_pages.walk(
@@ -54,7 +56,7 @@ pub(super) fn sessions(
                 if next.is_some() {
                     return ControlFlow::Break(());
                 }
-                let rest = when_here(client.id(), || backup.add(client, None, blocks));
+                let rest = retry_until_backlog_arrives(client.id(), || backup.add(client, None, blocks));
                 next = part_of(client.id(), rest)
                     .or_else(|| (backup.bytes() >= BACKUP_PAGE_BYTES).then(|| next_page(client.id())));
                 ControlFlow::Continue(())
@@ -63,7 +65,8 @@ pub(super) fn sessions(
     }
     if next.is_none() {
         let from = groups_from.flatten();
-        let rest = when_here("shared subscriptions", || backup.add_groups(cluster, from.as_ref()));
+        let rest =
+            retry_until_backlog_arrives("shared subscriptions", || backup.add_groups(cluster, from.as_ref()));
         next = rest.map(|(share, from)| next_page(&format!("\0{from}\0{share}")));
     }
     let sessions = backup.sessions.into_iter();
@@ -78,7 +81,10 @@ pub(super) fn sessions(
 }
 
 /// Returns the result of `add`. If the backlog of `receiver` has just moved here, this waits for its messages.
-fn when_here<T, E>(receiver: &str, mut add: impl FnMut() -> Result<Option<T>, E>) -> Option<T> {
+fn retry_until_backlog_arrives<T, E>(
+    receiver: &str,
+    mut add: impl FnMut() -> Result<Option<T>, E>,
+) -> Option<T> {
     let began = clock::now();
     while clock::since(began) < BACKUP_BACKLOG_ARRIVAL_TIMEOUT {
         match add() {

@@ -126,7 +126,10 @@ impl OfferedBackupPages {
 }
 
 /// Fetches a page from another member. Returns it in JSON.
-pub(super) async fn fetch(cluster: &Cluster, request: MemberPageRequest) -> Result<Vec<u8>, MemberPageError> {
+pub(super) async fn fetch_member_backup_page(
+    cluster: &Cluster,
+    request: MemberPageRequest,
+) -> Result<Vec<u8>, MemberPageError> {
     let MemberPageRequest { member, list, after, token, is_of_operator } = request;
     let unavailable = |why: &str| MemberPageError::Unavailable(why.to_owned());
     let transfer = getrandom::u64().map_err(|error| unavailable(&error.to_string()))?;

@@ -14,7 +14,7 @@ const ASSUMED_FREE_DISK_BYTES: u64 = 8 << 30;
 const CGROUP_UNLIMITED_MEMORY_MIN: u64 = 1 << 50;
 
 /// Returns the budgets of the configuration. That of the disk is `None` if it depends on the volume.
-pub(super) fn of(config: &Config) -> BacklogBudget {
+pub(super) fn configured_backlog_budget(config: &Config) -> BacklogBudget {
     let set = |bytes: usize| (bytes > 0).then_some(bytes);
     let limit = || {
         least(memory_limits().chain([config.limits.rates.max_memory as u64])).unwrap_or_else(|| {
@@ -31,7 +31,11 @@ pub(super) fn of(config: &Config) -> BacklogBudget {
 
 /// Returns the budgets with one for the disk: half of what would be free without this node's state, unless it is set.
 /// `last` is the budget of the last run.
-pub(super) fn with_disk(budget: BacklogBudget, state: &StateFile, last: Option<u64>) -> BacklogBudget {
+pub(super) fn with_default_disk_budget(
+    budget: BacklogBudget,
+    state: &StateFile,
+    last: Option<u64>,
+) -> BacklogBudget {
     let assume = || {
         if budget.disk.is_none() {
             tracing::warn!(
@@ -63,7 +67,7 @@ fn memory_limits() -> impl Iterator<Item = u64> {
     let of_system = None;
     let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
     let read = |path: String| fs::read_to_string(path).ok()?.trim().parse().ok();
-    limit_files(&groups).into_iter().filter_map(read).chain(of_file).chain(of_system)
+    cgroup_memory_limit_files(&groups).into_iter().filter_map(read).chain(of_file).chain(of_system)
 }
 
 fn total_memory(meminfo: &str) -> Option<u64> {
@@ -72,7 +76,7 @@ fn total_memory(meminfo: &str) -> Option<u64> {
 }
 
 /// Returns the files that may limit the memory of a process in these control groups, of version 1 or 2.
-fn limit_files(groups: &str) -> Vec<String> {
+fn cgroup_memory_limit_files(groups: &str) -> Vec<String> {
     let mut files = Vec::new();
     for (controllers, path) in groups.lines().filter_map(|line| line.split_once(':')?.1.split_once(':')) {
         let (root, names): (_, &[&str]) = match controllers {
@@ -103,9 +107,12 @@ mod tests {
     #[test]
     fn the_limits_of_a_control_group_and_of_its_parents_count() {
         assert_eq!(total_memory("MemTotal:        2048 kB\nMemFree: 1 kB\n"), Some(2 << 20));
-        assert_eq!(limit_files("0::/\n"), ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory.high"]);
         assert_eq!(
-            limit_files("5:cpu:/x\n4:memory:/a\n"),
+            cgroup_memory_limit_files("0::/\n"),
+            ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory.high"]
+        );
+        assert_eq!(
+            cgroup_memory_limit_files("5:cpu:/x\n4:memory:/a\n"),
             ["/sys/fs/cgroup/memory/a/memory.limit_in_bytes", "/sys/fs/cgroup/memory/memory.limit_in_bytes"]
         );
     }

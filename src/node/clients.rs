@@ -28,7 +28,8 @@ pub(super) fn list(
 ) -> ClientsPage {
     let mut first = FirstEntries::of(&query.part);
     let all_pages = ClientsQuery { part: PageRange::default(), ..query.clone() };
-    let (after, wanted) = (query.part.after.as_deref(), |client: &Arc<Client>| is_about(query, client, node));
+    let (after, wanted) =
+        (query.part.after.as_deref(), |client: &Arc<Client>| query_may_match_client(query, client, node));
     client_pages.walk(
         &all_pages,
         after,
@@ -36,7 +37,8 @@ pub(super) fn list(
         wanted,
         |client| {
             // The client may have changed since, or have a new session.
-            if let Some(view) = find(broker, node, client.id()).filter(|view| is_about_view(query, view)) {
+            if let Some(view) = find(broker, node, client.id()).filter(|view| query_matches_view(query, view))
+            {
                 first.insert(view.client.clone(), view);
             }
             first.flow()
@@ -47,13 +49,13 @@ pub(super) fn list(
 
 /// Returns whether a query may include a client. Often the identifier is enough to tell, and the client need not be
 /// read.
-fn is_about(query: &ClientsQuery, client: &Client, node: &str) -> bool {
+fn query_may_match_client(query: &ClientsQuery, client: &Client, node: &str) -> bool {
     let all_states = query.username.is_none() && query.connected.is_none();
     query.prefix.as_deref().is_none_or(|prefix| client.id().starts_with(prefix))
-        && (all_states || view(client, node).is_some_and(|view| is_about_view(query, &view)))
+        && (all_states || view(client, node).is_some_and(|view| query_matches_view(query, &view)))
 }
 
-fn is_about_view(query: &ClientsQuery, view: &ClientView) -> bool {
+fn query_matches_view(query: &ClientsQuery, view: &ClientView) -> bool {
     query.username.as_ref().is_none_or(|name| view.username.as_ref() == Some(name))
         && query.connected.is_none_or(|connected| connected == view.connected)
 }

@@ -58,7 +58,7 @@ impl DrainDriver {
     pub async fn run(self) {
         let plan = self.departure.drain_asked().await;
         tracing::info!(rate = plan.rate, grace = ?plan.grace, "the node is drained, and then leaves");
-        super::note(&self.cluster, "is drained, and then leaves");
+        super::record_own_node_event(&self.cluster, "is drained, and then leaves");
         self.cluster.transport.announce_drain();
         self.note(DrainProgress {
             clients: self.broker.context.metrics.connected(),
@@ -78,7 +78,7 @@ impl DrainDriver {
         self.note(progress);
         self.cluster.handovers.flush().await;
         tracing::info!(sessions = progress.sessions_moved, "the node is drained");
-        super::note(&self.cluster, "has been drained");
+        super::record_own_node_event(&self.cluster, "has been drained");
         progress.stage = DrainStage::Leaving;
         self.note(progress);
         tokio::time::sleep(LINGER_AFTER_DRAIN).await;

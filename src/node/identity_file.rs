@@ -167,7 +167,7 @@ impl IdentityWriter {
 }
 
 /// Creates the counter of failed writes, for all code that writes to the directory.
-pub(super) fn count_errors(registry: &Registry) -> IntCounter {
+pub(super) fn register_write_error_counter(registry: &Registry) -> IntCounter {
     let errors = IntCounter::new(
         "rumormq_data_dir_errors_total",
         "Times that the data directory could not be written to.",
@@ -194,7 +194,7 @@ impl IdentityWriterState {
     async fn keep(mut self, mut stopping: oneshot::Receiver<FinalIdentityWrite>) {
         loop {
             tokio::select! {
-                () = wakeups::sleep(IDENTITY_CHANGE_CHECK_EVERY) => {}
+                () = wakeups::sleep_to_aligned_tick(IDENTITY_CHANGE_CHECK_EVERY) => {}
                 () = self.cluster.transport.identity_changed() => {}
                 asked = &mut stopping => {
                     if let Ok(last) = asked {
@@ -212,7 +212,9 @@ impl IdentityWriterState {
                 }
             }
             let present = self.present();
-            if present.incarnation != self.written.incarnation || has_news(&self.written, &present) {
+            if present.incarnation != self.written.incarnation
+                || has_identity_changed(&self.written, &present)
+            {
                 self.write(present).await;
             }
         }
@@ -265,7 +267,7 @@ impl IdentityWriterState {
 
 /// Returns whether a member came, restarted, left or moved, the cluster is another one, or a clock has moved. The time at which a member was
 /// last seen does not matter.
-fn has_news(written: &StoredIdentity, present: &StoredIdentity) -> bool {
+fn has_identity_changed(written: &StoredIdentity, present: &StoredIdentity) -> bool {
     let places = |identity: &StoredIdentity| -> Vec<(NodeName, String)> {
         identity.peers.iter().map(|peer| (peer.name.clone(), peer.address.clone())).collect()
     };

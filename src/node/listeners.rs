@@ -34,7 +34,7 @@ impl TlsByListener {
         for listener in config.listeners_with_settings() {
             let of_files = |files| match read.iter().find(|(_, other)| *other.files() == files) {
                 Some((_, same)) => Ok(same.clone()),
-                None => TlsConfig::read(files).map_err(|error| blame(&listener, error)),
+                None => TlsConfig::read(files).map_err(|error| listener_tls_start_error(&listener, error)),
             };
             match listener
                 .tls_files()
@@ -129,7 +129,7 @@ pub(super) fn limits(config: &Config) -> HashMap<Arc<str>, Arc<Limits>> {
     tables.map(|listener| (listener.name.into(), Arc::new(listener.config.limits))).collect()
 }
 
-fn blame(listener: &ClientListener, error: ListenerTlsFileError) -> StartError {
+fn listener_tls_start_error(listener: &ClientListener, error: ListenerTlsFileError) -> StartError {
     match listener.has_table() {
         true => StartError::ListenerTls { listener: listener.name.to_string(), error: Box::new(error) },
         false => error.into(),

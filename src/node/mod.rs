@@ -283,7 +283,9 @@ impl Node {
         let cluster = Cluster::new(settings, broker.cluster_host());
         broker.join(cluster.clone());
         let cookies = Cookies::new(cluster.clone(), start.dir.clone().zip(enrolled.cookies));
-        let dir = start.dir.map(|dir| (dir, identity_file::count_errors(&broker.context.metrics.registry)));
+        let dir = start
+            .dir
+            .map(|dir| (dir, identity_file::register_write_error_counter(&broker.context.metrics.registry)));
 
         let is_prompt = config.fsync == Fsync::Always;
         broker.storage.let_qos0_wait(if is_prompt { Duration::ZERO } else { config.qos0_write_interval });
@@ -300,7 +302,7 @@ impl Node {
         let saver = PersistenceHandle::start(
             directory,
             scope,
-            budget::of(&config),
+            budget::configured_backlog_budget(&config),
             broker.clone(),
             cluster.clone(),
             configuration.clone(),
@@ -375,9 +377,9 @@ impl Node {
             spawn(spread::run(broker.clone(), cluster.clone())),
             spawn(histories.clone().serve_subscribers()),
             spawn(histories.follow_fastest_clock()),
-            spawn(paging::load_runs(broker.clone())),
-            spawn(paging::serve_queues(broker.clone(), cluster.clone())),
-            spawn(paging::serve_groups(broker.clone(), cluster.clone())),
+            spawn(paging::load_awaited_backlog_runs(broker.clone())),
+            spawn(paging::dispatch_queue_jobs(broker.clone(), cluster.clone())),
+            spawn(paging::dispatch_group_backlogs(broker.clone(), cluster.clone())),
             spawn({
                 let broker = broker.clone();
                 async move { broker.routing.remove_leftovers().await }
@@ -400,11 +402,11 @@ impl Node {
         cluster.decide_time();
         broker.permissions.apply_users();
         configuration.catch_up().await;
-        preflight::warn_of_doubts(&configuration.in_force().config, &broker);
+        preflight::warn_of_likely_config_mistakes(&configuration.in_force().config, &broker);
         view.set_ready();
-        note(&cluster, "ready for clients");
+        record_own_node_event(&cluster, "ready for clients");
         broker.tables.remember_queues();
-        tasks.push(spawn(edge::serve(broker.clone(), own_topics)));
+        tasks.push(spawn(edge::serve_edge_links(broker.clone(), own_topics)));
         bridges.start();
         bridges.ready().await;
         tasks.push(spawn(placement.clone().run()));
@@ -546,7 +548,7 @@ impl Node {
 
     /// Stops the node: tells the other nodes and the clients, and ends all tasks.
     pub async fn stop(mut self) {
-        note(&self.cluster, "stops");
+        record_own_node_event(&self.cluster, "stops");
         self.say_goodbye(BrokerCloseReason::ShuttingDown).await;
         self.hand_on(self.identity_writer.is_some()).await;
         self.end_as_member().await;
@@ -598,7 +600,7 @@ impl Node {
             self.tell_not_leaving("the node with the replica of its sessions is down or unreachable").await;
             return self.stop().await;
         }
-        note(&self.cluster, "leaves the cluster permanently");
+        record_own_node_event(&self.cluster, "leaves the cluster permanently");
         self.cluster.replicas.note_leaving();
         self.say_goodbye(BrokerCloseReason::Leaving).await;
         // A drain promises that delayed messages go on, whatever `session_copies` says.
@@ -641,7 +643,10 @@ impl Node {
 
     /// Says that the node stays a member, and gives `rumormq leave` the time to read it.
     async fn tell_not_leaving(&self, why: &str) {
-        note(&self.cluster, &format!("{}, because {why}", crate::admin::LeaveRequest::UNMET));
+        record_own_node_event(
+            &self.cluster,
+            &format!("{}, because {why}", crate::admin::LeaveRequest::UNMET),
+        );
         tokio::time::sleep(drain::LINGER_AFTER_DRAIN).await;
     }
 
@@ -710,7 +715,7 @@ fn own_hosts(name: &NodeName, advertised: Option<&HostPort>) -> Vec<String> {
 }
 
 /// Adds an action of the node itself to its events.
-fn note(cluster: &Cluster, text: &str) {
+fn record_own_node_event(cluster: &Cluster, text: &str) {
     cluster.context.events.note(NewClusterEvent {
         subject: EventSubject::Node,
         node: None,
@@ -748,7 +753,7 @@ async fn tick(broker: Arc<Broker>, audit: Arc<AuditWriter>) {
 
 /// Returns the limits for a peer's part of a replicated set. They are higher than what any node with these limits
 /// writes or takes over, because a node that refuses data stays behind.
-fn lane_limits(limits: &Limits) -> LaneLimits {
+fn replicated_set_peer_limits(limits: &Limits) -> LaneLimits {
     let default = LaneLimits::default();
     LaneLimits {
         max_elements: default.max_elements.max(limits.max_retained_messages.saturating_mul(4)),
@@ -788,7 +793,7 @@ fn cluster_config(
         keys,
         tls: tls.map(Arc::new),
         gossip: rumormq_gossip::Config {
-            lane: lane_limits(&config.limits),
+            lane: replicated_set_peer_limits(&config.limits),
             settle_timeout: config.suback_timeout,
             forget_after: config.forget_after,
             tombstone_ttl: config.tombstone_ttl,

@@ -15,7 +15,7 @@ use crate::topic::SubscriptionFilter;
 const GROUP_BACKLOG_OFFER_EVERY: Duration = Duration::from_millis(100);
 
 /// Reads the runs that clients wait for.
-pub(super) async fn load_runs(broker: Arc<Broker>) {
+pub(super) async fn load_awaited_backlog_runs(broker: Arc<Broker>) {
     let mut loads = JoinSet::new();
     loop {
         for (client, run) in broker.context.loads.next().await {
@@ -30,7 +30,7 @@ pub(super) async fn load_runs(broker: Arc<Broker>) {
 }
 
 /// Gives the backlogs of shared subscriptions to their members.
-pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
+pub(super) async fn dispatch_group_backlogs(broker: Arc<Broker>, cluster: Arc<Cluster>) {
     let (shared, mut loads, mut next_review) = (&cluster.shared, JoinSet::new(), clock::now());
     loop {
         match shared.has_backlogs() {
@@ -43,7 +43,7 @@ pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
         }
         for share in due {
             if let Some(run) = broker.shares.give_backlog(&share, clock::now()) {
-                spawn_in(&mut loads, load_for_group(broker.clone(), share, run));
+                spawn_in(&mut loads, load_group_backlog_run(broker.clone(), share, run));
             }
             tokio::task::consume_budget().await;
         }
@@ -57,19 +57,19 @@ pub(super) async fn serve_groups(broker: Arc<Broker>, cluster: Arc<Cluster>) {
 }
 
 /// Gives the jobs of queues to their workers.
-pub(super) async fn serve_queues(broker: Arc<Broker>, cluster: Arc<Cluster>) {
+pub(super) async fn dispatch_queue_jobs(broker: Arc<Broker>, cluster: Arc<Cluster>) {
     let mut loads = JoinSet::new();
     loop {
         broker.queues.changed().await;
         // The tasks that are ready add their input first, so that a worker gets many jobs with one write.
         tokio::task::yield_now().await;
         for (share, run) in broker.queues.serve(&cluster, clock::now()) {
-            spawn_in(&mut loads, load_for_group(broker.clone(), share, run));
+            spawn_in(&mut loads, load_group_backlog_run(broker.clone(), share, run));
         }
         while loads.try_join_next().is_some() {}
     }
 }
 
-async fn load_for_group(broker: Arc<Broker>, share: Arc<SubscriptionFilter>, run: MessageRun) {
+async fn load_group_backlog_run(broker: Arc<Broker>, share: Arc<SubscriptionFilter>, run: MessageRun) {
     broker.context.handle_group_loaded(&share, &broker.context.blocks.load(run).await);
 }

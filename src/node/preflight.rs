@@ -30,12 +30,12 @@ pub fn unusable_files(config: &Config) -> Vec<StartError> {
 /// Reads the secrets and certificates of the sinks whose targets this node writes to.
 pub(super) fn check_sinks(config: &Config) -> Result<(), ConfigError> {
     let mut own = config.sink.iter().filter(|sink| sink.is_reached_from(&config.site));
-    own.try_for_each(sink::check_files)
+    own.try_for_each(sink::check_credentials_readable)
         .map_err(|reason| ConfigError::Value { origin: Origin::Field("sink"), reason })
 }
 
 /// Logs the probable mistakes in a valid configuration of this broker, and what its key file was taken for.
-pub(super) fn warn_of_doubts(config: &Config, broker: &Broker) {
+pub(super) fn warn_of_likely_config_mistakes(config: &Config, broker: &Broker) {
     if let Some(keys) = &config.jwt_key_file {
         tracing::info!("jwt_key_file has {keys}");
     }

@@ -60,11 +60,11 @@ macro_rules! requests {
 
 requests! {
     GetSites as Name("sites") => SitesView,
-        |_, here| sites::of_node(&here.node.cluster);
+        |_, here| sites::sites_view_of_this_node(&here.node.cluster);
     GetSinks as Name("sinks") => SinksView,
         |_, here| here.sinks();
     ActOnSink { name: String, action: SinkAction } as Json(&["act_on_sink"]) => Option<SinkActedView>,
-        |it, here| tokio::runtime::Handle::current().block_on(sinks::act_here(&here.node.sinks, &it.name, it.action));
+        |it, here| tokio::runtime::Handle::current().block_on(sinks::run_sink_action_locally(&here.node.sinks, &it.name, it.action));
     /// `settings` is the checksum of the asking node's settings.
     GetReport { settings: u32 } as Json(&["report"]) => NodeReportResponse,
         |it, here| here.answer(it.settings);
@@ -76,14 +76,14 @@ requests! {
     ChangeCookie { step: CookieRotationStep, by: String, keeps: Option<Vec<String>> } as Json(&["cookie"]) => Result<String, String>,
         |it, here| here.node.cookies.take_step(&it.step, &it.by, it.keeps.clone());
     GetQueues as Name("queues") => Vec<queues::NodeQueueStats>,
-        |_, here| queues::of_node(&here.node.broker);
+        |_, here| queues::local_queue_stats(&here.node.broker);
     GetHistories as Name("histories") => Vec<RecordedHistoryView>,
-        |_, here| histories::of_node(&here.node.broker);
+        |_, here| histories::local_history_views(&here.node.broker);
     PurgeHistory { name: String } as Json(&["purge_history"]) => u64, |it, here| here.node.broker.histories.purge(&it.name);
     ActOnQueue { name: String, action: QueueAction } as Json(&["act_on_queue"]) => QueueActedView,
-        |it, here| queues::act_here(here, &it.name, it.action);
+        |it, here| queues::run_queue_action_locally(here, &it.name, it.action);
     PurgeQueue { name: String } as Json(&["purge_queue"]) => (u64, bool),
-        |it, here| queues::purge_here(&here.node.broker, &it.name);
+        |it, here| queues::purge_queue_locally(&here.node.broker, &it.name);
 }
 
 /// Returns the responses by the names of their nodes, and the nodes that have given none.

@@ -14,7 +14,7 @@ use crate::thin::SmallCodeSort;
 const SHOWN_DEAD_LETTERS_MAX: usize = 100;
 
 /// Returns the sinks and the rules of this node, for an admin or another node.
-pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
+pub(super) fn local_sinks_view(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
     let sink = |status: SinkStatus| SinkView {
         name: status.name,
         kind: status.kind.map(str::to_owned),
@@ -50,7 +50,7 @@ pub(super) fn of_node(sinks: &Sinks, broker: &Broker, node: &str) -> SinksView {
 }
 
 /// Adds the numbers of all other nodes to those of this one.
-pub(super) async fn of_cluster(mut view: SinksView, cluster: &Cluster) -> SinksView {
+pub(super) async fn cluster_sinks_view(mut view: SinksView, cluster: &Cluster) -> SinksView {
     let (parts, missing) = split(cluster.requests.ask(&GetSinks, &|_| true).await);
     view.missing = missing;
     for (_, part) in parts {
@@ -58,21 +58,25 @@ pub(super) async fn of_cluster(mut view: SinksView, cluster: &Cluster) -> SinksV
         view.rules.extend(part.rules);
     }
     view.sinks.thin_sort_by(|one, other| one.name.cmp(&other.name));
-    view.sinks.dedup_by(|part, sum| part.name == sum.name && add_sink(sum, std::mem::take(part)));
+    view.sinks.dedup_by(|part, sum| part.name == sum.name && accumulate_sink_view(sum, std::mem::take(part)));
     view.rules.thin_sort_by(|one, other| one.name.cmp(&other.name));
-    view.rules.dedup_by(|part, sum| part.name == sum.name && add_rule(sum, part));
+    view.rules.dedup_by(|part, sum| part.name == sum.name && accumulate_rule_view(sum, part));
     view
 }
 
 /// Carries out an order on this node. Returns `None` if it has no such sink.
-pub(super) async fn act_here(sinks: &Sinks, name: &str, action: SinkAction) -> Option<SinkActedView> {
+pub(super) async fn run_sink_action_locally(
+    sinks: &Sinks,
+    name: &str,
+    action: SinkAction,
+) -> Option<SinkActedView> {
     let acted = sinks.act(name, action).await?;
     let letters = acted.letters.iter().map(Value::to_shown).collect();
     Some(SinkActedView { count: acted.count, letters, missing: Vec::new() })
 }
 
 /// Carries out an order on all nodes. Returns `None` if none has such a sink.
-pub(super) async fn act(
+pub(super) async fn run_sink_action_on_cluster(
     sinks: &Sinks,
     cluster: &Cluster,
     name: &str,
@@ -80,7 +84,7 @@ pub(super) async fn act(
 ) -> Option<SinkActedView> {
     let request = ActOnSink { name: name.to_owned(), action };
     let (here, others) =
-        tokio::join!(act_here(sinks, name, action), cluster.requests.ask(&request, &|_| true));
+        tokio::join!(run_sink_action_locally(sinks, name, action), cluster.requests.ask(&request, &|_| true));
     let (others, missing) = split(others);
     let mut parts = here.into_iter().chain(others.into_iter().filter_map(|(_, part)| part));
     let mut sum = SinkActedView { missing, ..parts.next()? };
@@ -92,8 +96,8 @@ pub(super) async fn act(
     Some(sum)
 }
 
-fn add_sink(sum: &mut SinkView, part: SinkView) -> bool {
-    add([
+fn accumulate_sink_view(sum: &mut SinkView, part: SinkView) -> bool {
+    accumulate_counters([
         (&mut sum.written, part.written),
         (&mut sum.skipped, part.skipped),
         (&mut sum.refused, part.refused),
@@ -108,8 +112,8 @@ fn add_sink(sum: &mut SinkView, part: SinkView) -> bool {
     true
 }
 
-fn add_rule(sum: &mut RuleView, part: &RuleView) -> bool {
-    add([
+fn accumulate_rule_view(sum: &mut RuleView, part: &RuleView) -> bool {
+    accumulate_counters([
         (&mut sum.matched, part.matched),
         (&mut sum.rows, part.rows),
         (&mut sum.failed, part.failed),
@@ -118,6 +122,6 @@ fn add_rule(sum: &mut RuleView, part: &RuleView) -> bool {
     true
 }
 
-fn add<const N: usize>(pairs: [(&mut u64, u64); N]) {
+fn accumulate_counters<const N: usize>(pairs: [(&mut u64, u64); N]) {
     pairs.into_iter().for_each(|(sum, more)| *sum = sum.saturating_add(more));
 }

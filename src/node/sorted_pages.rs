@@ -59,7 +59,7 @@ impl<Q: Clone + PartialEq, C: NamedEntry> SortedPaginationCache<Q, C> {
     ) {
         let find = |after: Option<&str>| {
             let is_behind = |entry: &C| after.is_none_or(|after| entry.name() > after);
-            first_of(all().filter(|entry| is_behind(entry) && wanted(entry)), self.size)
+            first_entries_by_name(all().filter(|entry| is_behind(entry) && wanted(entry)), self.size)
         };
         let mut after = after.map(str::to_owned);
         loop {
@@ -107,7 +107,7 @@ impl<Q, C: NamedEntry> PaginationWindow<Q, C> {
 }
 
 /// Returns the first entries, sorted, and whether there are more. At most twice `size` are held meanwhile.
-fn first_of<C: NamedEntry>(entries: impl Iterator<Item = C>, size: usize) -> (Vec<C>, bool) {
+fn first_entries_by_name<C: NamedEntry>(entries: impl Iterator<Item = C>, size: usize) -> (Vec<C>, bool) {
     let (mut first, mut more) = (Vec::new(), false);
     for entry in entries {
         first.push(entry);

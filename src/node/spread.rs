@@ -27,15 +27,15 @@ const REBALANCE_MOVE_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
     let mut adopted = Vec::new();
     loop {
-        wakeups::sleep(TAKEOVER_END_CHECK_EVERY).await;
+        wakeups::sleep_to_aligned_tick(TAKEOVER_END_CHECK_EVERY).await;
         let new = broker.sessions.take_adopted();
         let is_over = new.is_empty();
         adopted.extend(new);
-        if !is_over || adopted.is_empty() || !is_calm(&broker, &cluster) {
+        if !is_over || adopted.is_empty() || !is_ready_to_rebalance(&broker, &cluster) {
             continue;
         }
         let sessions = std::mem::take(&mut adopted).into_iter().filter_map(|it| it.upgrade());
-        let sessions: Vec<_> = sessions.filter(|it| is_away(&broker, it)).collect();
+        let sessions: Vec<_> = sessions.filter(|it| is_client_offline(&broker, it)).collect();
         if sessions.len() >= REBALANCE_SURPLUS_SESSIONS_MIN {
             spread(&broker, &cluster, sessions).await;
         }
@@ -43,18 +43,18 @@ pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
 }
 
 /// Returns whether no more urgent work is under way, and the sessions have read what they lacked.
-fn is_calm(broker: &Broker, cluster: &Cluster) -> bool {
-    may_offer(broker, cluster)
+fn is_ready_to_rebalance(broker: &Broker, cluster: &Cluster) -> bool {
+    may_offer_sessions(broker, cluster)
         && cluster.replicas.is_whole()
         && !cluster.sets.has_returning()
         && cluster.readers.is_empty()
 }
 
-fn may_offer(broker: &Broker, cluster: &Cluster) -> bool {
+fn may_offer_sessions(broker: &Broker, cluster: &Cluster) -> bool {
     cluster.context.reaches_all() && !cluster.replicas.is_stopping() && !broker.intake.is_redirecting()
 }
 
-fn is_away(broker: &Broker, client: &Client) -> bool {
+fn is_client_offline(broker: &Broker, client: &Client) -> bool {
     broker.intake.whereabouts(client) == ClientDrainState::Offline
 }
 
@@ -94,20 +94,22 @@ async fn offer<'a>(
     cluster: &Cluster,
     mut sessions: Vec<(&'a NodeName, Arc<Client>)>,
 ) -> Vec<(&'a NodeName, Arc<Client>)> {
-    while !may_offer(broker, cluster) {
-        wakeups::sleep(TAKEOVER_END_CHECK_EVERY).await;
+    while !may_offer_sessions(broker, cluster) {
+        wakeups::sleep_to_aligned_tick(TAKEOVER_END_CHECK_EVERY).await;
     }
     let targets = cluster.handovers.drain_targets();
     sessions.retain(|(to, client)| {
-        let target =
-            targets.iter().find(|it| it.incarnation_id.name == **to).filter(|_| is_away(broker, client));
+        let target = targets
+            .iter()
+            .find(|it| it.incarnation_id.name == **to)
+            .filter(|_| is_client_offline(broker, client));
         target.inspect(|target| cluster.handovers.offer_session(target, client.id())).is_some()
     });
     wakeups::wait_while(clock::now() + REBALANCE_MOVE_TIMEOUT, || {
-        sessions.iter().any(|it| is_away(broker, &it.1))
+        sessions.iter().any(|it| is_client_offline(broker, &it.1))
     })
     .await;
-    sessions.retain(|(_, client)| is_away(broker, client));
+    sessions.retain(|(_, client)| is_client_offline(broker, client));
     sessions
 }
 

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use super::members::{link_of, state_of};
+use super::members::{link_kind_and_relay, state_of};
 use crate::admin::view::{NodeStats, PeerStats};
 use crate::broker::{Broker, BrokerGauges};
 use crate::cluster::{Cluster, ClusterStatus};
@@ -84,7 +84,7 @@ impl NodeStatsCache {
 fn peers(snapshot: &ClusterStatus, cluster: &Cluster, now: Instant) -> Vec<PeerStats> {
     let mut peers: Vec<PeerStats> = Vec::new();
     for member in snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name) {
-        let (link, via) = link_of(member);
+        let (link, via) = link_kind_and_relay(member);
         let peer = cluster.context.peer(&member.replica.name);
         let counters = peer.as_ref().map(|peer| &peer.counters);
         let backlog = peer.as_ref().map(|peer| cluster.streams.backlog(peer, now)).unwrap_or_default();

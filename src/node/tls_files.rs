@@ -33,12 +33,12 @@ struct TlsFileInUse {
 /// Returns the paths of all files for TLS in a valid configuration.
 pub(crate) fn tls_paths(config: &Config) -> Vec<PathBuf> {
     let mut paths = Vec::new();
-    for_each_file(config, |_, path, _| paths.extend(path.map(Path::to_owned)));
+    for_each_tls_file(config, |_, path, _| paths.extend(path.map(Path::to_owned)));
     paths
 }
 
 /// Calls `add` with the key of each setting for TLS, with its file, and with the time at which a change of that applies.
-fn for_each_file(config: &Config, mut add: impl FnMut(String, Option<&Path>, Counts)) {
+fn for_each_tls_file(config: &Config, mut add: impl FnMut(String, Option<&Path>, Counts)) {
     let of_clients = config
         .listeners_with_settings()
         .into_iter()
@@ -84,7 +84,7 @@ impl TlsFilesInUse {
     /// Reads the files of a valid configuration.
     pub fn read(config: &Config) -> TlsFilesInUse {
         let mut all = TlsFilesInUse::default();
-        for_each_file(config, |key, path, counts| all.add(key, path, counts));
+        for_each_tls_file(config, |key, path, counts| all.add(key, path, counts));
         all
     }
 

@@ -14,7 +14,7 @@ use super::backup_transfer::{self, OfferedBackupPages};
 use super::clients::{self, ClientPages};
 use super::departure::NodeShutdownState;
 use super::inspection::{ConsoleInspector, InspectedNodeParts};
-use super::members::{link_of, sites, state_of};
+use super::members::{link_kind_and_relay, sites, state_of};
 use super::metrics::gateway;
 use super::sinks;
 use super::tls_files::TlsFilesInUse;
@@ -39,7 +39,7 @@ use crate::broker::{BansFull, Broker, DetailedPublishError, Kick, Published, Unp
 use crate::cluster::observe::{EventSubject, Newest, RecordedClusterEvent};
 use crate::cluster::requests::EncodedRequest;
 use crate::cluster::sets::REPLICATED_SET_SPECS;
-use crate::cluster::sets::is_shown;
+use crate::cluster::sets::is_set_shown_in_status;
 use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
 use crate::machine::{clock, spawn};
 use crate::message::Message;
@@ -116,7 +116,8 @@ impl NodeApiBackend {
         crate::admin::serve_questions(dispatcher, &(self.clone() as Arc<dyn NodeView>));
         super::requests::serve(&self.inspector);
         self.inspector.node.histories.serve_requests();
-        dispatcher.serve(self, |_: &gateway::GetMetrics, view| gateway::pack(&view.metrics()));
+        dispatcher
+            .serve(self, |_: &gateway::GetMetrics, view| gateway::compress_metrics_page(&view.metrics()));
         dispatcher.serve(self, |piece: &backup_transfer::BackupPieceRequest, view| {
             Some(view.offered_pages.piece(piece.clone(), |list, after| view.back_up(list, after)))
         });
@@ -137,7 +138,7 @@ impl NodeView for NodeApiBackend {
         for (view, incarnation_id) in members.iter_mut().zip(incarnation_ids) {
             view.copy = self.cluster.replicas.replica_holder_of(incarnation_id);
         }
-        members.extend(self.cluster.sets.missing_members().iter().map(unheard));
+        members.extend(self.cluster.sets.missing_members().iter().map(member_view_without_state));
         members.thin_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
         ClusterView {
             node: me.name.to_string(),
@@ -199,7 +200,7 @@ impl NodeView for NodeApiBackend {
 
     fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
         let cluster = self.cluster.clone();
-        Box::pin(async move { backup_transfer::fetch(&cluster, request).await })
+        Box::pin(async move { backup_transfer::fetch_member_backup_page(&cluster, request).await })
     }
 
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String> {
@@ -309,7 +310,7 @@ impl NodeView for NodeApiBackend {
         self.broker.permissions.enforce_bans();
         self.broker.subscriptions.apply_user_rights();
         self.inspector.node.configuration.update(None);
-        crate::edge::end_revoked(&self.broker);
+        crate::edge::end_revoked_edge_sessions(&self.broker);
         // A crash would undo a change that is not on the disk.
         has_all && !self.broker.storage.is_disk_failing()
     }
@@ -337,17 +338,17 @@ impl NodeView for NodeApiBackend {
 
     fn sites(&self) -> Later<SitesView> {
         let cluster = self.cluster.clone();
-        Box::pin(async move { sites::of_site(&cluster).await })
+        Box::pin(async move { sites::sites_view_summed_over_site(&cluster).await })
     }
 
     fn sinks(&self, of_cluster: bool) -> Later<SinksView> {
         let (own, cluster) = (self.inspector.sinks(), self.cluster.clone());
-        Box::pin(async move { if of_cluster { sinks::of_cluster(own, &cluster).await } else { own } })
+        Box::pin(async move { if of_cluster { sinks::cluster_sinks_view(own, &cluster).await } else { own } })
     }
 
     fn act_on_sink(&self, name: &str, action: SinkAction) -> Later<Option<SinkActedView>> {
         let (all, cluster, name) = (self.sinks.clone(), self.cluster.clone(), name.to_owned());
-        Box::pin(async move { sinks::act(&all, &cluster, &name, action).await })
+        Box::pin(async move { sinks::run_sink_action_on_cluster(&all, &cluster, &name, action).await })
     }
 
     fn note_losses_seen(&self) -> u64 {
@@ -435,7 +436,7 @@ impl NodeView for NodeApiBackend {
         let InspectedNodeParts { configuration, placement, .. } = &self.inspector.node;
         let in_force = configuration.in_force();
         let faults = in_force.faults.len() + placement.faults().len();
-        metrics::render(
+        metrics::render_prometheus_metrics(
             &self.broker,
             &self.cluster,
             &self.inspector.sinks(),
@@ -450,7 +451,9 @@ impl NodeView for NodeApiBackend {
 
     fn member_metrics(&self, member: String) -> Later<Option<Result<String, String>>> {
         let cluster = self.cluster.clone();
-        Box::pin(async move { Some(gateway::fetch(&cluster, &member).await?.map_err(|why| why.to_string())) })
+        Box::pin(async move {
+            Some(gateway::fetch_member_metrics(&cluster, &member).await?.map_err(|why| why.to_string()))
+        })
     }
 
     fn readiness(&self) -> Readiness {
@@ -550,11 +553,11 @@ fn route(filter: String, nodes: RouteNodes) -> RouteView {
 }
 
 fn member(status: &MemberStatus) -> MemberView {
-    let (link, via) = link_of(status);
+    let (link, via) = link_kind_and_relay(status);
     let sets: BTreeMap<String, SetView> = status
         .lanes
         .iter()
-        .filter(|lane| is_shown(lane.set, lane.known.seq))
+        .filter(|lane| is_set_shown_in_status(lane.set, lane.known.seq))
         .map(|lane| (REPLICATED_SET_SPECS[usize::from(lane.set.0)].name.to_owned(), set(lane)))
         .collect_map();
     MemberView {
@@ -578,8 +581,10 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
         lag_ops: 0,
         lag_seconds: 0.0,
     };
-    let named =
-        REPLICATED_SET_SPECS.iter().zip(&snapshot.heads).filter(|(_, (set, head))| is_shown(*set, head.seq));
+    let named = REPLICATED_SET_SPECS
+        .iter()
+        .zip(&snapshot.heads)
+        .filter(|(_, (set, head))| is_set_shown_in_status(*set, head.seq));
     let sets: BTreeMap<String, SetView> =
         named.map(|(set, (_, head))| (set.name.to_owned(), view(head))).collect_map();
     MemberView {
@@ -597,7 +602,7 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
 }
 
 /// Returns the view of a member that is not in the replicated sets.
-fn unheard(name: &NodeName) -> MemberView {
+fn member_view_without_state(name: &NodeName) -> MemberView {
     MemberView {
         name: name.to_string(),
         incarnation: 0,
@@ -609,7 +614,7 @@ fn unheard(name: &NodeName) -> MemberView {
         routes_set: SetView::default(),
         sets: (0..)
             .zip(REPLICATED_SET_SPECS)
-            .filter(|(at, _)| is_shown(rumormq_gossip::SetId(*at), 0))
+            .filter(|(at, _)| is_set_shown_in_status(rumormq_gossip::SetId(*at), 0))
             .map(|(_, set)| (set.name.to_owned(), SetView::default()))
             .collect(),
         copy: None,

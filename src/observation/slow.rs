@@ -105,14 +105,14 @@ impl SlowClientList {
             late.last = now;
             late.messages += 1;
             if took > late.worst {
-                (late.worst, late.topic) = (took, cut(topic));
+                (late.worst, late.topic) = (took, truncate_topic(topic));
             }
             return;
         }
         if self.clients.len() >= SLOW_CLIENTS_MAX && !self.make_room(took, now) {
             return;
         }
-        let late = LateAcks { since: now, last: now, worst: took, topic: cut(topic), messages: 1 };
+        let late = LateAcks { since: now, last: now, worst: took, topic: truncate_topic(topic), messages: 1 };
         self.clients.insert(client.into(), late);
     }
 
@@ -140,7 +140,7 @@ impl SlowClientList {
     }
 }
 
-fn cut(topic: &str) -> Box<str> {
+fn truncate_topic(topic: &str) -> Box<str> {
     topic[..topic.floor_char_boundary(SLOW_CLIENT_TOPIC_BYTES_MAX)].into()
 }
 

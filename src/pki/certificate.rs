@@ -20,7 +20,7 @@ pub fn name(certificate: &CertificateDer<'_>) -> Option<String> {
     let certificate = Certificate::from_der(certificate).ok()?;
     let certificate = certificate.tbs_certificate();
     let common = certificate.subject().common_name().ok().flatten().map(|name| name.value().into_owned());
-    common.filter(|name| is_usable(name)).or_else(|| {
+    common.filter(|name| is_nonempty_and_printable(name)).or_else(|| {
         let (_, alternatives) = certificate.get_extension::<SubjectAltName>().ok().flatten()?;
         let names = alternatives.0.iter().filter_map(|name| match name {
             GeneralName::DnsName(name) => Some(name.as_str()),
@@ -28,7 +28,7 @@ pub fn name(certificate: &CertificateDer<'_>) -> Option<String> {
             GeneralName::UniformResourceIdentifier(name) => Some(name.as_str()),
             _ => None,
         });
-        names.into_iter().find(|name| is_usable(name)).map(str::to_owned)
+        names.into_iter().find(|name| is_nonempty_and_printable(name)).map(str::to_owned)
     })
 }
 
@@ -74,7 +74,7 @@ impl fmt::Display for AlternativeName {
     }
 }
 
-fn is_usable(name: &str) -> bool {
+fn is_nonempty_and_printable(name: &str) -> bool {
     !name.is_empty() && !name.contains(char::is_control)
 }
 

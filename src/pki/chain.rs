@@ -9,7 +9,9 @@ use x509_cert::der::{Decode, Encode};
 /// Puts the certificate of the owner first, and the certificate of its issuer after each one, as TLS requires. In files
 /// they may be in any order. Certificates that do not belong to the chain stay at the end. If any certificate cannot be
 /// read, the order does not change.
-pub(super) fn in_order(certificates: Vec<CertificateDer<'static>>) -> Vec<CertificateDer<'static>> {
+pub(super) fn sort_chain_leaf_first(
+    certificates: Vec<CertificateDer<'static>>,
+) -> Vec<CertificateDer<'static>> {
     let Some(names) = certificates.iter().map(names).collect::<Option<Vec<_>>>() else { return certificates };
     let issuers: HashSet<&[u8]> =
         names.iter().filter(|(subject, issuer)| subject != issuer).map(|(_, issuer)| &issuer[..]).collect();
@@ -32,7 +34,7 @@ pub(super) fn in_order(certificates: Vec<CertificateDer<'static>>) -> Vec<Certif
 
 /// Appends those certificates of `pool` that lead from the end of a chain towards its root. The root is left out, because peers
 /// need their own copy of it.
-pub fn completed(
+pub fn complete_chain_from_pool(
     mut chain: Vec<CertificateDer<'static>>,
     pool: Vec<CertificateDer<'static>>,
 ) -> Vec<CertificateDer<'static>> {

@@ -43,7 +43,7 @@ pub fn client_config_with(
 }
 
 /// Like [`client_config`], and checks the server against the certificates in `trusted` in this way.
-pub fn checking_client_config(
+pub fn client_config_with_server_check(
     trusted: &Path,
     check: ServerCheck,
     identity: Option<&(PathBuf, PathBuf)>,

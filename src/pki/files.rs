@@ -8,7 +8,7 @@ use tokio_rustls::rustls::pki_types::pem::{Error as PemError, PemObject};
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use super::certificate::is_version_1;
-use super::chain::in_order;
+use super::chain::sort_chain_leaf_first;
 use super::handshake_failure::X509_V1_REISSUE_ADVICE;
 use super::pem::Pem;
 use super::revocation::{RevocationListError, RevocationLists};
@@ -95,7 +95,7 @@ pub enum PkiFileError {
 
 /// Reads a certificate and the certificates that lead to its authority.
 pub fn chain(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'static>>, PkiFileError> {
-    let chain = in_order(certificates(path, flag)?);
+    let chain = sort_chain_leaf_first(certificates(path, flag)?);
     match chain.first().is_some_and(is_version_1) {
         true => Err(PkiFileError::Version1 { path: path.to_owned(), flag }),
         false => Ok(chain),
@@ -103,7 +103,7 @@ pub fn chain(path: &Path, flag: &'static str) -> Result<Vec<CertificateDer<'stat
 }
 
 /// Checks that the certificate in a file may replace the present one. Both are given by the ends of their validity.
-pub fn check_renewal(
+pub fn check_certificate_renewal(
     path: &Path,
     present: Option<SystemTime>,
     next: Option<SystemTime>,
@@ -124,7 +124,7 @@ pub fn private_key(path: &Path, flag: &'static str) -> Result<PrivateKeyDer<'sta
         return Err(PkiFileError::Encrypted { path: path.to_owned(), flag });
     }
     PrivateKeyDer::from_pem_slice(pem.as_bytes())
-        .map_err(|error| blame(error, &content, &pem, "private key", path, flag))
+        .map_err(|error| diagnose_pem_error(error, &content, &pem, "private key", path, flag))
 }
 
 /// Reads the certificates of trusted authorities, at least one.
@@ -145,7 +145,9 @@ pub fn revocation_lists(path: &Path, flag: &'static str) -> Result<RevocationLis
     let what = "revocation list";
     let content = read(path, TextFileKind::REVOCATION_LISTS, what, flag)?;
     let lists = RevocationLists::parse(&content, clock::wall()).map_err(|error| match error {
-        RevocationListError::Pem(error) => blame(error, &content, &Pem::new(&content), what, path, flag),
+        RevocationListError::Pem(error) => {
+            diagnose_pem_error(error, &content, &Pem::new(&content), what, path, flag)
+        }
         RevocationListError::Damaged => {
             PkiFileError::Lists { path: path.to_owned(), reason: "a list is damaged".to_owned(), flag }
         }
@@ -165,7 +167,7 @@ pub fn certificates(path: &Path, flag: &'static str) -> Result<Vec<CertificateDe
     let pem = Pem::new(&content);
     let all = CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<Vec<_>, _>>();
     let some = all.and_then(|all| if all.is_empty() { Err(PemError::NoItemsFound) } else { Ok(all) });
-    some.map_err(|error| blame(error, &content, &pem, "certificate", path, flag))
+    some.map_err(|error| diagnose_pem_error(error, &content, &pem, "certificate", path, flag))
 }
 
 /// Reads a file. The text around the certificates may have any encoding.
@@ -183,7 +185,7 @@ fn read(
     })
 }
 
-fn blame(
+fn diagnose_pem_error(
     error: PemError,
     content: &[u8],
     pem: &Pem,

@@ -10,9 +10,9 @@ pub(super) const X509_V1_REISSUE_ADVICE: &str = "issue it again as version 3, wh
                                           ... -extfile FILE`, with a line such as subjectAltName=DNS:NAME in the file";
 
 /// Returns the text of an error. For a known failure of TLS, the text has the cause and the remedy.
-pub fn explain(error: &(dyn Error + 'static)) -> String {
+pub fn explain_tls_error(error: &(dyn Error + 'static)) -> String {
     if let Some(inner) = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref) {
-        return explain(inner);
+        return explain_tls_error(inner);
     }
     match error.downcast_ref::<TlsError>() {
         // The library has no variant of its own for this error of its verifier.
@@ -43,23 +43,23 @@ pub fn explain(error: &(dyn Error + 'static)) -> String {
     }
 }
 
-/// Like [`explain`], for a client that gets its authorities from `setting`.
-pub fn explain_to_client(error: &io::Error, setting: &str) -> io::Error {
+/// Like [`explain_tls_error`], for a client that gets its authorities from `setting`.
+pub fn explain_client_tls_error(error: &io::Error, setting: &str) -> io::Error {
     use CertificateError::{BadSignature, UnknownIssuer};
     let text = match error.get_ref().and_then(|inner| inner.downcast_ref()) {
         // A signature is bad if a known authority has only the name of the right one.
         Some(TlsError::InvalidCertificate(UnknownIssuer | BadSignature)) => format!(
             "{error}; its authority is unknown here, or is that of a proxy which inspects TLS: name the authority with {setting}"
         ),
-        _ => explain(error),
+        _ => explain_tls_error(error),
     };
     io::Error::new(error.kind(), text)
 }
 
-/// Like [`explain_to_client`], for a bridge, which has settings for certificates that the usual check refuses.
-pub fn explain_to_bridge(error: &io::Error) -> io::Error {
+/// Like [`explain_client_tls_error`], for a bridge, which has settings for certificates that the usual check refuses.
+pub fn explain_bridge_tls_error(error: &io::Error) -> io::Error {
     use CertificateError::{ApplicationVerificationFailure, NotValidForName, NotValidForNameContext, Other};
-    let explained = explain_to_client(error, "tls_ca_file");
+    let explained = explain_client_tls_error(error, "tls_ca_file");
     let text = match error.get_ref().and_then(|inner| inner.downcast_ref()) {
         Some(TlsError::InvalidCertificate(ApplicationVerificationFailure)) => {
             "its certificate is none of those in tls_pinned_file: if it was renewed, add the new one"

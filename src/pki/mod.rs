@@ -16,10 +16,10 @@ mod server_check;
 
 use std::sync::Arc;
 
-pub use chain::{completed, has_issuer, is_root};
-pub use client::{ClientTlsError, checking_client_config, client_config, client_config_with};
+pub use chain::{complete_chain_from_pool, has_issuer, is_root};
+pub use client::{ClientTlsError, client_config, client_config_with, client_config_with_server_check};
 pub use files::PkiFileError;
-pub use handshake_failure::{explain, explain_to_bridge, explain_to_client};
+pub use handshake_failure::{explain_bridge_tls_error, explain_client_tls_error, explain_tls_error};
 pub use server_check::ServerCheck;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 

@@ -143,7 +143,7 @@ pub fn has_marks_of_key(bytes: &[u8]) -> bool {
 }
 
 /// Returns whether the bytes have the form of an uncompressed point on P-256, P-384 or P-521.
-pub fn is_bare_point(bytes: &[u8]) -> bool {
+pub fn is_uncompressed_ec_point(bytes: &[u8]) -> bool {
     matches!((bytes.first(), bytes.len()), (Some(4), 65 | 97 | 133))
 }
 

@@ -79,7 +79,7 @@ impl RowScope<'_, '_> {
                 if let Some(object) = spread.get(name).filter(|_| !below.is_empty()) {
                     row.entry(name.clone()).or_insert_with(|| object.clone());
                 }
-                put(&mut row, &column.path, self.column(index)?);
+                set_field_at_path(&mut row, &column.path, self.column(index)?);
             } else if column.is_star() {
                 self.input
                     .fields()
@@ -163,12 +163,12 @@ impl RowScope<'_, '_> {
                 self.input.json().cloned()
             }
             _ if is_payload(expr) => self.input.json().cloned(),
-            _ => Ok(functions::entered(&self.evaluate(expr)?)),
+            _ => Ok(functions::decode_if_json_string(&self.evaluate(expr)?)),
         }
     }
 
     fn step(&self, value: &Value, step: &FieldPathStep) -> Evaluated {
-        let found = match (functions::entered(value), step) {
+        let found = match (functions::decode_if_json_string(value), step) {
             (Value::Object(fields), FieldPathStep::Key(key)) => fields.get(key).cloned(),
             (Value::Array(elements), FieldPathStep::Range(from, to)) => {
                 let place = |index: i128| {
@@ -196,7 +196,7 @@ impl RowScope<'_, '_> {
     fn object_of(&self, indexes: &[usize]) -> Evaluated {
         let mut fields = ObjectFields::new();
         for index in indexes {
-            put(&mut fields, &self.statement.columns[*index].path[1..], self.column(*index)?);
+            set_field_at_path(&mut fields, &self.statement.columns[*index].path[1..], self.column(*index)?);
         }
         Ok(fields.into())
     }
@@ -239,16 +239,17 @@ fn is_payload(expr: &Expr) -> bool {
 }
 
 /// Sets the value at a path, and makes the objects on the way.
-pub(super) fn put(fields: &mut ObjectFields, path: &[SmolStr], value: Value) {
+pub(super) fn set_field_at_path(fields: &mut ObjectFields, path: &[SmolStr], value: Value) {
     match path {
         [] => {}
         [name] => drop(fields.insert(name.clone(), value)),
         [name, rest @ ..] => {
-            let mut inner = match fields.remove(name).map(|former| functions::entered(&former)) {
+            let mut inner = match fields.remove(name).map(|former| functions::decode_if_json_string(&former))
+            {
                 Some(Value::Object(inner)) => Arc::unwrap_or_clone(inner),
                 _ => ObjectFields::new(),
             };
-            put(&mut inner, rest, value);
+            set_field_at_path(&mut inner, rest, value);
             fields.insert(name.clone(), inner.into());
         }
     }

@@ -5,7 +5,7 @@
 
 use std::cell::Cell;
 
-use super::functions::{FUNCTION_EXPANSION_BYTES_MAX, SqlFunction, SqlFunctionCall, entered};
+use super::functions::{FUNCTION_EXPANSION_BYTES_MAX, SqlFunction, SqlFunctionCall, decode_if_json_string};
 use super::mistake::SqlErrorAtOffset;
 use super::operators::{SqlOperator, are_equal, truth};
 use super::syntax::{Expr, Statement};
@@ -41,8 +41,11 @@ impl Statement {
     }
 
     fn unseen_source(&self, delays: bool) -> Option<SqlErrorAtOffset> {
-        let causes: Vec<_> =
-            self.filters.iter().map(|filter| why_unseen(filter, delays)).collect::<Option<_>>()?;
+        let causes: Vec<_> = self
+            .filters
+            .iter()
+            .map(|filter| why_filter_never_reaches_rule(filter, delays))
+            .collect::<Option<_>>()?;
         causes
             .into_iter()
             .next()
@@ -52,7 +55,7 @@ impl Statement {
 }
 
 /// Returns the reason why the messages that a filter is written for never reach a rule.
-pub fn why_unseen(filter: &TopicFilter, delays: bool) -> Option<String> {
+pub fn why_filter_never_reaches_rule(filter: &TopicFilter, delays: bool) -> Option<String> {
     let cause = match filter.literal_prefix().next()? {
         "$bridges" => "is a source of EMQX: name the local topics of a [[bridge]]",
         "$delayed" if delays && filter.as_str() != "$delayed" => {
@@ -92,7 +95,8 @@ impl SqlStaticAnalyzer {
             let failure = match outlook {
                 Err(failure) => failure.clone(),
                 Ok(PossibleValues::Only(value))
-                    if column.is_spread() && !matches!(entered(value), Value::Object(_) | Value::Null) =>
+                    if column.is_spread()
+                        && !matches!(decode_if_json_string(value), Value::Object(_) | Value::Null) =>
                 {
                     value.is_no("an object before .*")
                 }
@@ -116,7 +120,7 @@ impl SqlStaticAnalyzer {
 
     fn check_array(&self, column: usize) -> Result<(), String> {
         match &self.columns[column] {
-            Ok(PossibleValues::Only(value)) if matches!(entered(value), Value::Array(items) if !items.is_empty()) => {
+            Ok(PossibleValues::Only(value)) if matches!(decode_if_json_string(value), Value::Array(items) if !items.is_empty()) => {
                 Ok(())
             }
             Ok(PossibleValues::Kinds([.., true])) => Ok(()),
@@ -134,16 +138,16 @@ impl SqlStaticAnalyzer {
             Expr::Path(root, steps) => {
                 self.outlook(root).map(|root| if steps.is_empty() { root } else { ANY_SQL_VALUE })
             }
-            Expr::Array(elements) => Ok(constants(&self.all(elements)?)
+            Expr::Array(elements) => Ok(values_if_all_constant(&self.all(elements)?)
                 .map_or(ANY_NON_BOOLEAN, |values| PossibleValues::of(values.into_iter().collect()))),
             Expr::Not(operand) => {
                 let negated =
                     |value: Value| Ok(PossibleValues::Only(truth(&value)?.map(|truth| !truth).into()));
-                either(self.outlook(operand)?.samples().into_iter().map(negated))
+                union_of_possible_values(self.outlook(operand)?.samples().into_iter().map(negated))
             }
             Expr::Chain(first, rest) => {
                 rest.iter().try_fold(self.outlook(first)?, |left, (operator, right)| {
-                    applied(*operator, &left, &self.outlook(right))
+                    analyze_operator(*operator, &left, &self.outlook(right))
                 })
             }
             Expr::In(operand, list) => self.is_in(&self.outlook(operand)?, list),
@@ -163,7 +167,7 @@ impl SqlStaticAnalyzer {
         if value.is_null() {
             return Ok(operand.clone());
         }
-        let Some(list) = self.all(list).ok().and_then(|list| constants(&list)) else {
+        let Some(list) = self.all(list).ok().and_then(|list| values_if_all_constant(&list)) else {
             return Ok(BOOLEAN_OR_NULL);
         };
         Ok(PossibleValues::Only(list.iter().any(|element| are_equal(value, element)).into()))
@@ -174,21 +178,22 @@ impl SqlStaticAnalyzer {
         let mut reachable = Vec::new();
         for (when, then) in branches {
             let when = self.outlook(when);
-            let chosen =
-                subject.as_ref().map_or(when.clone(), |subject| applied(SqlOperator::Equal, subject, &when));
+            let chosen = subject
+                .as_ref()
+                .map_or(when.clone(), |subject| analyze_operator(SqlOperator::Equal, subject, &when));
             match chosen.map(|chosen| chosen.kinds()) {
                 Ok([true, false, false, _]) => {
-                    return either(reachable.into_iter().chain([self.outlook(then)]));
+                    return union_of_possible_values(reachable.into_iter().chain([self.outlook(then)]));
                 }
                 Ok([true, ..]) => reachable.push(self.outlook(then)),
                 // With a subject that is null, the branches are not looked at.
                 Err(failure) if subject.is_none() => {
-                    return either(reachable.into_iter().chain([Err(failure)]));
+                    return union_of_possible_values(reachable.into_iter().chain([Err(failure)]));
                 }
                 _ => {}
             }
         }
-        either(reachable.into_iter().chain([self.outlook(otherwise)]))
+        union_of_possible_values(reachable.into_iter().chain([self.outlook(otherwise)]))
     }
 
     fn call(
@@ -202,7 +207,7 @@ impl SqlStaticAnalyzer {
         }
         let (unknown, expansion_left) =
             (if function.may_give_truth { ANY_SQL_VALUE } else { ANY_NON_BOOLEAN }, &self.expansion_left);
-        let Some(arguments) = constants(arguments).filter(|_| expansion_left.get() > 0) else {
+        let Some(arguments) = values_if_all_constant(arguments).filter(|_| expansion_left.get() > 0) else {
             return Ok(unknown);
         };
         let call = SqlFunctionCall {
@@ -222,15 +227,15 @@ impl SqlStaticAnalyzer {
     }
 }
 
-fn applied(operator: SqlOperator, left: &PossibleValues, right: &ForecastResult) -> ForecastResult {
+fn analyze_operator(operator: SqlOperator, left: &PossibleValues, right: &ForecastResult) -> ForecastResult {
     if matches!(operator, SqlOperator::And | SqlOperator::Or) {
         let with = |left: Value| match operator.is_decided_by(&left) {
             true => Ok(PossibleValues::Only(left)),
-            false => either(
+            false => union_of_possible_values(
                 right.clone()?.samples().iter().map(|it| operator.apply(&left, it).map(PossibleValues::Only)),
             ),
         };
-        return either(left.samples().into_iter().map(with));
+        return union_of_possible_values(left.samples().into_iter().map(with));
     }
     match (left, &right.clone()?) {
         (PossibleValues::Only(left), PossibleValues::Only(right)) => {
@@ -242,7 +247,7 @@ fn applied(operator: SqlOperator, left: &PossibleValues, right: &ForecastResult)
 }
 
 /// Returns the outlook of an expression that has one of these. There is at least one.
-fn either(outlooks: impl Iterator<Item = ForecastResult>) -> ForecastResult {
+fn union_of_possible_values(outlooks: impl Iterator<Item = ForecastResult>) -> ForecastResult {
     let joined = outlooks.reduce(|one, other| match (one, other) {
         (Ok(one), Ok(other)) => {
             Ok(PossibleValues::Kinds(std::array::from_fn(|at| one.kinds()[at] || other.kinds()[at])))
@@ -252,7 +257,7 @@ fn either(outlooks: impl Iterator<Item = ForecastResult>) -> ForecastResult {
     joined.unwrap_or(Ok(ANY_SQL_VALUE))
 }
 
-fn constants(list: &[PossibleValues]) -> Option<Vec<Value>> {
+fn values_if_all_constant(list: &[PossibleValues]) -> Option<Vec<Value>> {
     list.iter()
         .map(|it| if let PossibleValues::Only(value) = it { Some(value.clone()) } else { None })
         .collect()

@@ -47,7 +47,7 @@ pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, SqlToken)>, SqlErrorAtOffs
                 continue;
             }
             Some(quote @ ('\'' | '"')) => {
-                let (text, length) = quoted(rest, quote)
+                let (text, length) = read_quoted_text(rest, quote)
                     .ok_or_else(|| mistake("this quote is not closed: add the second one"))?;
                 (if quote == '"' { SqlToken::Quoted(text) } else { SqlToken::Text(text) }, length)
             }
@@ -56,13 +56,18 @@ pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, SqlToken)>, SqlErrorAtOffs
                 let number = Value::from(&rest[..length]).to_number();
                 (SqlToken::Number(number.ok_or_else(|| mistake("this number is too large"))?), length)
             }
-            Some(first) if is_in_word(first) => {
-                let length = rest.find(|c| !is_in_word(c)).unwrap_or(rest.len());
+            Some(first) if is_identifier_char(first) => {
+                let length = rest.find(|c| !is_identifier_char(c)).unwrap_or(rest.len());
                 (SqlToken::Word(rest[..length].into()), length)
             }
             Some(other) => match SQL_SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
                 Some(symbol) => (SqlToken::Symbol(symbol), symbol.len()),
-                None => return Err(mistake(&format!("{other:?} has no meaning here: {}", advice(other)))),
+                None => {
+                    return Err(mistake(&format!(
+                        "{other:?} has no meaning here: {}",
+                        unexpected_character_hint(other)
+                    )));
+                }
             },
         };
         tokens.push((at, token));
@@ -70,7 +75,7 @@ pub(super) fn tokens(sql: &str) -> Result<Vec<(usize, SqlToken)>, SqlErrorAtOffs
     }
 }
 
-fn advice(character: char) -> &'static str {
+fn unexpected_character_hint(character: char) -> &'static str {
     match character {
         '%' => "write mod for the remainder",
         '|' => "write OR, or + to join strings",
@@ -81,12 +86,12 @@ fn advice(character: char) -> &'static str {
     }
 }
 
-fn is_in_word(character: char) -> bool {
+fn is_identifier_char(character: char) -> bool {
     character.is_alphanumeric() || character == '_'
 }
 
 /// Returns the text between two quotes, in which a doubled quote stands for one, and the bytes that it takes.
-fn quoted(source: &str, quote: char) -> Option<(SmolStr, usize)> {
+fn read_quoted_text(source: &str, quote: char) -> Option<(SmolStr, usize)> {
     let (mut text, mut rest) = (String::new(), &source[1..]);
     loop {
         let (part, after) = rest.split_once(quote)?;

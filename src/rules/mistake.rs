@@ -43,7 +43,7 @@ impl From<&str> for RuleFailure {
 }
 
 /// Returns the known name that is most like the given one.
-pub fn nearest<'a>(given: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+pub fn most_similar_name<'a>(given: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let given: String = given.chars().take(64).flat_map(char::to_lowercase).collect();
     known.into_iter().max_by_key(|known| (strsim::jaro_winkler(&given, known) * 1e6) as u32)
 }

@@ -31,10 +31,10 @@ mod value;
 
 pub use event::{EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY, RuleEvent};
 pub use functions::time::{parse_rfc3339, rfc3339};
-pub use futility::why_unseen;
+pub use futility::why_filter_never_reaches_rule;
 pub(crate) use input::Births;
 pub use input::{PublishFields, RuleInput};
-pub use mistake::{RuleFailure, SqlStatementError, nearest};
+pub use mistake::{RuleFailure, SqlStatementError, most_similar_name};
 pub use properties::RulePublishProperties;
 pub use row::{ROW_BYTES_MAX, Row, RowId, RowIdGenerator, RowOrigin};
 pub use set::{RuleConfig, RuleCounts, SinkBacklogKeys, SqlRule, SqlRuleSet};

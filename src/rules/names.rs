@@ -1,11 +1,11 @@
 //! Looks up the names of a statement: aliases, the element of FOREACH, and the fields of its messages and events.
 
 use super::RuleEvent;
-use super::mistake::{SqlErrorAtOffset, nearest};
+use super::mistake::{SqlErrorAtOffset, most_similar_name};
 use super::syntax::{EXPRESSION_DEPTH_MAX, Expr, FieldPathStep, Statement, StatementColumn};
 
 /// Replaces each name by its meaning.
-pub(super) fn resolve(mut statement: Statement) -> Result<Statement, SqlErrorAtOffset> {
+pub(super) fn resolve_statement_names(mut statement: Statement) -> Result<Statement, SqlErrorAtOffset> {
     let publish = (!statement.filters.is_empty()).then_some(RuleEvent::Publish);
     let fields: Vec<_> =
         statement.events.iter().copied().chain(publish).flat_map(RuleEvent::fields).collect();
@@ -88,7 +88,7 @@ impl NamesInScope<'_> {
         }
         let aliases =
             self.columns.iter().filter(|column| column.is_alias).map(|column| column.path[0].as_str());
-        let known = nearest(name, self.fields.iter().copied().chain(aliases)).unwrap_or_default();
+        let known = most_similar_name(name, self.fields.iter().copied().chain(aliases)).unwrap_or_default();
         match self.fields.contains(&"payload") {
             true => format!("there is no field {name}: did you mean {known}, or payload.{name}?"),
             false => format!("there is no field {name}: did you mean {known}?"),

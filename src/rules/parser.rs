@@ -4,7 +4,7 @@ use regex_lite::Regex;
 use smol_str::SmolStr;
 
 use super::lexer::{SqlToken, tokens};
-use super::mistake::{SqlErrorAtOffset, nearest};
+use super::mistake::{SqlErrorAtOffset, most_similar_name};
 use super::operators::SqlOperator;
 use super::syntax::{EXPRESSION_DEPTH_MAX, Expr, FieldPathStep, Statement, StatementColumn};
 use super::{RuleEvent, Value, functions};
@@ -177,7 +177,8 @@ impl SqlParser {
         let is_meant = |event: &RuleEvent| matches(event.names().1) || matches(&event.newer_topic());
         let events: Vec<_> = RuleEvent::NAMED.into_iter().filter(is_meant).collect();
         if events.is_empty() {
-            let known = nearest(&text, RuleEvent::NAMED.map(|event| event.names().1)).unwrap_or_default();
+            let known =
+                most_similar_name(&text, RuleEvent::NAMED.map(|event| event.names().1)).unwrap_or_default();
             return Err(SqlErrorAtOffset(at, format!("there is no event {text:?}: did you mean {known:?}?")));
         }
         statement.events.retain(|event| !events.contains(event));
@@ -331,8 +332,8 @@ impl SqlParser {
 
     fn call(&mut self, at: usize, name: &str) -> ParseResult<Expr> {
         let arguments = self.arguments(")")?;
-        let function =
-            functions::find(name, arguments.len()).map_err(|reason| SqlErrorAtOffset(at, reason))?;
+        let function = functions::find_sql_function(name, arguments.len())
+            .map_err(|reason| SqlErrorAtOffset(at, reason))?;
         let regex = match arguments.get(1) {
             _ if !function.takes_regex() => None,
             Some(Expr::Constant(Value::Text(pattern))) => Some(

@@ -96,7 +96,7 @@ impl Statement {
             )
             .within(sql));
         }
-        parser::parse(sql).and_then(names::resolve).map_err(|mistake| mistake.within(sql))
+        parser::parse(sql).and_then(names::resolve_statement_names).map_err(|mistake| mistake.within(sql))
     }
 
     /// Like [`Statement::parse`], and refuses a statement that gives no row on any node.

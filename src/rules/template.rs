@@ -4,7 +4,7 @@ use std::fmt;
 
 use smol_str::SmolStr;
 
-use super::functions::entered;
+use super::functions::decode_if_json_string;
 use super::{ObjectFields, RuleFailure, Value};
 
 /// A text with places for the fields of a row.
@@ -57,7 +57,7 @@ impl RowTemplate {
     /// Returns the value of a template that is one place and nothing else, or `None` for any other template.
     pub fn whole(&self, fields: &ObjectFields) -> Option<Result<Value, RuleFailure>> {
         match &self.places[..] {
-            [(before, path)] if before.is_empty() && self.end.is_empty() => Some(find(fields, path)),
+            [(before, path)] if before.is_empty() && self.end.is_empty() => Some(field_at_path(fields, path)),
             _ => None,
         }
     }
@@ -80,17 +80,17 @@ impl RowTemplate {
         for (before, path) in &self.places {
             filled.extend_from_slice(before.as_bytes());
             let name = if let [name] = &path[..] { name.as_str() } else { "" };
-            escape(name, &find(fields, path)?.to_bytes()?, &mut filled)?;
+            escape(name, &field_at_path(fields, path)?.to_bytes()?, &mut filled)?;
         }
         filled.extend_from_slice(self.end.as_bytes());
         Ok(filled)
     }
 }
 
-fn find(fields: &ObjectFields, path: &[SmolStr]) -> Result<Value, RuleFailure> {
+fn field_at_path(fields: &ObjectFields, path: &[SmolStr]) -> Result<Value, RuleFailure> {
     let Some((first, rest)) = path.split_first() else { return Ok(fields.clone().into()) };
     let step = |value: Value, key| {
-        if let Value::Object(inner) = entered(&value) { inner.get(key).cloned() } else { None }
+        if let Value::Object(inner) = decode_if_json_string(&value) { inner.get(key).cloned() } else { None }
     };
     let found = fields.get(first).cloned().and_then(|value| rest.iter().try_fold(value, step));
     found

@@ -199,7 +199,7 @@ impl<'a> PublishFrames<'a> {
             let encodings = self.encodings.get_or_insert_with(PublishEncodingCache::new);
             encodings.append(self.application, copy, self.now, outbox.buffer())?;
         }
-        if is_shared(self.application) {
+        if is_payload_shared(self.application) {
             outbox.push_shared(self.shared_payload());
         }
         Ok(())
@@ -253,7 +253,7 @@ impl PublishEncodingCache {
             let at = start + encoded.topic_alias_at;
             out[at..at + 2].copy_from_slice(&alias.get().to_be_bytes());
         }
-        prefetch_room(out);
+        prefetch_spare_capacity(out);
         Ok(())
     }
 
@@ -269,7 +269,7 @@ impl PublishEncodingCache {
         let start = self.bytes.len();
         // The packet identifier and the alias are overwritten in each copy.
         let head = encode_head(application, copy, now, &mut self.bytes)?;
-        if !is_shared(application) {
+        if !is_payload_shared(application) {
             self.bytes.extend_from_slice(application.payload);
         }
         self.entries.push(EncodedPublish {
@@ -292,7 +292,7 @@ impl Drop for PublishEncodingCache {
 /// Fetches the memory for the next small packet into the processor's cache. The outboxes of many subscribers do not fit
 /// there together, and the lock of each subscriber waits until the bytes for the one before are stored.
 #[inline]
-fn prefetch_room(buffer: &[u8]) {
+fn prefetch_spare_capacity(buffer: &[u8]) {
     prefetch_index(buffer, buffer.len() + CACHE_LINE);
     prefetch_index(buffer, buffer.len() + 2 * CACHE_LINE);
 }
@@ -306,7 +306,7 @@ pub fn append_queued(
 ) -> Result<(), UnsendablePacket> {
     let append = |application: &ApplicationMessage<'_>| {
         append_inline_part(application, copy, now, outbox.buffer())?;
-        if is_shared(application) {
+        if is_payload_shared(application) {
             outbox.push_shared(queued.message.payload().clone());
         }
         Ok(())
@@ -315,11 +315,11 @@ pub fn append_queued(
 }
 
 /// Returns whether outboxes share the payload instead of copying it.
-fn is_shared(application: &ApplicationMessage<'_>) -> bool {
+fn is_payload_shared(application: &ApplicationMessage<'_>) -> bool {
     application.payload.len() >= SHARED_PAYLOAD_MIN
 }
 
-/// Appends a subscriber's packet, without a payload that [is shared](is_shared).
+/// Appends a subscriber's packet, without a payload that [is shared](is_payload_shared).
 fn append_inline_part(
     application: &ApplicationMessage<'_>,
     copy: &SubscriberCopyOptions<'_>,
@@ -327,7 +327,7 @@ fn append_inline_part(
     out: &mut Vec<u8>,
 ) -> Result<(), UnsendablePacket> {
     let start = out.len();
-    let frame_len = match is_plain(application, copy) {
+    let frame_len = match has_full_topic_no_properties(application, copy) {
         // Here the compiler sees that there are no properties, and writes the fields without building a packet.
         true => encode_publish(application, copy, Some(application.topic), Properties::NONE, out)?.frame_len,
         false => encode_head(application, copy, now, out)?.frame_len,
@@ -336,7 +336,7 @@ fn append_inline_part(
         out.truncate(start);
         return Err(UnsendablePacket);
     }
-    if !is_shared(application) {
+    if !is_payload_shared(application) {
         out.extend_from_slice(application.payload);
     }
     Ok(())
@@ -344,7 +344,10 @@ fn append_inline_part(
 
 /// Returns whether the subscriber's packet has the whole topic and no properties.
 #[inline]
-fn is_plain(application: &ApplicationMessage<'_>, copy: &SubscriberCopyOptions<'_>) -> bool {
+fn has_full_topic_no_properties(
+    application: &ApplicationMessage<'_>,
+    copy: &SubscriberCopyOptions<'_>,
+) -> bool {
     copy.hidden == 0 && !has_properties(application, copy)
 }
 

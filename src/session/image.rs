@@ -14,7 +14,7 @@ use super::reading::PortableSessionPositions;
 use super::window::InFlightWindow;
 use super::{InFlight, Session, SessionLimits};
 use crate::backlog::CountedPublishIds;
-use crate::backlog::{BacklogItem, BlockStore, MessageRun, PublishSet, interleave};
+use crate::backlog::{BacklogItem, BlockStore, MessageRun, PublishSet, merge_entries_with_runs};
 use crate::codec::packet::{PacketId, QoS};
 use crate::custody::SessionCatchUpRange;
 use crate::machine::clock::InstantWallConverter;
@@ -338,7 +338,7 @@ impl SessionProtocolSnapshot {
         let held =
             self.progress.held.into_iter().filter_map(move |it| it.into_queued(&LocalMessageAcceptor, now));
         let loose = self.messages.into_iter().map(|(number, queued)| queued.saved_as(number));
-        let numbered = interleave(loose, self.runs).filter_map(move |item| match &item {
+        let numbered = merge_entries_with_runs(loose, self.runs).filter_map(move |item| match &item {
             BacklogItem::Loose(queued) => Some((queued.saved, item)),
             BacklogItem::Stub(stub) => {
                 (stub.number >= self.progress.queue_from).then_some((stub.number, item))

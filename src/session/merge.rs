@@ -57,7 +57,7 @@ impl Session {
                 .filter_map(|item| if let BacklogItem::Loose(queued) = item { Some(queued) } else { None }),
         );
         let name = |item: &BacklogItem<QueuedMessage>| match item {
-            BacklogItem::Loose(queued) => name_of(queued),
+            BacklogItem::Loose(queued) => publish_id_unless_shared(queued),
             BacklogItem::Stub(stub) => stub.publish,
         };
         // Each origin keeps its places in the queue.
@@ -72,7 +72,7 @@ impl Session {
 
     /// Returns the number of the first queued message that comes before an earlier publish of its origin.
     fn first_out_of_order(&self) -> Option<u64> {
-        let loose = self.queue.iter().filter_map(|it| Some((it.number(), name_of(it)?)));
+        let loose = self.queue.iter().filter_map(|it| Some((it.number(), publish_id_unless_shared(it)?)));
         let loose = loose.map(|(number, publish)| (number, publish.origin, publish.number..=publish.number));
         let mut named: Vec<_> =
             loose.chain(self.queue.unloaded_from(0).flat_map(MessageRun::publishes)).collect();
@@ -88,6 +88,6 @@ impl Session {
 }
 
 /// Returns the name of a message. One of a shared subscription has none, because it came to this session alone.
-fn name_of(queued: &QueuedMessage) -> Option<PublishId> {
+fn publish_id_unless_shared(queued: &QueuedMessage) -> Option<PublishId> {
     queued.message.publish.filter(|_| queued.token.is_none())
 }

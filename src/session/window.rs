@@ -163,7 +163,7 @@ impl InFlightWindow {
         self.leap > 0
     }
 
-    /// Adds a message and returns its packet identifier. Check [`InFlightWindow::has_room`] before.
+    /// Adds a message and returns its packet identifier. Check [`InFlightWindow::try_reserve_edge_retained`] before.
     #[inline(always)]
     pub fn push(&mut self, message: QueuedMessage) -> PacketId {
         if self.leap > 0 {

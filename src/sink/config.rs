@@ -8,9 +8,9 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use super::credentials::{
-    SecretAccessPolicy, SinkCredentials, SinkSecretSource, literal_secrets, references_in,
+    SecretAccessPolicy, SinkCredentials, SinkSecretSource, literal_secrets, secret_references_in,
 };
-use super::keys::{SinkTable, kind_of};
+use super::keys::{SinkTable, sink_target_kind};
 use super::targets::TargetConfig;
 use crate::cluster::sites::SiteHandshakeSettings;
 use crate::rules::{RuleConfig, Statement};
@@ -82,11 +82,11 @@ impl TryFrom<SinkTable> for SinkConfig {
 impl SinkConfig {
     fn parse(table: &mut SinkTable) -> Result<SinkConfig, String> {
         #[cfg(feature = "postgres")]
-        super::targets::postgres::move_files_to_keys(&mut table.postgres, &mut table.server)?;
+        super::targets::postgres::move_tls_url_params_to_keys(&mut table.postgres, &mut table.server)?;
         let all = serde_json::to_value(&table).map_err(|error| error.to_string())?;
-        let kind = kind_of(&all)?;
+        let kind = sink_target_kind(&all)?;
         let common = &table.common;
-        check_references(&all)?;
+        check_secret_references(&all)?;
         let within = |key: &str, value: u64, least: u64, most: u64| match (least..=most).contains(&value) {
             true => Ok(value),
             false => Err(format!("{key} is from {least} to {most}")),
@@ -126,7 +126,7 @@ impl SinkConfig {
         }
         let texts = table.http.http.iter().chain(table.headers.headers.iter().flat_map(BTreeMap::values));
         Ok(SinkCredentials {
-            references: texts.flat_map(|text| references_in(text)).collect(),
+            references: texts.flat_map(|text| secret_references_in(text)).collect(),
             gate: None,
             username: server.username.clone(),
             password,
@@ -149,9 +149,11 @@ fn checksum(mut table: serde_json::Value) -> u32 {
 }
 
 /// Checks that a table refers to secrets only where they are filled in.
-fn check_references(table: &serde_json::Value) -> Result<(), String> {
+fn check_secret_references(table: &serde_json::Value) -> Result<(), String> {
     let mut others = table.as_object().into_iter().flatten().filter(|(key, _)| *key != "http");
-    match others.find(|(_, value)| value.as_str().is_some_and(|text| references_in(text).next().is_some())) {
+    match others
+        .find(|(_, value)| value.as_str().is_some_and(|text| secret_references_in(text).next().is_some()))
+    {
         Some((key, _)) => Err(format!(
             "{key} cannot have ${{env:...}} or ${{file:...}}, which are for http and headers: a password has \
              password_file or password_env"
@@ -177,7 +179,11 @@ pub(super) fn check_topic(key: &str, topic: &str) -> Result<(), String> {
 }
 
 /// Returns the value of the word that is given, or that of the first one.
-pub(super) fn one_of<T: Clone>(key: &str, given: Option<&str>, words: &[(&str, T)]) -> Result<T, String> {
+pub(super) fn parse_keyword_or_first<T: Clone>(
+    key: &str,
+    given: Option<&str>,
+    words: &[(&str, T)],
+) -> Result<T, String> {
     let found = words.iter().find(|(word, _)| given.is_none_or(|given| given.eq_ignore_ascii_case(word)));
     let all = || words.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(", ");
     found.map(|(_, value)| value.clone()).ok_or_else(|| format!("{key} is one of {}", all()))

@@ -95,7 +95,7 @@ impl ServerKeys {
 }
 
 /// Returns the target of a table, if it has one, and only keys that suit it.
-pub(super) fn kind_of(table: &serde_json::Value) -> Result<&'static str, String> {
+pub(super) fn sink_target_kind(table: &serde_json::Value) -> Result<&'static str, String> {
     let named: Vec<_> = CONFIG_KEYS_BY_SINK_TARGET
         .iter()
         .map(|groups| groups.concat())

@@ -67,7 +67,7 @@ impl Sinks {
             .requests
             .dispatcher
             .serve_async(&sinks, |rows, sinks| Box::pin(courier::answer(rows, sinks)));
-        let serving = serve(Arc::downgrade(&sinks));
+        let serving = reconcile_sinks_periodically(Arc::downgrade(&sinks));
         (sinks, serving)
     }
 
@@ -145,21 +145,21 @@ impl Sinks {
     }
 }
 
-async fn serve(sinks: Weak<Sinks>) {
+async fn reconcile_sinks_periodically(sinks: Weak<Sinks>) {
     loop {
-        wakeups::sleep(SINK_BACKLOG_SCAN_EVERY).await;
+        wakeups::sleep_to_aligned_tick(SINK_BACKLOG_SCAN_EVERY).await;
         let Some(sinks) = sinks.upgrade() else { return };
         sinks.review();
     }
 }
 
 /// Checks that the secrets and certificates of a sink can be read. It blocks.
-pub fn check_files(config: &SinkConfig) -> Result<(), String> {
+pub fn check_credentials_readable(config: &SinkConfig) -> Result<(), String> {
     config.credentials.read().map(drop).map_err(|reason| format!("sink {}: {reason}", config.name))
 }
 
 /// Connects to the target of a sink, and asks it what can be asked without writing a row.
-pub async fn try_target(config: &SinkConfig) -> Result<(), String> {
+pub async fn test_target_connection(config: &SinkConfig) -> Result<(), String> {
     targets::TargetConnection::try_out(config)
         .await
         .map_err(|away| format!("sink {}: {}", config.name, away.reason.reveal()))

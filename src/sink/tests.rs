@@ -6,7 +6,7 @@ use super::SinkConfig;
 use super::targets::TargetConfig;
 use super::writing::{
     SinkTarget, TargetConfirmation, WriteAttemptOutcome, WriteFailure, WriteFailureBlame, WritePurpose,
-    attempt,
+    write_rows_until_failure,
 };
 use crate::rules::{Row, RowId, RowOrigin, RuleFailure, Value};
 
@@ -59,7 +59,7 @@ impl SinkTarget for Picky {
 async fn an_attempt_ends_with_the_first_failure_and_counts_in_rows() {
     let (rows, mut target): (Vec<_>, _) = ((1..50).map(|n| row(json!({"n": n}))).collect(), Picky::default());
     let WriteAttemptOutcome { done, refused, failure, .. } =
-        attempt(&mut target, &rows, WritePurpose::Write, Duration::MAX).await;
+        write_rows_until_failure(&mut target, &rows, WritePurpose::Write, Duration::MAX).await;
     assert_eq!(target.written, (1..=22).filter(|n| n % 10 != 3).collect::<Vec<_>>());
     assert_eq!((done, refused.iter().map(|it| it.0).collect::<Vec<_>>()), (23, vec![2, 12, 22]));
     assert_eq!(failure.map(|it| (it.blame, it.among)), Some((WriteFailureBlame::Data, 11)));
@@ -71,7 +71,9 @@ async fn a_dead_letter_that_fails_as_before_needs_no_evidence() {
         [("request 7: round", WriteFailureBlame::Row), ("too long", WriteFailureBlame::Data)]
     {
         let letter = Row { reason: Some(reason.to_owned()), ..row(json!({"n": 25})) };
-        let result = attempt(&mut Picky::default(), &[letter], WritePurpose::Write, Duration::MAX).await;
+        let result =
+            write_rows_until_failure(&mut Picky::default(), &[letter], WritePurpose::Write, Duration::MAX)
+                .await;
         assert_eq!(result.failure.map(|it| it.blame), Some(blame));
     }
 }

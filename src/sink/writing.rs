@@ -102,7 +102,7 @@ pub(super) struct WriteAttemptOutcome {
 }
 
 /// Writes rows in their order, until a request fails. Each request may take `timeout`.
-pub(super) async fn attempt<T: SinkTarget>(
+pub(super) async fn write_rows_until_failure<T: SinkTarget>(
     target: &mut T,
     rows: &[Row],
     purpose: WritePurpose,

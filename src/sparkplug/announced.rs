@@ -40,7 +40,7 @@ impl SparkplugBirthMetrics {
                 *room = room.checked_sub(added).ok_or("the names of its metrics are too long")?;
             }
             let name = metric.name.as_deref().unwrap_or_default();
-            metric.datatype = known(metric.datatype, &self.types, name);
+            metric.datatype = given_or_birth_datatype(metric.datatype, &self.types, name);
             if is_sign_unknown(metric) {
                 return Err("a number may be negative, and has no type: set sparkplug_aware, and ask the device for a rebirth".to_owned());
             }
@@ -49,7 +49,8 @@ impl SparkplugBirthMetrics {
                 members.complete(&mut template.metrics, room)?;
                 for parameter in &mut template.parameters {
                     let name = parameter.name.as_deref().unwrap_or_default();
-                    parameter.r#type = known(parameter.r#type, &members.parameter_types, name);
+                    parameter.r#type =
+                        given_or_birth_datatype(parameter.r#type, &members.parameter_types, name);
                 }
             }
         }
@@ -58,6 +59,6 @@ impl SparkplugBirthMetrics {
 }
 
 /// Returns the type that was given, or else the announced one. Type 0 is *unknown*.
-fn known(given: Option<u32>, announced: &HashMap<String, u32>, name: &str) -> Option<u32> {
+fn given_or_birth_datatype(given: Option<u32>, announced: &HashMap<String, u32>, name: &str) -> Option<u32> {
     given.filter(|it| *it != 0).or_else(|| announced.get(name).copied())
 }

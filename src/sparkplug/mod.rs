@@ -48,7 +48,7 @@ impl<'a> SparkplugTopic<'a> {
 
 /// Returns the topic of the certificate that has the names for a message with this topic, and whether that message is
 /// the birth itself.
-pub fn certificate_for(topic: &str) -> Option<(String, bool)> {
+pub fn birth_certificate_topic_for(topic: &str) -> Option<(String, bool)> {
     let (group, kind, sender) = SparkplugTopic::parse(topic).filter(|_| !topic.starts_with('$'))?.parts;
     Some((
         format!("{SPARKPLUG_CERTIFICATE_PREFIX}{group}{}BIRTH/{sender}", kind.get(..1)?),
@@ -57,14 +57,14 @@ pub fn certificate_for(topic: &str) -> Option<(String, bool)> {
 }
 
 /// Returns the topic of the birth, if this is the topic of a certificate.
-pub fn certified_birth(topic: &str) -> Option<&str> {
+pub fn birth_topic_of_certificate(topic: &str) -> Option<&str> {
     topic
         .strip_prefix(SPARKPLUG_CERTIFICATE_PREFIX)
-        .filter(|birth| matches!(certificate_for(birth), Some((_, true))))
+        .filter(|birth| matches!(birth_certificate_topic_for(birth), Some((_, true))))
 }
 
 /// Returns whether a message with this topic and these user properties is data without a [`BIRTH_ID_USER_PROPERTY`].
-pub fn is_unmarked_data(topic: &str, users: &[(&str, &str)]) -> bool {
+pub fn is_data_without_birth_id(topic: &str, users: &[(&str, &str)]) -> bool {
     SparkplugTopic::parse(topic).is_some_and(|it| it.parts.1.ends_with("DATA"))
         && users.iter().all(|(name, _)| *name != BIRTH_ID_USER_PROPERTY)
 }
@@ -104,17 +104,17 @@ pub fn to_json(payload: &[u8], birth: Option<&SparkplugBirth>, most: usize) -> R
     let (mut payload, _) = decode(payload, SPARKPLUG_PAYLOAD_BYTES_MAX)?;
     let unknown = SparkplugBirthMetrics::default();
     birth.map_or(&unknown, |birth| &birth.metrics).complete(&mut payload.metrics, &mut { most })?;
-    written(&payload, most)
+    bounded_payload_json(&payload, most)
 }
 
 /// Returns a payload as JSON for people, if its topic is one of Sparkplug and it has at most so many bytes.
-pub fn shown(topic: &str, payload: &[u8], payload_max: usize) -> Option<String> {
+pub fn sparkplug_json_for_display(topic: &str, payload: &[u8], payload_max: usize) -> Option<String> {
     SparkplugTopic::parse(topic).filter(|_| (1..=payload_max).contains(&payload.len()))?;
     let unpacked_max = payload_max.saturating_mul(16).min(SPARKPLUG_PAYLOAD_BYTES_MAX);
-    written(&decode(payload, unpacked_max).ok()?.0, 16 * unpacked_max).ok()
+    bounded_payload_json(&decode(payload, unpacked_max).ok()?.0, 16 * unpacked_max).ok()
 }
 
-fn written(payload: &SparkplugPayload, most: usize) -> Result<String, String> {
+fn bounded_payload_json(payload: &SparkplugPayload, most: usize) -> Result<String, String> {
     let mut json = BoundedText(Vec::new(), most);
     serde_json::to_writer(&mut json, payload).map_err(|error| error.to_string())?;
     String::from_utf8(json.0).map_err(|error| error.to_string())
@@ -139,7 +139,7 @@ impl Write for BoundedText {
 /// Reads any bytes as a topic, and as a birth that names its own metrics.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    certificate_for(&String::from_utf8_lossy(data));
+    birth_certificate_topic_for(&String::from_utf8_lossy(data));
     let _ = to_json(data, Some(&SparkplugBirth::read(data)), 1 << 20);
 }
 
@@ -159,7 +159,7 @@ mod tests {
             ("$sparkplug/certificates/spBv1.0/g/NBIRTH/n", None),
         ] {
             assert_eq!(
-                certificate_for(topic),
+                birth_certificate_topic_for(topic),
                 birth.map(|(topic, is_it)| (format!("{SPARKPLUG_CERTIFICATE_PREFIX}{topic}"), is_it))
             );
         }

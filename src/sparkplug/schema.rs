@@ -4,14 +4,14 @@
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::{Serialize, Serializer};
 
-use super::value::{with_cells, with_values};
+use super::value::{serialize_data_set, serialize_with_values};
 
 /// Declares messages. Fields that a message lacks are left out of its JSON.
 macro_rules! messages {
     ($($name:ident { $($(#[$more:meta])* $field:ident: $kind:ty = ($($encoding:tt)*),)* })*) => {$(
         #[derive(Clone, PartialEq, prost::Message, Serialize)]
         pub(super) struct $name {
-            $(#[prost($($encoding)*)] #[serde(skip_serializing_if = "is_missing")] $(#[$more])* pub $field: $kind,)*
+            $(#[prost($($encoding)*)] #[serde(skip_serializing_if = "is_default_value")] $(#[$more])* pub $field: $kind,)*
         }
     )*};
 }
@@ -20,19 +20,19 @@ macro_rules! messages {
 #[derive(Clone, PartialEq, prost::Message, Serialize)]
 pub(super) struct SparkplugPayload {
     #[prost(uint64, optional, tag = "1")]
-    #[serde(skip_serializing_if = "is_missing")]
+    #[serde(skip_serializing_if = "is_default_value")]
     pub timestamp: Option<u64>,
     #[prost(message, repeated, tag = "2")]
-    #[serde(serialize_with = "with_values")]
+    #[serde(serialize_with = "serialize_with_values")]
     pub metrics: Vec<Metric>,
     #[prost(uint64, optional, tag = "3")]
-    #[serde(skip_serializing_if = "is_missing")]
+    #[serde(skip_serializing_if = "is_default_value")]
     pub seq: Option<u64>,
     #[prost(string, optional, tag = "4")]
-    #[serde(skip_serializing_if = "is_missing")]
+    #[serde(skip_serializing_if = "is_default_value")]
     pub uuid: Option<String>,
     #[prost(bytes = "vec", optional, tag = "5")]
-    #[serde(skip_serializing_if = "is_missing", serialize_with = "as_base64")]
+    #[serde(skip_serializing_if = "is_default_value", serialize_with = "as_base64")]
     pub body: Option<Vec<u8>>,
 }
 
@@ -54,7 +54,7 @@ messages! {
         boolean_value: Option<bool> = (bool, optional, tag = "14"),
         string_value: Option<String> = (string, optional, tag = "15"),
         #[serde(serialize_with = "as_base64")] bytes_value: Option<Vec<u8>> = (bytes = "vec", optional, tag = "16"),
-        #[serde(serialize_with = "with_cells")] dataset_value: Option<Box<DataSet>> = (message, optional, boxed, tag = "17"),
+        #[serde(serialize_with = "serialize_data_set")] dataset_value: Option<Box<DataSet>> = (message, optional, boxed, tag = "17"),
         template_value: Option<Box<Template>> = (message, optional, boxed, tag = "18"),
     }
     MetaData {
@@ -69,7 +69,7 @@ messages! {
     }
     PropertySet {
         keys: Vec<String> = (string, repeated, tag = "1"),
-        #[serde(serialize_with = "with_values")] values: Vec<PropertyValue> = (message, repeated, tag = "2"),
+        #[serde(serialize_with = "serialize_with_values")] values: Vec<PropertyValue> = (message, repeated, tag = "2"),
     }
     PropertySetList {
         propertyset: Vec<PropertySet> = (message, repeated, tag = "1"),
@@ -105,8 +105,8 @@ messages! {
     }
     Template {
         version: Option<String> = (string, optional, tag = "1"),
-        #[serde(serialize_with = "with_values")] metrics: Vec<Metric> = (message, repeated, tag = "2"),
-        #[serde(serialize_with = "with_values")] parameters: Vec<Parameter> = (message, repeated, tag = "3"),
+        #[serde(serialize_with = "serialize_with_values")] metrics: Vec<Metric> = (message, repeated, tag = "2"),
+        #[serde(serialize_with = "serialize_with_values")] parameters: Vec<Parameter> = (message, repeated, tag = "3"),
         template_ref: Option<String> = (string, optional, tag = "4"),
         is_definition: Option<bool> = (bool, optional, tag = "5"),
     }
@@ -122,7 +122,7 @@ messages! {
     }
 }
 
-fn is_missing<T: Default + PartialEq>(field: &T) -> bool {
+fn is_default_value<T: Default + PartialEq>(field: &T) -> bool {
     *field == T::default()
 }
 

@@ -53,7 +53,7 @@ struct WithSparkplugValue<'a, T> {
 }
 
 /// Writes messages, each with its value.
-pub(super) fn with_values<T: HasSparkplugValue, S: Serializer>(
+pub(super) fn serialize_with_values<T: HasSparkplugValue, S: Serializer>(
     messages: &[T],
     to: S,
 ) -> Result<S::Ok, S::Error> {
@@ -61,7 +61,10 @@ pub(super) fn with_values<T: HasSparkplugValue, S: Serializer>(
 }
 
 /// Writes a data set. Its cells get their values by the types of their columns.
-pub(super) fn with_cells<S: Serializer>(set: &Option<Box<DataSet>>, to: S) -> Result<S::Ok, S::Error> {
+pub(super) fn serialize_data_set<S: Serializer>(
+    set: &Option<Box<DataSet>>,
+    to: S,
+) -> Result<S::Ok, S::Error> {
     #[derive(Serialize)]
     struct Set<'a> {
         #[serde(flatten)]
@@ -161,7 +164,7 @@ impl Serialize for SparkplugValue<'_> {
             SparkplugValue::Boolean(it) => it.serialize(to),
             SparkplugValue::Text(it) => it.serialize(to),
             SparkplugValue::Bytes(it) => BASE64_STANDARD.encode(it).serialize(to),
-            SparkplugValue::Array(datatype, bytes) => array(datatype, bytes, to),
+            SparkplugValue::Array(datatype, bytes) => serialize_packed_array(datatype, bytes, to),
             SparkplugValue::DataSet(set) => {
                 to.collect_seq(set.rows.iter().map(|row| SparkplugValue::Row(set, row)))
             }
@@ -175,7 +178,7 @@ impl Serialize for SparkplugValue<'_> {
     }
 }
 
-fn array<S: Serializer>(datatype: u32, bytes: &[u8], to: S) -> Result<S::Ok, S::Error> {
+fn serialize_packed_array<S: Serializer>(datatype: u32, bytes: &[u8], to: S) -> Result<S::Ok, S::Error> {
     match datatype {
         22 => numbers(bytes, i8::from_le_bytes, to),
         23 => numbers(bytes, i16::from_le_bytes, to),

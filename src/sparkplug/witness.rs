@@ -5,7 +5,7 @@
 use std::collections::HashMap;
 use std::hash::BuildHasher;
 
-use super::{birth_id, certificate_for, is_unmarked_data};
+use super::{birth_certificate_topic_for, birth_id, is_data_without_birth_id};
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 
@@ -33,7 +33,7 @@ impl SparkplugBirthTracker {
         published_ms: impl Fn() -> Option<u64>,
     ) -> Option<&str> {
         let ApplicationMessage { topic, qos, payload, properties, .. } = *message;
-        let (certificate, is_birth) = certificate_for(topic.as_str())?;
+        let (certificate, is_birth) = birth_certificate_topic_for(topic.as_str())?;
         let (key, published_ms) = (self.births.hasher().hash_one(certificate), published_ms());
         if is_birth && (self.births.len() < TRACKED_SPARKPLUG_SENDERS_MAX || self.births.contains_key(&key)) {
             self.births.insert(key, SeenBirth { id: birth_id(payload), qos, published_ms });
@@ -41,7 +41,7 @@ impl SparkplugBirthTracker {
         let is_earlier = |birth: &&SeenBirth| {
             birth.qos == qos || birth.published_ms.zip(published_ms).is_some_and(|(birth, data)| birth < data)
         };
-        is_unmarked_data(topic.as_str(), &properties.user_properties)
+        is_data_without_birth_id(topic.as_str(), &properties.user_properties)
             .then(|| self.births.get(&key).filter(is_earlier).map_or("", |birth| &birth.id))
     }
 }

@@ -7,8 +7,8 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 
 use super::disk::DataDirIo;
-use super::log::word;
-use super::names::{BLOCK_SEGMENT_SUFFIX, numbered};
+use super::log::read_u32_at;
+use super::names::{BLOCK_SEGMENT_SUFFIX, block_segment_file_name};
 use super::{StoreCorruption, StoreError};
 
 /// The table of the log that maps the id of each block to its [`BlockPosition`].
@@ -30,7 +30,7 @@ impl BlockPosition {
 
     pub fn decode(bytes: &[u8]) -> Option<BlockPosition> {
         let [segment, offset, len, checksum] =
-            (bytes.len() == 16).then(|| [0, 4, 8, 12].map(|at| word(bytes, at)))?;
+            (bytes.len() == 16).then(|| [0, 4, 8, 12].map(|at| read_u32_at(bytes, at)))?;
         Some(BlockPosition { segment, offset, len, checksum })
     }
 
@@ -40,7 +40,8 @@ impl BlockPosition {
 
     /// Returns the bytes at this position without checking them, or `None` if the file is missing or cut off.
     pub fn read(self, disk: &DataDirIo) -> Result<Option<Vec<u8>>, StoreError> {
-        let (name, mut bytes) = (numbered(self.segment, BLOCK_SEGMENT_SUFFIX), vec![0; self.len as usize]);
+        let (name, mut bytes) =
+            (block_segment_file_name(self.segment, BLOCK_SEGMENT_SUFFIX), vec![0; self.len as usize]);
         match disk.files().open_to_read(&name).and_then(|file| file.read(self.offset.into(), &mut bytes)) {
             Ok(()) => Ok(Some(bytes)),
             Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::UnexpectedEof) => {
@@ -62,7 +63,11 @@ impl BlockPosition {
             None => "is missing",
         };
         let what = format!("block {id:016x} of {} bytes {fault}", self.len);
-        Ok(Err(disk.damage(&numbered(self.segment, BLOCK_SEGMENT_SUFFIX), self.offset.into(), what)))
+        Ok(Err(disk.damage(
+            &block_segment_file_name(self.segment, BLOCK_SEGMENT_SUFFIX),
+            self.offset.into(),
+            what,
+        )))
     }
 }
 

@@ -7,7 +7,10 @@ use super::block_index::{BLOCK_POSITIONS_TABLE, BlockIndex, BlockPosition};
 use super::disk::DataDirIo;
 use super::engine::FreeDiskSpaceLevel;
 use super::log::SegmentLog;
-use super::names::{BLOCK_SEGMENT_SUFFIX, DAMAGED_FILE_SUFFIX, FREED_SEGMENT_SUFFIX, number_of, numbered};
+use super::names::{
+    BLOCK_SEGMENT_SUFFIX, DAMAGED_FILE_SUFFIX, FREED_SEGMENT_SUFFIX, block_segment_file_name,
+    parse_block_segment_number,
+};
 use super::{StoreCorruption, StoreError};
 use crate::machine::files::File;
 
@@ -52,11 +55,11 @@ impl BlockSegments {
     ) -> Result<BlockSegments, StoreError> {
         let (mut segments, mut freed) = (BTreeMap::new(), BTreeSet::new());
         for name in disk.names()? {
-            if let Some(number) = number_of(&name, BLOCK_SEGMENT_SUFFIX) {
+            if let Some(number) = parse_block_segment_number(&name, BLOCK_SEGMENT_SUFFIX) {
                 segments
                     .insert(number, BlockSegment { len: disk.size_of(&name)?, ..BlockSegment::default() });
             }
-            freed.extend(number_of(&name, FREED_SEGMENT_SUFFIX));
+            freed.extend(parse_block_segment_number(&name, FREED_SEGMENT_SUFFIX));
         }
         let last_number = segments.keys().chain(&freed).copied().max().unwrap_or(0);
         let (index, unlogged) = (Arc::default(), BTreeSet::new());
@@ -77,7 +80,7 @@ impl BlockSegments {
         damage.extend(lost.into_iter().map(|(number, count)| {
             let len = blocks.segments.get(&number).map(|segment| segment.len);
             let what = format!("the file is {}; blocks lost: {count}", len.map_or("missing", |_| "cut off"));
-            blocks.disk.damage(&numbered(number, BLOCK_SEGMENT_SUFFIX), len.unwrap_or(0), what)
+            blocks.disk.damage(&block_segment_file_name(number, BLOCK_SEGMENT_SUFFIX), len.unwrap_or(0), what)
         }));
         Ok(blocks)
     }
@@ -98,7 +101,7 @@ impl BlockSegments {
             Some(open) => open,
             none => {
                 self.last_number += 1;
-                let name = numbered(self.last_number, BLOCK_SEGMENT_SUFFIX);
+                let name = block_segment_file_name(self.last_number, BLOCK_SEGMENT_SUFFIX);
                 self.segments.insert(self.last_number, BlockSegment::default());
                 let file = self.disk.files().open(&name).map_err(self.disk.failed("create", &name))?;
                 self.disk.sync_names().map_err(self.disk.failed("create", &name))?;
@@ -106,9 +109,9 @@ impl BlockSegments {
             }
         };
         open.is_synced = false;
-        open.file
-            .write(open.end, bytes)
-            .map_err(self.disk.failed("write", &numbered(open.number, BLOCK_SEGMENT_SUFFIX)))?;
+        open.file.write(open.end, bytes).map_err(
+            self.disk.failed("write", &block_segment_file_name(open.number, BLOCK_SEGMENT_SUFFIX)),
+        )?;
         let position =
             BlockPosition { segment: open.number, offset: open.end as u32, len: len as u32, checksum };
         open.end += len;
@@ -118,9 +121,9 @@ impl BlockSegments {
     /// Waits until the appended blocks are on disk.
     pub fn sync(&mut self) -> Result<(), StoreError> {
         if let Some(open) = self.open.as_mut().filter(|open| !open.is_synced) {
-            self.disk
-                .sync(&*open.file)
-                .map_err(self.disk.failed("write", &numbered(open.number, BLOCK_SEGMENT_SUFFIX)))?;
+            self.disk.sync(&*open.file).map_err(
+                self.disk.failed("write", &block_segment_file_name(open.number, BLOCK_SEGMENT_SUFFIX)),
+            )?;
             open.is_synced = true;
         }
         Ok(())
@@ -167,7 +170,7 @@ impl BlockSegments {
             let _ = self
                 .disk
                 .files()
-                .open(&numbered(*number, BLOCK_SEGMENT_SUFFIX))
+                .open(&block_segment_file_name(*number, BLOCK_SEGMENT_SUFFIX))
                 .and_then(|file| file.resize(segment.len));
         }
     }
@@ -176,7 +179,7 @@ impl BlockSegments {
     pub fn set_aside_empty(&mut self) -> Result<(), StoreError> {
         let mut empty = self.segments.extract_if(.., |_, segment| segment.ids.is_empty());
         empty.try_for_each(|(number, _)| {
-            self.disk.set_aside(&numbered(number, BLOCK_SEGMENT_SUFFIX), DAMAGED_FILE_SUFFIX)
+            self.disk.set_aside(&block_segment_file_name(number, BLOCK_SEGMENT_SUFFIX), DAMAGED_FILE_SUFFIX)
         })
     }
 
@@ -189,15 +192,18 @@ impl BlockSegments {
                 return true;
             }
             if self.unlogged.is_empty() || segment.len == 0 {
-                return disk.remove(&numbered(*number, BLOCK_SEGMENT_SUFFIX)).is_err();
+                return disk.remove(&block_segment_file_name(*number, BLOCK_SEGMENT_SUFFIX)).is_err();
             }
             self.freed.insert(*number);
             disk.files()
-                .rename(&numbered(*number, BLOCK_SEGMENT_SUFFIX), &numbered(*number, FREED_SEGMENT_SUFFIX))
+                .rename(
+                    &block_segment_file_name(*number, BLOCK_SEGMENT_SUFFIX),
+                    &block_segment_file_name(*number, FREED_SEGMENT_SUFFIX),
+                )
                 .is_err()
         });
         self.freed.retain(|number| {
-            let name = numbered(*number, FREED_SEGMENT_SUFFIX);
+            let name = block_segment_file_name(*number, FREED_SEGMENT_SUFFIX);
             if self.unlogged.is_empty() {
                 return disk.remove(&name).is_err();
             }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use parking_lot::Mutex;
 
 use super::StoreError;
-use super::disk::is_full;
+use super::disk::is_disk_full_io_error;
 use super::identity::{IDENTITY_FORMAT_VERSION, IdentityDecodeError, StoredIdentity};
 use super::reserve::DiskSpaceReserve;
 use crate::machine::files::{self, DirectoryFiles, OsDirectory};
@@ -70,7 +70,7 @@ pub enum FoundIdentity {
 impl DataDir {
     /// Opens and locks the directory. Creates it, accessible only to its owner, if it does not exist.
     pub fn open(path: &Path) -> Result<DataDir, StoreError> {
-        let (files, lock) = match files::simulated() {
+        let (files, lock) = match files::simulated_data_dir() {
             Some(files) => (files, None),
             None => (Box::new(OsDirectory(path.to_owned())) as _, Some(DataDir::lock(path)?)),
         };
@@ -119,7 +119,7 @@ impl DataDir {
             .map_err(|error| failed("write to the data directory, its file")(&lock_path, error))?;
         let mut lock = DataDirLock::take(lock, path)?;
         // The process id is only for the message of a process that is refused. The lock holds without it.
-        let _ = note_pid(&mut lock.0);
+        let _ = write_pid_to_lock_file(&mut lock.0);
         Ok(lock)
     }
 
@@ -173,7 +173,9 @@ impl DataDir {
             self.files.rename(&new, name)
         };
         let written = match write() {
-            Err(error) if is_full(&error) => self.reserve.lend(self.files(), content.len() as u64, write),
+            Err(error) if is_disk_full_io_error(&error) => {
+                self.reserve.lend(self.files(), content.len() as u64, write)
+            }
             written => written,
         };
         written.map_err(|error| StoreError::Io { action: "write", path: self.path.join(name), error })
@@ -187,7 +189,7 @@ impl DataDir {
     }
 }
 
-fn note_pid(lock: &mut File) -> io::Result<()> {
+fn write_pid_to_lock_file(lock: &mut File) -> io::Result<()> {
     lock.set_len(0)?;
     lock.rewind()?;
     writeln!(lock, "{}", std::process::id())

@@ -77,6 +77,6 @@ impl DataDirIo {
 }
 
 /// Returns whether an error says that the volume has no room.
-pub(super) fn is_full(error: &io::Error) -> bool {
+pub(super) fn is_disk_full_io_error(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
 }

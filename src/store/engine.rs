@@ -4,7 +4,7 @@
 
 use super::block_index::{BLOCK_POSITIONS_TABLE, BlockPosition};
 use super::block_segments::BlockSegments;
-use super::disk::{DataDirIo, FsyncMode, is_full};
+use super::disk::{DataDirIo, FsyncMode, is_disk_full_io_error};
 use super::log::{LogBatch, LogEntryKind, SegmentLog};
 use super::reserve::DISK_RESERVE_BYTES;
 use super::{StoreChanges, StoreCorruption, StoreError};
@@ -74,7 +74,7 @@ impl StoreWriteEngine {
     pub fn write(&mut self, changes: &StoreChanges, sync: FsyncMode) -> Result<(), StoreError> {
         self.refill_reserve();
         let written = match self.commit(changes, sync) {
-            Err(error) if lacks_room(&error) => self.write_to_full_volume(changes),
+            Err(error) if caused_by_full_disk(&error) => self.write_to_full_volume(changes),
             written => written,
         };
         if written.is_ok() {
@@ -100,7 +100,7 @@ impl StoreWriteEngine {
     /// Takes one step of compaction.
     pub fn tidy(&mut self) -> Result<(), StoreError> {
         let tidied = match self.compact(FreeDiskSpaceLevel::Plenty) {
-            Err(error) if lacks_room(&error) => {
+            Err(error) if caused_by_full_disk(&error) => {
                 self.with_reserve(DISK_RESERVE_BYTES, |it| it.compact(FreeDiskSpaceLevel::Plenty))
             }
             tidied => tidied,
@@ -125,7 +125,7 @@ impl StoreWriteEngine {
         }
         self.refill_reserve();
         match self.commit(changes, FsyncMode::Yes) {
-            Err(error) if lacks_room(&error) && 2 * added <= removed => {
+            Err(error) if caused_by_full_disk(&error) && 2 * added <= removed => {
                 let bytes = added + self.batch(changes, &Moves::new()).len() as u64;
                 let bytes = bytes + 64 * changes.block_changes().count() as u64;
                 // Without room for a compaction, the removals would never give their space back.
@@ -268,6 +268,6 @@ impl StoreWriteEngine {
     }
 }
 
-fn lacks_room(error: &StoreError) -> bool {
-    matches!(error, StoreError::Io { error, .. } if is_full(error))
+fn caused_by_full_disk(error: &StoreError) -> bool {
+    matches!(error, StoreError::Io { error, .. } if is_disk_full_io_error(error))
 }

@@ -58,8 +58,8 @@ impl DataDirLayout {
     pub fn make_current(self, disk: &DataDirIo) -> Result<(), StoreError> {
         let disk = &DataDirIo { sync: FsyncMode::Yes, ..disk.clone() };
         match self {
-            DataDirLayout::Nothing => create(disk, None),
-            DataDirLayout::Old(file) => create(disk, Some(file)),
+            DataDirLayout::Nothing => create_or_migrate_state(disk, None),
+            DataDirLayout::Old(file) => create_or_migrate_state(disk, Some(file)),
             DataDirLayout::Current => Ok(()),
             DataDirLayout::Unmarked => {
                 // The segments can be used without it, and the next start tries again.
@@ -71,7 +71,7 @@ impl DataDirLayout {
 }
 
 /// Deletes the state.
-pub(super) fn delete(disk: &DataDirIo) -> Result<(), StoreError> {
+pub(super) fn delete_stored_state(disk: &DataDirIo) -> Result<(), StoreError> {
     disk.files()
         .rename(STATE_FORMAT_FILE, UNFINISHED_STATE_MARKER_FILE)
         .map_err(disk.failed("remove", STATE_FORMAT_FILE))?;
@@ -84,7 +84,7 @@ fn has_finished_segments(names: &[String]) -> bool {
         && !names.iter().any(|name| name == UNFINISHED_STATE_MARKER_FILE)
 }
 
-fn create(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
+fn create_or_migrate_state(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
     let names = disk.names()?;
     if has_finished_segments(&names) {
         let mut orphans = names.iter().filter(|name| is_segment(name) || *name == LOG_EXTENT_FILE);
@@ -92,7 +92,7 @@ fn create(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
     }
     remove_segments(disk)?;
     write_format(disk, UNFINISHED_STATE_MARKER_FILE, STORE_FORMAT_VERSION)?;
-    if let Err(error) = fill(disk, old) {
+    if let Err(error) = create_log_from_old_state(disk, old) {
         // The version that wrote the old file may need the room.
         let _ = remove_segments(disk);
         return Err(error);
@@ -102,7 +102,7 @@ fn create(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
         .map_err(disk.failed("write", STATE_FORMAT_FILE))
 }
 
-fn fill(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
+fn create_log_from_old_state(disk: &DataDirIo, old: Option<RedbFile>) -> Result<(), StoreError> {
     let (mut log, mut batch) = (SegmentLog::create(disk.clone())?, LogBatch::default());
     let Some(old) = old else { return Ok(()) };
     tracing::info!(path = %disk.path(STATE_FORMAT_FILE).display(), "the node's state is converted to format {STORE_FORMAT_VERSION}");

@@ -25,7 +25,7 @@ pub struct StoredIdentity {
     pub peers: Vec<KnownPeer>,
     /// When its cluster was founded, in milliseconds since 1970. It is 0 if a release has not stored that, and `None`
     /// for a node that has never been in one.
-    #[serde(default = "long_ago")]
+    #[serde(default = "default_founded_ms")]
     pub founded_ms: Option<u64>,
     /// Whether all other members that it has met have left, or were forgotten.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -135,12 +135,14 @@ impl StoredIdentity {
         let mut identity: StoredIdentity =
             serde_json::from_str(body).map_err(|_| IdentityDecodeError::Damaged)?;
         identity.peers.truncate(STORED_PEERS_MAX);
-        identity.founded_ms.take_if(|founded| Some(*founded) == long_ago() && identity.peers.is_empty());
+        identity
+            .founded_ms
+            .take_if(|founded| Some(*founded) == default_founded_ms() && identity.peers.is_empty());
         Ok(identity)
     }
 }
 
-fn long_ago() -> Option<u64> {
+fn default_founded_ms() -> Option<u64> {
     Some(0)
 }
 

@@ -52,7 +52,7 @@ pub use state_file::StateFile;
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
     /// Another process uses it.
-    #[error("the data directory {} is in use by another process{}; each node needs one of its own: stop that process, or give another --data-dir", path.display(), suffix(*pid))]
+    #[error("the data directory {} is in use by another process{}; each node needs one of its own: stop that process, or give another --data-dir", path.display(), pid_in_parentheses(*pid))]
     InUse {
         /// The directory.
         path: PathBuf,
@@ -94,7 +94,7 @@ pub enum StoreError {
         reason: String,
     },
     /// The system refuses access: the disk is read-only or full, or permissions are missing.
-    #[error("cannot {action} {}: {error}; {}", path.display(), advice(error))]
+    #[error("cannot {action} {}: {error}; {}", path.display(), data_dir_error_hint(error))]
     Io {
         /// The action that was tried.
         action: &'static str,
@@ -112,7 +112,7 @@ impl StoreError {
     }
 }
 
-fn advice(error: &io::Error) -> &'static str {
+fn data_dir_error_hint(error: &io::Error) -> &'static str {
     match error.kind() {
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => {
             "make room on the disk, or give another --data-dir"
@@ -127,6 +127,6 @@ fn advice(error: &io::Error) -> &'static str {
     }
 }
 
-fn suffix(pid: Option<u32>) -> String {
+fn pid_in_parentheses(pid: Option<u32>) -> String {
     pid.map(|pid| format!(" ({pid})")).unwrap_or_default()
 }

@@ -42,18 +42,20 @@ impl LogSegmentName {
 }
 
 /// Returns the name of a segment with the suffix [`BLOCK_SEGMENT_SUFFIX`] or [`FREED_SEGMENT_SUFFIX`].
-pub(super) fn numbered(number: u32, suffix: &str) -> String {
+pub(super) fn block_segment_file_name(number: u32, suffix: &str) -> String {
     format!("state-{number:08}.{suffix}")
 }
 
-/// Returns the number in a name that [`numbered`] has made.
-pub(super) fn number_of(name: &str, suffix: &str) -> Option<u32> {
+/// Returns the number in a name that [`block_segment_file_name`] has made.
+pub(super) fn parse_block_segment_number(name: &str, suffix: &str) -> Option<u32> {
     let number = name.strip_prefix("state-")?.split_once('.')?.0.parse().ok()?;
-    (numbered(number, suffix) == name).then_some(number)
+    (block_segment_file_name(number, suffix) == name).then_some(number)
 }
 
 /// Returns whether the file is a segment of any kind.
 pub(super) fn is_segment(name: &str) -> bool {
     LogSegmentName::parse(name).is_some()
-        || [BLOCK_SEGMENT_SUFFIX, FREED_SEGMENT_SUFFIX].iter().any(|suffix| number_of(name, suffix).is_some())
+        || [BLOCK_SEGMENT_SUFFIX, FREED_SEGMENT_SUFFIX]
+            .iter()
+            .any(|suffix| parse_block_segment_number(name, suffix).is_some())
 }

@@ -131,7 +131,7 @@ fn entries(page: &[u8]) -> impl Iterator<Item = (Range<usize>, PackedMapEntry<'_
 
 /// Returns the entry of a key with its place, or the empty place where it belongs.
 fn find<'a>(page: &'a [u8], key: &[u8]) -> (Range<usize>, Option<PackedMapEntry<'a>>) {
-    match entries(page).find(|(_, entry)| !is_below(entry.key, key)) {
+    match entries(page).find(|(_, entry)| !is_lexicographically_less(entry.key, key)) {
         Some((place, entry)) if entry.key == key => (place, Some(entry)),
         Some((next, _)) => (next.start..next.start, None),
         None => (page.len()..page.len(), None),
@@ -140,7 +140,7 @@ fn find<'a>(page: &'a [u8], key: &[u8]) -> (Range<usize>, Option<PackedMapEntry<
 
 /// Returns `one < other`, without a call of `memcmp` for each entry of a page.
 #[inline(always)]
-fn is_below(mut one: &[u8], mut other: &[u8]) -> bool {
+fn is_lexicographically_less(mut one: &[u8], mut other: &[u8]) -> bool {
     while let (Some((word, rest)), Some((other_word, other_rest))) =
         (one.split_first_chunk(), other.split_first_chunk())
     {

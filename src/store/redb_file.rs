@@ -32,7 +32,7 @@ impl RedbFile {
         if disk.size_of(STATE_FORMAT_FILE)? == 0 {
             return Err(StoreError::Damaged { path, reason: "it is empty".to_owned() });
         }
-        let (database, format) = guarded(disk, || {
+        let (database, format) = run_redb_catching_panics(disk, || {
             let database = Database::builder()
                 .set_cache_size(REDB_CACHE_BYTES)
                 .set_check_integrity_on_open(true)
@@ -56,7 +56,7 @@ impl RedbFile {
         &self,
         mut visit: impl FnMut(&str, &[u8], &[u8]) -> Result<(), StoreError>,
     ) -> Result<(), StoreError> {
-        guarded(&self.disk, || {
+        run_redb_catching_panics(&self.disk, || {
             let transaction = self.database.begin_read()?;
             for table in transaction.list_tables()?.filter(|table| table.name() != REDB_METADATA_TABLE.name())
             {
@@ -75,7 +75,7 @@ impl RedbFile {
 
 /// Writes a database that holds only the number of a format. When this returns, it is on disk.
 pub(super) fn write_format(disk: &DataDirIo, name: &str, format: u32) -> Result<(), StoreError> {
-    let content = guarded(disk, || {
+    let content = run_redb_catching_panics(disk, || {
         let overlay = CopyOnWriteFile::default();
         let mut database = Database::builder().create_with_backend(overlay.clone())?;
         let transaction = database.begin_write()?;
@@ -96,7 +96,10 @@ pub(super) fn write_format(disk: &DataDirIo, name: &str, format: u32) -> Result<
 }
 
 /// Runs redb, which may panic on damaged content. Tells errors of the machine from damage.
-fn guarded<T>(disk: &DataDirIo, work: impl FnOnce() -> Result<T, redb::Error>) -> Result<T, StoreError> {
+fn run_redb_catching_panics<T>(
+    disk: &DataDirIo,
+    work: impl FnOnce() -> Result<T, redb::Error>,
+) -> Result<T, StoreError> {
     let is_content =
         |error: &io::Error| matches!(error.kind(), io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof);
     let reason = match catch_unwind(AssertUnwindSafe(work)) {

@@ -169,7 +169,7 @@ impl StateFile {
     /// The system refuses.
     pub fn delete(self) -> Result<(), StoreError> {
         drop(self.engine);
-        format::delete(&self.disk)
+        format::delete_stored_state(&self.disk)
     }
 
     /// Works with the engine, and then publishes what other threads may ask without waiting.

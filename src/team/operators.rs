@@ -72,7 +72,7 @@ pub enum OperatorChangeError {
     System(String),
 }
 
-/// All names in it are [`escaped`].
+/// All names in it are [`escape_operator_name`].
 #[derive(Default)]
 struct OperatorRegistry {
     records: BTreeMap<String, (OperatorRecord, Stamp)>,
@@ -130,24 +130,24 @@ impl Operators {
 
     /// Returns the operator with this name, in any letter case.
     pub fn find(&self, name: &str) -> Option<Operator> {
-        self.0.read().operator(&escaped(name))
+        self.0.read().operator(&escape_operator_name(name))
     }
 
     /// Returns the name in a text that has the form of an operator's API token.
     pub fn name_in_token(token: &str) -> Option<String> {
         let rest = token.strip_prefix(OPERATOR_API_TOKEN_PREFIX)?;
-        Some(unescaped(rest.rsplit_once('.').map_or("", |(name, _)| name)))
+        Some(unescape_operator_name(rest.rsplit_once('.').map_or("", |(name, _)| name)))
     }
 
     /// Returns whether an operator has this name, or has had it. Any other text in place of a name may be a secret.
     pub fn has_had(&self, name: &str) -> bool {
-        let (name, register) = (&escaped(name), self.0.read());
+        let (name, register) = (&escape_operator_name(name), self.0.read());
         register.records.contains_key(name) || register.removals_of(name).next().is_some()
     }
 
     /// Returns the operator with this API token.
     pub fn with_token(&self, token: &str) -> Option<Operator> {
-        let (name, register) = (&escaped(&Operators::name_in_token(token)?), self.0.read());
+        let (name, register) = (&escape_operator_name(&Operators::name_in_token(token)?), self.0.read());
         let is_right =
             register.record(name)?.token_digest.as_bytes().ct_eq(digest(token.as_bytes()).as_bytes());
         register.operator(name).filter(|_| is_right.into())
@@ -165,7 +165,7 @@ impl Operators {
     /// right. For a name without a password, the file has another operator, so that the check takes as long.
     pub fn prepare_login(&self, name: &str, now_ms: u64, id: u64) -> (PasswordFile, Option<String>) {
         let register = self.0.read();
-        let name = &escaped(name);
+        let name = &escape_operator_name(name);
         let own = register.password(name);
         let file = match own.or_else(|| register.passwords.values().next()) {
             Some(password) if own.is_some() => format!("{}:{}", Operators::LOGIN_USER, password.verifier),
@@ -196,8 +196,8 @@ impl Operators {
         if !replaces && self.find(name).is_some() {
             return Err(OperatorChangeError::Exists);
         }
-        let name = escaped(name);
-        let token = format!("{OPERATOR_API_TOKEN_PREFIX}{name}.{}", secret()?);
+        let name = escape_operator_name(name);
+        let token = format!("{OPERATOR_API_TOKEN_PREFIX}{name}.{}", generate_operator_secret()?);
         let (id, token_digest) = (new_id()?, digest(token.as_bytes()));
         let record = OperatorRecord { id, rights, token_digest, added_ms: now_ms, after: BTreeSet::new() };
         Ok((token, self.0.read().entries(&name, record, verifier)?))
@@ -217,7 +217,11 @@ impl Operators {
     /// # Errors
     /// There is no such operator, or the hash is not valid.
     pub fn set_password(&self, name: &str, verifier: String) -> Result<TeamEntry, OperatorChangeError> {
-        password_entry(&escaped(name), self.find(name).ok_or(OperatorChangeError::Unknown)?.id, verifier)
+        password_entry(
+            &escape_operator_name(name),
+            self.find(name).ok_or(OperatorChangeError::Unknown)?.id,
+            verifier,
+        )
     }
 
     /// Returns the entries that remove an operator.
@@ -225,7 +229,7 @@ impl Operators {
     /// # Errors
     /// There is no such operator.
     pub fn remove(&self, name: &str) -> Result<Vec<TeamEntry>, OperatorChangeError> {
-        let name = escaped(&self.find(name).ok_or(OperatorChangeError::Unknown)?.name);
+        let name = escape_operator_name(&self.find(name).ok_or(OperatorChangeError::Unknown)?.name);
         let withdrawn = [OPERATOR_KEY_PREFIX, OPERATOR_PASSWORD_KEY_PREFIX]
             .map(|prefix| (format!("{prefix}{name}"), Vec::new()));
         Ok([entry(format!("{OPERATOR_REMOVAL_KEY_PREFIX}{name}/{}", new_id()?), &true)]
@@ -309,7 +313,7 @@ impl OperatorRegistry {
     fn operator(&self, name: &str) -> Option<Operator> {
         let OperatorRecord { id, rights, added_ms, .. } = self.record(name)?.clone();
         Some(Operator {
-            name: unescaped(name),
+            name: unescape_operator_name(name),
             id,
             rights,
             added_ms,
@@ -323,7 +327,7 @@ impl OperatorRegistry {
         record: OperatorRecord,
         verifier: Option<String>,
     ) -> Result<Vec<TeamEntry>, OperatorChangeError> {
-        if name.is_empty() || escaped(&unescaped(name)) != name {
+        if name.is_empty() || escape_operator_name(&unescape_operator_name(name)) != name {
             return Err(OperatorChangeError::Name);
         }
         if self.records.len() >= OPERATORS_MAX && !self.records.contains_key(name) {
@@ -344,25 +348,25 @@ fn password_entry(name: &str, of: String, verifier: String) -> Result<TeamEntry,
     user.ok().and_then(|user| user.password).ok_or(OperatorChangeError::Verifier)?;
     Ok(entry(
         format!("{OPERATOR_PASSWORD_KEY_PREFIX}{name}"),
-        &OperatorPasswordRecord { of, verifier, login_key: secret()? },
+        &OperatorPasswordRecord { of, verifier, login_key: generate_operator_secret()? },
     ))
 }
 
 /// Returns a name as keys, API tokens and logins have it: `CORP\Ann` is `corp%5Cann`.
-fn escaped(name: &str) -> String {
+fn escape_operator_name(name: &str) -> String {
     utf8_percent_encode(&name.to_ascii_lowercase(), OPERATOR_NAME_ESCAPED_CHARS).to_string()
 }
 
-fn unescaped(name: &str) -> String {
+fn unescape_operator_name(name: &str) -> String {
     percent_decode_str(name).decode_utf8_lossy().into_owned()
 }
 
-fn secret() -> Result<String, OperatorChangeError> {
+fn generate_operator_secret() -> Result<String, OperatorChangeError> {
     new_secret().map_err(OperatorChangeError::System)
 }
 
 fn new_id() -> Result<String, OperatorChangeError> {
-    Ok(secret()?[..11].to_owned())
+    Ok(generate_operator_secret()?[..11].to_owned())
 }
 
 impl fmt::Debug for Operators {

@@ -71,7 +71,7 @@ impl SingleSignOnConfig {
         let is_removed = operator.is_none() && operators.has_had(name);
         let Some(groups) = groups.filter(|_| !is_removed) else { return operator.map(|it| it.rights) };
         let granted: Vec<Option<Role>> = match self.roles.is_empty() {
-            true => groups.iter().filter_map(|group| grant(group)).collect(),
+            true => groups.iter().filter_map(|group| parse_role_or_payload_access(group)).collect(),
             false => self.roles.iter().filter(|it| groups.contains(&it.group)).map(|it| it.role).collect(),
         };
         Some(OperatorRights { role: *granted.iter().flatten().max()?, payloads: granted.contains(&None) })
@@ -79,7 +79,7 @@ impl SingleSignOnConfig {
 }
 
 /// Returns the role that a word names, or `Some(None)` for payloads.
-fn grant(word: &str) -> Option<Option<Role>> {
+fn parse_role_or_payload_access(word: &str) -> Option<Option<Role>> {
     Role::named(word).map(Some).or(word.eq_ignore_ascii_case(PAYLOAD_ACCESS_KEYWORD).then_some(None))
 }
 
@@ -111,7 +111,10 @@ impl FromStr for RoleMapping {
 
     fn from_str(text: &str) -> Result<RoleMapping, &'static str> {
         let read = |(group, word): (&str, &str)| {
-            Some(RoleMapping { group: group.trim().to_owned(), role: grant(word.trim())? })
+            Some(RoleMapping {
+                group: group.trim().to_owned(),
+                role: parse_role_or_payload_access(word.trim())?,
+            })
         };
         let mapping = text.rsplit_once('=').and_then(read).filter(|mapping| !mapping.group.is_empty());
         mapping.ok_or("not GROUP=viewer, GROUP=publisher, GROUP=admin or GROUP=payloads")

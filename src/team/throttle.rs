@@ -49,7 +49,7 @@ impl AuditThrottle {
             .position(is_alike)
             .or((sums.len() > AUDIT_ENTRIES_PER_WINDOW_MAX.1).then_some(AUDIT_ENTRIES_PER_WINDOW_MAX.1))
         {
-            Some(at) => add(&mut sums[at], entry),
+            Some(at) => merge_into_summary(&mut sums[at], entry),
             None => sums.push(entry),
         }
         None
@@ -69,7 +69,7 @@ impl AuditThrottle {
     }
 }
 
-fn add(sum: &mut AuditEntry, entry: AuditEntry) {
+fn merge_into_summary(sum: &mut AuditEntry, entry: AuditEntry) {
     sum.count += entry.count;
     for (summed, own) in [
         (&mut sum.operator, entry.operator),

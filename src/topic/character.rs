@@ -9,7 +9,7 @@
 /// [`TopicFilter`]: super::TopicFilter
 #[inline]
 pub fn discouraged_character(text: &str) -> Option<char> {
-    if is_plain(text.as_bytes()) { None } else { find(text) }
+    if is_plain(text.as_bytes()) { None } else { find_control_or_noncharacter(text) }
 }
 
 /// Returns whether all bytes are printable ASCII characters. It checks eight at a time, because it runs for every
@@ -29,7 +29,7 @@ fn is_plain(bytes: &[u8]) -> bool {
     }
 }
 
-fn find(text: &str) -> Option<char> {
+fn find_control_or_noncharacter(text: &str) -> Option<char> {
     // Without an early exit the compiler turns the loop into vector instructions. U+0080 to U+00BF begin with 0xC2, and
     // all non-characters with 0xEF or more.
     let may_have = text

@@ -119,7 +119,7 @@ impl MemberAdmission {
 
     fn vet_rest(&self, kind: u8, mut rest: &[u8]) -> Result<(), Rejection> {
         if kind != SYN {
-            return vet_delta(rest);
+            return check_delta_blocks(rest);
         }
         let cluster = String::deserialize(&mut rest).map_err(|_| Rejection::Malformed)?;
         if cluster == self.cluster { Ok(()) } else { Err(Rejection::OtherCluster) }
@@ -158,7 +158,7 @@ impl MemberAdmission {
         if self.known.contains(id) {
             return true;
         }
-        let room = self.digest_len + entry_len(id) <= MAX_DIGEST_LEN
+        let room = self.digest_len + digest_entry_len(id) <= MAX_DIGEST_LEN
             && (self.names.len() < MAX_MEMBERS || self.names.contains_key(&id.node_id));
         let admitted = room && generation::incarnation_id(id).is_some();
         if admitted {
@@ -170,7 +170,7 @@ impl MemberAdmission {
     fn admit(&mut self, id: &ChitchatId) {
         if self.known.insert(id.clone()) {
             *self.names.entry(id.node_id.clone()).or_default() += 1;
-            self.digest_len += entry_len(id);
+            self.digest_len += digest_entry_len(id);
         }
     }
 }
@@ -180,7 +180,7 @@ struct DigestEntry<'a> {
     bytes: &'a [u8],
 }
 
-fn entry_len(id: &ChitchatId) -> usize {
+fn digest_entry_len(id: &ChitchatId) -> usize {
     id.serialized_len() + NODE_DIGEST_LEN
 }
 
@@ -204,7 +204,7 @@ pub(super) fn is_empty_ack(message: &[u8]) -> bool {
 }
 
 /// Checks a delta: blocks of kind (1 byte), length (2 bytes) and bytes, up to a kind of zero.
-fn vet_delta(mut rest: &[u8]) -> Result<(), Rejection> {
+fn check_delta_blocks(mut rest: &[u8]) -> Result<(), Rejection> {
     for _ in 0..=MAX_DELTA_BLOCKS {
         rest = match rest {
             [0, ..] => return Ok(()),

@@ -216,7 +216,9 @@ impl MembershipDriver {
             self.pushes.poll_pushes(self.version, KEY_PUSH_COALESCE_WINDOW + pause / 2, now)
         {
             let keys = session
-                .with(|it| session::own_keys(it, after, way != Some(MemberConnectionKind::Link)))
+                .with(|it| {
+                    session::own_keys_changed_after(it, after, way != Some(MemberConnectionKind::Link))
+                })
                 .await?;
             self.partner(to)
                 .inspect(|to| self.send(*to, None, &MembershipMessage::Notice(MembershipNotice::Keys(keys))));

@@ -139,13 +139,13 @@ impl Membership {
         let (stopped_sender, stopped) = watch::channel(false);
         let (observations, observed) = mpsc::channel(QUEUED_OBSERVATIONS_MAX);
         let (resolved_sender, resolved) = watch::channel(Vec::new());
-        tokio::spawn(seeds::resolve(given, resolved_sender));
+        tokio::spawn(seeds::keep_resolving_seeds(given, resolved_sender));
         let (messages, received) = mpsc::channel(QUEUED_LINK_MESSAGES_MAX);
         let (socket, seeds) =
             (config.socket.clone(), Seeds::new(config.advertise, config.gossip_interval, resolved));
         let driver = MembershipDriver::new(config, shared.clone(), links, seeds, observations);
         tokio::spawn(async move {
-            if may_speak(&*socket, present_voice, stopping.clone()).await {
+            if wait_for_participation(&*socket, present_voice, stopping.clone()).await {
                 driver.run(MembershipDriverInputs { messages: received, stopping }).await;
             }
             stopped_sender.send_replace(true);
@@ -289,7 +289,7 @@ impl MembershipShared {
 }
 
 /// Waits until the node is to take part. Returns `false` if it stops before.
-async fn may_speak(
+async fn wait_for_participation(
     socket: &dyn Datagrams,
     mut voice: watch::Receiver<GossipParticipation>,
     mut stopping: watch::Receiver<bool>,

@@ -103,7 +103,7 @@ impl Seeds {
 
 /// Resolves seeds periodically, and at once when they change, until the receiver is dropped. Host names may change
 /// their addresses and take time to resolve; seeds given as addresses do not wait for them.
-pub(super) async fn resolve(
+pub(super) async fn keep_resolving_seeds(
     mut seeds: watch::Receiver<Vec<String>>,
     resolved: watch::Sender<Vec<SocketAddr>>,
 ) {
@@ -181,7 +181,7 @@ mod tests {
         let (seeds, given) =
             watch::channel(vec!["127.0.0.1:1".to_owned(), "no.such.name.invalid:1".to_owned()]);
         let (sender, mut resolved) = watch::channel(Vec::new());
-        let task = tokio::spawn(resolve(given, sender));
+        let task = tokio::spawn(keep_resolving_seeds(given, sender));
         resolved.wait_for(|found| *found == [address(1)]).await.unwrap();
         seeds.send_replace(vec!["127.0.0.1:2".to_owned(), "127.0.0.1:3".to_owned()]);
         resolved.wait_for(|found| *found == [address(2), address(3)]).await.unwrap();

@@ -110,7 +110,11 @@ fn config(id: ChitchatId, cluster: &str) -> ChitchatConfig {
 }
 
 /// Returns this node's keys that have changed after a version.
-pub(super) fn own_keys(chitchat: &mut Chitchat, after: u64, wants_receipt: bool) -> MemberKeysPush {
+pub(super) fn own_keys_changed_after(
+    chitchat: &mut Chitchat,
+    after: u64,
+    wants_receipt: bool,
+) -> MemberKeysPush {
     let ChitchatId { node_id, generation_id, gossip_advertise_addr } = chitchat.self_chitchat_id().clone();
     let changed = entries(chitchat.self_node_state()).filter(|(_, value)| value.version > after);
     MemberKeysPush {

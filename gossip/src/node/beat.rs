@@ -84,7 +84,7 @@ impl Node {
 
     /// Requests the lanes that the greeting of a new link has left out, if this node may lack them.
     pub(super) fn complete_greeting(&mut self, peer: &IncarnationId, hello: &Hello) {
-        if is_complete(hello) {
+        if digest_has_all_lanes(hello) {
             return;
         }
         // A newcomer asks for all lanes. A node that meets a member that was away does so, too.
@@ -238,7 +238,7 @@ impl Node {
 }
 
 /// Returns whether a digest has all lanes: then it names every incarnation to which its sender reports a link.
-pub(super) fn is_complete(hello: &Digest) -> bool {
+pub(super) fn digest_has_all_lanes(hello: &Digest) -> bool {
     let named: BTreeSet<&IncarnationId> =
         hello.applied.iter().map(|(incarnation_id, _)| incarnation_id).collect();
     hello.links.iter().all(|link| named.contains(&link.peer))
@@ -265,12 +265,12 @@ impl BeatState {
         let links: BTreeMap<IncarnationId, bool> =
             report.iter().map(|link| (link.peer.clone(), link.mutual)).collect();
         let before = std::mem::replace(&mut self.links, links);
-        beat_between(&before, &self.links)
+        diff_link_reports(&before, &self.links)
     }
 }
 
 /// Returns the changes from one report of links to another.
-pub(super) fn beat_between(
+pub(super) fn diff_link_reports(
     before: &BTreeMap<IncarnationId, bool>,
     after: &BTreeMap<IncarnationId, bool>,
 ) -> Beat {

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::Node;
 use super::departed::DepartureReason;
 use super::pending_acks::PendingAcks;
-use super::registers::tell;
+use super::registers::winner_event_callback;
 use super::slot::MemberSlot;
 use super::turns::IncarnationDropReason;
 use crate::delta::SetId;
@@ -706,7 +706,7 @@ impl Node {
                     incarnation_id,
                     lane,
                     now,
-                    &mut tell(&mut self.events, set),
+                    &mut winner_event_callback(&mut self.events, set),
                 );
                 continue;
             }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use super::registers::tell;
+use super::registers::winner_event_callback;
 use super::{Node, PendingMessage};
 use crate::delta::{Delta, SetId};
 use crate::event::{Event, RestartReason};
@@ -98,7 +98,7 @@ impl Node {
         match &mut self.registers[index] {
             Some(registers) => {
                 let prune_at = now + self.config.prune_after;
-                let sink = &mut tell(&mut self.events, set);
+                let sink = &mut winner_event_callback(&mut self.events, set);
                 registers.merge(&self.sets[index], incarnation_id, &change, &mut self.clock, prune_at, sink);
             }
             None if change == Change::default() => {}

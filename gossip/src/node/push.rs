@@ -6,7 +6,7 @@
 
 use std::time::Instant;
 
-use super::beat::is_complete;
+use super::beat::digest_has_all_lanes;
 use super::slot::MemberSlot;
 use super::{LinkSync, Node, PendingMessage};
 use crate::delta::{Delta, Frontier, SetId};
@@ -175,8 +175,8 @@ impl Node {
     /// whose greeting leaves out lanes, as in a large cluster, probably has everything, and requests what it lacks.
     pub(super) fn begin_pushes(&mut self, peer: &IncarnationId, hello: &Hello, now: Instant) {
         let me = self.me.clone();
-        let says =
-            is_complete(hello) || hello.applied.iter().any(|(incarnation_id, _)| *incarnation_id == me);
+        let says = digest_has_all_lanes(hello)
+            || hello.applied.iter().any(|(incarnation_id, _)| *incarnation_id == me);
         for set in self.set_ids() {
             let seq = self.sets[usize::from(set.0)].head().seq;
             let link = self.links.get_mut(peer);

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::beat::beat_between;
+use super::beat::diff_link_reports;
 use super::slot::{MemberSlot, PeerAppliedSequences};
 use super::{Node, PendingMessage};
 use crate::delta::SetId;
@@ -181,7 +181,7 @@ impl Node {
         let (told, spare) = (link.told.as_mut()?, link.need.is_spare(&self.config, now));
         let before = std::mem::replace(&mut told.links, links.clone());
         let is_changed = std::mem::replace(&mut told.is_spare, spare) != spare || before != *links;
-        is_changed.then(|| Beat { spare, ..beat_between(&before, links) })
+        is_changed.then(|| Beat { spare, ..diff_link_reports(&before, links) })
     }
 
     fn changed_lanes(

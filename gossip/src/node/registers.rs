@@ -362,7 +362,7 @@ impl Node {
                 all_have_it
             };
             {
-                let sink = &mut tell(&mut self.events, set);
+                let sink = &mut winner_event_callback(&mut self.events, set);
                 registers.prune(lanes, is_everywhere, now, sink);
                 let expiry = TombstoneExpiry {
                     acknowledged,
@@ -386,7 +386,10 @@ impl Node {
 }
 
 /// Returns a callback that turns changes of winners into events.
-pub(super) fn tell(events: &mut VecDeque<Event>, set: SetId) -> impl FnMut(Option<Winner>, Option<Winner>) {
+pub(super) fn winner_event_callback(
+    events: &mut VecDeque<Event>,
+    set: SetId,
+) -> impl FnMut(Option<Winner>, Option<Winner>) {
     move |before, after| match (before, after) {
         (replaced, Some(winner)) => {
             events.push_back(Event::Won { set, winner, replaced: replaced.map(Box::new) });

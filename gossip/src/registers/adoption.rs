@@ -82,10 +82,11 @@ impl StampedSetIndex {
         }
         let me = set.me().name.clone();
         let falls_to_us = |orphan: &OrphanedEntry| {
-            let own = score(&me, orphan.element.key());
+            let own = rendezvous_score(&me, orphan.element.key());
             // A new start of the same node may not know what the previous start wrote.
             let ahead = others.iter().filter(|name| **name != orphan.lane.name);
-            let ahead = ahead.filter(|name| score(name, orphan.element.key()) > own).count() as u32;
+            let ahead =
+                ahead.filter(|name| rendezvous_score(name, orphan.element.key()) > own).count() as u32;
             now.saturating_duration_since(orphan.since) >= patience * ahead
         };
         let some: Vec<(u64, bool)> = self
@@ -109,7 +110,7 @@ impl StampedSetIndex {
 
 /// Ranks a node for a key by rendezvous hashing (Thaler and Ravishankar, 1998). The node with the highest score comes
 /// first.
-fn score(name: &NodeName, key: &[u8]) -> u64 {
+fn rendezvous_score(name: &NodeName, key: &[u8]) -> u64 {
     let mut hasher = SipHasher13::new();
     hasher.write(&(name.as_str().len() as u64).to_le_bytes());
     hasher.write(name.as_str().as_bytes());

@@ -56,7 +56,7 @@ impl ConditionalRules {
         let disconnects = rule.effect == AclRuleEffect::Disconnect;
         let of_removed_users = match rule.about {
             RuleClients::Role(role) if rule.effect != AclRuleEffect::Allow => {
-                Some((RuleClients::Role(super::denials_of_role(role)), rule.connections.clone()))
+                Some((RuleClients::Role(super::deny_only_role_name(role)), rule.connections.clone()))
             }
             _ => None,
         };

@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 use crate::access::actions::TopicActionSet;
 use crate::access::network::parse_network;
 use crate::access::origin::ConnectionCondition;
-use crate::access::pattern::has_names;
+use crate::access::pattern::has_name_placeholders;
 use crate::topic::{FilterError, TopicFilter};
 
 /// Greatest sum of the [sizes](AclRule::size) of all rules. Rules of this size are loaded with 2 GB of memory.
@@ -202,7 +202,7 @@ pub(super) fn read<'a>(
         }
         let fault = |fault| AclError { line, fault };
         let (word, rest) = split_word(text);
-        let (about, permission) = match word.to_ascii_lowercase().as_str() {
+        let (about, parse_permission) = match word.to_ascii_lowercase().as_str() {
             "user" => {
                 about = RuleClients::User(name("user", rest).map_err(fault)?);
                 continue;
@@ -236,12 +236,12 @@ pub(super) fn read<'a>(
                 continue;
             }
             "order" => return Err(fault(AclLineError::Order)),
-            "topic" => (about, permission("topic", rest).map_err(fault)?),
-            "pattern" => (RuleClients::All, permission("pattern", rest).map_err(fault)?),
+            "topic" => (about, parse_permission("topic", rest).map_err(fault)?),
+            "pattern" => (RuleClients::All, parse_permission("pattern", rest).map_err(fault)?),
             _ => return Err(fault(AclLineError::Word(word.to_owned()))),
         };
-        let AclTopicPermission { connections, effect, actions, filter, is_exact } = permission;
-        if effect != AclRuleEffect::Allow && has_emqx_names(filter) {
+        let AclTopicPermission { connections, effect, actions, filter, is_exact } = parse_permission;
+        if effect != AclRuleEffect::Allow && has_emqx_placeholders(filter) {
             let remedy = "write a `pattern` line with %c and %u";
             return Err(fault(AclLineError::Misworded { filter: filter.to_owned(), remedy }));
         }
@@ -285,7 +285,7 @@ impl AclTopicPermission<'_> {
 
 /// Reads the conditions, the access and the filter of a rule. A line that Mosquitto accepts has no conditions: they
 /// stand where it expects the access.
-pub(in crate::access) fn permission<'a>(
+pub(in crate::access) fn parse_permission<'a>(
     line: &'static str,
     mut rest: &'a str,
 ) -> Result<AclTopicPermission<'a>, AclLineError> {
@@ -308,12 +308,12 @@ pub(in crate::access) fn permission<'a>(
                 (from.replace(network).is_some(), behind)
             }
             "certificate" => {
-                let (name, behind) = quoted(behind)?;
+                let (name, behind) = split_quoted_name(behind)?;
                 (certificate.replace(SmolStr::new(name)).is_some(), behind)
             }
             "qos" => {
                 let (text, behind) = split_word(behind);
-                meeting = meeting.and(actions_with(text)?);
+                meeting = meeting.and(parse_qos_list_actions(text)?);
                 (false, behind)
             }
             "retained" => {
@@ -337,7 +337,9 @@ pub(in crate::access) fn permission<'a>(
         }
     }
     let (effect, mut actions, filter) = access(line, rest)?;
-    if is_exact && (actions != TopicActionSet::READ || !filter.contains(['+', '#']) || has_names(filter)) {
+    if is_exact
+        && (actions != TopicActionSet::READ || !filter.contains(['+', '#']) || has_name_placeholders(filter))
+    {
         let why = "eq is about subscriptions: write `read` or `denyread` behind it, and a filter with a wildcard and \
                    without %c and %u";
         return Err(AclLineError::Condition(why.to_owned()));
@@ -363,7 +365,7 @@ pub(in crate::access) fn permission<'a>(
 }
 
 /// Returns the actions with one of these QoS, such as `0` or `0,1`.
-fn actions_with(text: &str) -> Result<TopicActionSet, AclLineError> {
+fn parse_qos_list_actions(text: &str) -> Result<TopicActionSet, AclLineError> {
     text.split(',').try_fold(TopicActionSet::NONE, |actions, qos| match qos {
         "0" | "1" | "2" => Ok(actions.or(TopicActionSet::with_qos(qos.as_bytes()[0] - b'0'))),
         _ => Err(AclLineError::Condition(format!(
@@ -373,7 +375,7 @@ fn actions_with(text: &str) -> Result<TopicActionSet, AclLineError> {
 }
 
 /// Splits a name from the rest. A name with blanks has quotation marks around it.
-fn quoted(rest: &str) -> Result<(&str, &str), AclLineError> {
+fn split_quoted_name(rest: &str) -> Result<(&str, &str), AclLineError> {
     let Some(name) = rest.strip_prefix('"') else { return Ok(split_word(rest)) };
     let end = || AclLineError::Condition(format!("{rest:?}: the name has no quotation mark at its end"));
     name.split_once('"').map(|(name, behind)| (name, behind.trim_start())).ok_or_else(end)
@@ -402,7 +404,7 @@ fn access<'a>(
     if filter.is_empty() {
         return Err(AclLineError::NoFilter(line));
     }
-    if let Some(remedy) = miswording(effect != AclRuleEffect::Allow, filter) {
+    if let Some(remedy) = misworded_denial_hint(effect != AclRuleEffect::Allow, filter) {
         return Err(AclLineError::Misworded { filter: filter.to_owned(), remedy });
     }
     // No filter has a # after a blank.
@@ -413,7 +415,7 @@ fn access<'a>(
 }
 
 /// Returns the remedy if the filter shows that a denial is worded in a way that the format does not have.
-fn miswording(denies: bool, filter: &str) -> Option<&'static str> {
+fn misworded_denial_hint(denies: bool, filter: &str) -> Option<&'static str> {
     let (word, behind) = split_word(filter);
     let word = if behind.is_empty() { String::new() } else { word.to_ascii_lowercase() };
     let is_quoted =
@@ -429,7 +431,7 @@ fn miswording(denies: bool, filter: &str) -> Option<&'static str> {
     }
 }
 
-fn has_emqx_names(filter: &str) -> bool {
+fn has_emqx_placeholders(filter: &str) -> bool {
     filter.contains("${clientid}") || filter.contains("${username}")
 }
 
@@ -440,8 +442,8 @@ pub fn is_role_name(name: &str) -> bool {
 }
 
 /// Returns whether a rule in a file may have this filter.
-pub fn is_well_worded(denies: bool, filter: &str) -> bool {
-    miswording(denies, filter).is_none() && !(denies && has_emqx_names(filter))
+pub fn is_valid_acl_file_filter(denies: bool, filter: &str) -> bool {
+    misworded_denial_hint(denies, filter).is_none() && !(denies && has_emqx_placeholders(filter))
 }
 
 fn split_word(line: &str) -> (&str, &str) {

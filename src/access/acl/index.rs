@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::file::{AclRule, AclRuleEffect, AclRulePrecedence};
 use crate::access::actions::TopicActionSet;
-use crate::access::pattern::{AclSubject, has_names};
+use crate::access::pattern::{AclSubject, has_name_placeholders};
 use crate::access::rule_filter::AccessRuleFilter;
 use crate::access::rule_set::AclIndexRoots;
 use crate::topic::{FilterIndex, Level, NodeId, TopicFilter};
@@ -54,7 +54,7 @@ impl AclIndex {
     /// Adds a rule below these roots.
     pub fn add(&mut self, roots: &mut AclIndexRoots, rule: &AclRule<'_>) {
         let line = AclLineNumber(u32::try_from(rule.line).unwrap_or(u32::MAX).min(u32::MAX - 1));
-        let is_variable = |text: &str| rule.is_pattern && has_names(text);
+        let is_variable = |text: &str| rule.is_pattern && has_name_placeholders(text);
         if rule.effect == AclRuleEffect::Allow {
             let root = *roots.allows.get_or_insert_with(|| self.allows.add_root());
             if rule.is_exact {

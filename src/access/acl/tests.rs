@@ -434,7 +434,7 @@ impl ModelRule {
             filled = format!("{}#", &before[..before.rfind('/').map_or(0, |at| at + 1)]);
         }
         let is_hidden = !denies && filled.starts_with('$') && !self.filter.starts_with('$');
-        let includes_system = denies && self.filter.split('/').next().is_some_and(has_names);
+        let includes_system = denies && self.filter.split('/').next().is_some_and(has_name_placeholders);
         let filter = TopicFilter::parse(&filled).ok()?;
         (is_meant && is_met && !is_hidden).then_some(AccessRuleFilter { filter, includes_system })
     }
@@ -527,7 +527,7 @@ fn model() -> impl Strategy<Value = Model> {
         let publishes = if is_about_publishes { publishes } else { "" };
         let text = format!("{conditions}{publishes}{access} x");
         let AclTopicPermission { connections, effect, actions, .. } =
-            permission("topic", &text).expect("a rule");
+            parse_permission("topic", &text).expect("a rule");
         ModelRule { about, connections, effect, actions, filter }
     });
     prop::collection::vec(rule, 0..12).prop_map(Model)

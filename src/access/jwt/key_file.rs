@@ -8,7 +8,7 @@ use base64::alphabet::STANDARD;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 use regex_lite::Regex;
 
-use super::{JwtKeyError, looks_like_token};
+use super::{JwtKeyError, looks_like_jwt};
 use crate::pki::public_key::{self, PublicKey, PublicKeyError};
 
 /// The content of a key file.
@@ -91,12 +91,12 @@ impl JwtKeyFileContent<'_> {
             if serde_json::from_slice::<serde_json::Map<_, _>>(&decoded).is_ok() {
                 return Ok(JwtKeyFileContent::Json(decoded));
             }
-            if public_key::is_bare_point(&decoded) {
+            if public_key::is_uncompressed_ec_point(&decoded) {
                 return Err(JwtKeyError::NoSecret("a point on a curve, without the name of the curve"));
             }
             encoded = String::from_utf8_lossy(&decoded).into_owned();
         }
-        if let Some(name) = resemblance(unmarked, text) {
+        if let Some(name) = guess_non_secret_format(unmarked, text) {
             return Err(JwtKeyError::NoSecret(name));
         }
         let end = content.iter().rposition(|byte| !b"\r\n".contains(byte)).map_or(0, |last| last + 1);
@@ -110,14 +110,16 @@ fn keys(content: &[u8]) -> Option<Result<JwtKeyFileContent<'static>, JwtKeyError
         return Some(public_key::from_pem(content).map(JwtKeyFileContent::PublicKeys).map_err(Into::into));
     }
     let text = std::str::from_utf8(content).unwrap_or_default();
-    let mut keys: Vec<_> =
-        ssh_words(text).iter().filter_map(|word| public_key::from_ssh(&from_base64(word)?)).collect();
+    let mut keys: Vec<_> = ssh_key_candidates(text)
+        .iter()
+        .filter_map(|word| public_key::from_ssh(&from_base64(word)?))
+        .collect();
     keys.extend(public_key::from_ssh(content).or_else(|| public_key::from_der(content)));
     (!keys.is_empty()).then_some(Ok(JwtKeyFileContent::PublicKeys(keys)))
 }
 
 /// Returns the parts of a text that may be SSH keys in base64: those on lines of OpenSSH, or the bodies of RFC 4716.
-fn ssh_words(text: &str) -> Vec<String> {
+fn ssh_key_candidates(text: &str) -> Vec<String> {
     if !text.contains("---- BEGIN SSH2 PUBLIC KEY ----") {
         let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
         let words = lines.flat_map(|line| line.split([' ', '\t', '"', '\'']));
@@ -131,7 +133,7 @@ fn ssh_words(text: &str) -> Vec<String> {
 }
 
 /// Returns the name of what the content looks like, unless that is a secret.
-fn resemblance(content: &[u8], text: &str) -> Option<&'static str> {
+fn guess_non_secret_format(content: &[u8], text: &str) -> Option<&'static str> {
     if NON_KEY_FILE_MAGIC_NUMBERS.iter().any(|magic| content.starts_with(magic)) {
         return Some("an archive or a document");
     }
@@ -144,7 +146,7 @@ fn resemblance(content: &[u8], text: &str) -> Option<&'static str> {
     if let Some((_, name)) = OTHER_TEXTS.iter().find(|(expression, _)| expression.is_match(text)) {
         return Some(name);
     }
-    if looks_like_token(text.as_bytes()) {
+    if looks_like_jwt(text.as_bytes()) {
         return Some("a JWT, and not the key that it is signed with");
     }
     let is_key = |bytes: Vec<u8>| {

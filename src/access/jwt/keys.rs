@@ -229,7 +229,9 @@ impl JwtKey {
     /// Creates the key for a public key.
     pub fn public(key: PublicKey) -> Result<JwtKey, JwtKeyError> {
         let (algorithms, key) = match key {
-            PublicKey::Rsa { n, e } => (AlgorithmFamily::Rsa.algorithms().to_vec(), rsa(&n, &e)?),
+            PublicKey::Rsa { n, e } => {
+                (AlgorithmFamily::Rsa.algorithms().to_vec(), rsa_decoding_key(&n, &e)?)
+            }
             PublicKey::P256(point) if point.len() == 65 => {
                 (vec![Algorithm::ES256], DecodingKey::from_ec_der(&point))
             }
@@ -255,7 +257,7 @@ impl JwtKey {
 }
 
 /// Creates an RSA key. Some programs write a zero before the modulus, which the check of signatures does not accept.
-fn rsa(n: &[u8], e: &[u8]) -> Result<DecodingKey, JwtKeyError> {
+fn rsa_decoding_key(n: &[u8], e: &[u8]) -> Result<DecodingKey, JwtKeyError> {
     let stripped = |number: &[u8]| {
         let zeros = number.iter().take_while(|byte| **byte == 0).count();
         number[zeros..].to_vec()

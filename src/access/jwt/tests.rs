@@ -171,7 +171,7 @@ fn other_passwords_are_left_to_the_next_authenticator() {
     }
     // Some issuers write the header on several lines.
     let header = BASE64_URL_SAFE_NO_PAD.encode("{\n  \"alg\": \"HS256\"\n}");
-    assert!(looks_like_token(format!("{header}.e30.AA").as_bytes()));
+    assert!(looks_like_jwt(format!("{header}.e30.AA").as_bytes()));
     let in_name =
         ClientCredentials { username: Some(&token), password: Some(b"x"), ..ClientCredentials::default() };
     assert!(

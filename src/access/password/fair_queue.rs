@@ -12,7 +12,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::access::network::network_of;
+use crate::access::network::single_user_network_of;
 
 /// The queue.
 #[derive(Clone, Debug)]
@@ -59,7 +59,7 @@ impl FairQueue {
 
     /// Takes one of `maximum` places. Returns `None` if none is free, or if the address has its share.
     pub fn enter(&self, address: Option<IpAddr>, maximum: usize) -> Option<FairQueueSlot> {
-        let address = address.map(|address| network_of(address).addr());
+        let address = address.map(|address| single_user_network_of(address).addr());
         let mut waiting = self.waiting.lock();
         let free = maximum.saturating_sub(waiting.total);
         let own =

@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use super::PasswordVerifier;
 use super::hash::InvalidVerifier;
-use super::scram::{NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN, SCRAM_KEY_LEN, ScramVerifier, hash, sign};
+use super::scram::{
+    NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN, SCRAM_KEY_LEN, ScramVerifier, hash, hmac_sha256,
+};
 
 /// The users that may connect. Each line is `NAME:VERIFIER`. The verifier is a hash (see
 /// [`password_hash`](super::hash)) or a SCRAM verifier (see [`ScramVerifier`]); a user may have one of each.
@@ -79,7 +81,8 @@ impl PasswordFile {
         for (index, line) in content.lines().enumerate() {
             let line = line.trim();
             if !line.is_empty() && !line.starts_with('#') {
-                add(&mut users, line).map_err(|fault| PasswordFileError { line: index + 1, fault })?;
+                add_user_from_line(&mut users, line)
+                    .map_err(|fault| PasswordFileError { line: index + 1, fault })?;
             }
         }
         let hash = hash(content.as_bytes());
@@ -96,7 +99,7 @@ impl PasswordFile {
         let joined = PasswordFile {
             users: self.users.clone(),
             hash: secret,
-            fingerprint: sign(&self.hash, &version.to_le_bytes()),
+            fingerprint: hmac_sha256(&self.hash, &version.to_le_bytes()),
             ..PasswordFile::default()
         };
         joined.with_users(others.iter().map(|(name, user)| (name.clone(), user.clone())))
@@ -143,7 +146,7 @@ impl PasswordFile {
     /// than others, so each name always gets the same one. Then the time of the check does not reveal which users
     /// exist.
     pub fn decoy_password(&self, name: &str) -> Option<&PasswordVerifier> {
-        let [a, b, c, d, ..] = sign(&self.hash, name.as_bytes());
+        let [a, b, c, d, ..] = hmac_sha256(&self.hash, name.as_bytes());
         let at = u32::from_le_bytes([a, b, c, d]) as usize % self.with_password.len().max(1);
         self.users.get(self.with_password.get(at)?)?.password.as_ref()
     }
@@ -155,9 +158,9 @@ impl PasswordFile {
             .model
             .as_ref()
             .map_or((NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN), |model| (model.iterations, model.salt.len()));
-        let mut salt = sign(&self.hash, name.as_bytes()).to_vec();
+        let mut salt = hmac_sha256(&self.hash, name.as_bytes()).to_vec();
         salt.resize(salt_len, 0);
-        let key = sign(&self.hash, &salt);
+        let key = hmac_sha256(&self.hash, &salt);
         ScramVerifier { iterations, salt, stored_key: key, server_key: key }
     }
 
@@ -181,7 +184,7 @@ impl UserVerifiers {
         check_name(name)?;
         let mut users = HashMap::new();
         for verifier in verifiers {
-            add(&mut users, &format!("{name}:{verifier}"))?;
+            add_user_from_line(&mut users, &format!("{name}:{verifier}"))?;
         }
         users.remove(name).and_then(Arc::into_inner).ok_or(PasswordLineError::NoEntry)
     }
@@ -198,7 +201,10 @@ impl UserVerifiers {
     }
 }
 
-fn add(users: &mut HashMap<Arc<str>, Arc<UserVerifiers>>, line: &str) -> Result<(), PasswordLineError> {
+fn add_user_from_line(
+    users: &mut HashMap<Arc<str>, Arc<UserVerifiers>>,
+    line: &str,
+) -> Result<(), PasswordLineError> {
     let (name, verifier) = line.split_once(':').ok_or(PasswordLineError::NoEntry)?;
     check_name(name)?;
     let broken = |error| PasswordLineError::Verifier { name: name.to_owned(), error };
@@ -215,7 +221,11 @@ fn add(users: &mut HashMap<Arc<str>, Arc<UserVerifiers>>, line: &str) -> Result<
 /// Replaces the lines of a user in a password file by these verifiers, at the position of the first line, or at the end
 /// for a new user. Without verifiers the user is removed. Everything else stays unchanged. Returns `None` if there is
 /// no such user to remove.
-pub fn edit(content: &str, name: &str, verifiers: &[String]) -> Result<Option<String>, InvalidUserName> {
+pub fn replace_user_verifiers(
+    content: &str,
+    name: &str,
+    verifiers: &[String],
+) -> Result<Option<String>, InvalidUserName> {
     check_name(name)?;
     let end = if content.lines().next().is_some_and(|line| content[line.len()..].starts_with('\r')) {
         "\r\n"
@@ -245,7 +255,7 @@ pub fn edit(content: &str, name: &str, verifiers: &[String]) -> Result<Option<St
 
 /// Checks whether this can be a password file, even if some of its passwords are not usable: each line is
 /// `NAME:VERIFIER` without further fields, unlike `/etc/passwd`.
-pub fn check_form(content: &str) -> Result<(), PasswordFileError> {
+pub fn check_password_file_format(content: &str) -> Result<(), PasswordFileError> {
     for (index, line) in content.lines().enumerate() {
         let line = line.trim();
         if line.is_empty() || line.starts_with('#') {
@@ -335,8 +345,11 @@ mod tests {
 
     #[test]
     fn a_file_with_bad_passwords_can_be_mended_and_others_are_left_alone() {
-        assert_eq!(check_form(&format!("# people\n\nalice:secret\nbob:{SCRAM}\nbob:$1$x$y\n")), Ok(()));
-        let wrong = |content| check_form(content).expect_err(content).line;
+        assert_eq!(
+            check_password_file_format(&format!("# people\n\nalice:secret\nbob:{SCRAM}\nbob:$1$x$y\n")),
+            Ok(())
+        );
+        let wrong = |content| check_password_file_format(content).expect_err(content).line;
         assert_eq!(
             (wrong("#\nroot:x:0:0:root:/root:/bin/sh"), wrong("[listeners]"), wrong("a:x\n:x")),
             (2, 1, 2)
@@ -358,17 +371,19 @@ mod tests {
     #[test]
     fn an_edit_touches_one_user_only() {
         let content = format!("# people\nalice:{SCRAM}\nbob:{HASH}\nalice:{HASH}\nalice2:{HASH}");
-        let edited = edit(&content, "alice", &["new".to_owned()]).expect("a name");
+        let edited = replace_user_verifiers(&content, "alice", &["new".to_owned()]).expect("a name");
         assert_eq!(edited, Some(format!("# people\nalice:new\nbob:{HASH}\nalice2:{HASH}")));
-        let added = edit(&content, "carol", &["x".to_owned(), "y".to_owned()]).expect("a name");
+        let added =
+            replace_user_verifiers(&content, "carol", &["x".to_owned(), "y".to_owned()]).expect("a name");
         assert_eq!(added, Some(format!("{content}\ncarol:x\ncarol:y\n")));
-        let removed = edit(&content, "bob", &[]).expect("a name").expect("bob");
+        let removed = replace_user_verifiers(&content, "bob", &[]).expect("a name").expect("bob");
         assert_eq!(removed, format!("# people\nalice:{SCRAM}\nalice:{HASH}\nalice2:{HASH}"));
-        let windows = edit("# people\r\n\r\nbob:x\r\nc:x", "bob", &["y".to_owned()]).expect("a name");
+        let windows =
+            replace_user_verifiers("# people\r\n\r\nbob:x\r\nc:x", "bob", &["y".to_owned()]).expect("a name");
         assert_eq!(windows.as_deref(), Some("# people\r\n\r\nbob:y\r\nc:x"));
-        assert_eq!(edit("", "bob", &["y".to_owned()]), Ok(Some("bob:y\n".to_owned())));
-        assert_eq!(edit(&content, "carol", &[]), Ok(None));
-        assert!(edit(&content, "a:b", &[]).is_err());
-        assert!(edit(&content, "#a", &["x".to_owned()]).is_err());
+        assert_eq!(replace_user_verifiers("", "bob", &["y".to_owned()]), Ok(Some("bob:y\n".to_owned())));
+        assert_eq!(replace_user_verifiers(&content, "carol", &[]), Ok(None));
+        assert!(replace_user_verifiers(&content, "a:b", &[]).is_err());
+        assert!(replace_user_verifiers(&content, "#a", &["x".to_owned()]).is_err());
     }
 }

@@ -40,12 +40,12 @@ impl ScramVerifier {
         let password = stringprep::saslprep(password).unwrap_or(password.into());
         let mut salted = [0; SCRAM_KEY_LEN];
         pbkdf2::derive(pbkdf2::PBKDF2_HMAC_SHA256, iterations, salt, password.as_bytes(), &mut salted);
-        let client_key = sign(&salted, b"Client Key");
+        let client_key = hmac_sha256(&salted, b"Client Key");
         ScramVerifier {
             iterations,
             salt: salt.to_vec(),
             stored_key: hash(&client_key),
-            server_key: sign(&salted, b"Server Key"),
+            server_key: hmac_sha256(&salted, b"Server Key"),
         }
     }
 
@@ -56,7 +56,7 @@ impl ScramVerifier {
 }
 
 /// Computes the HMAC with SHA-256.
-pub fn sign(key: &[u8], message: &[u8]) -> [u8; SCRAM_KEY_LEN] {
+pub fn hmac_sha256(key: &[u8], message: &[u8]) -> [u8; SCRAM_KEY_LEN] {
     let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), message);
     let mut bytes = [0; SCRAM_KEY_LEN];
     bytes.copy_from_slice(tag.as_ref());

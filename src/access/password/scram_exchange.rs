@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use subtle::ConstantTimeEq;
 
 use super::file::PasswordFile;
-use super::scram::{SCRAM_KEY_LEN, ScramVerifier, hash, sign};
+use super::scram::{SCRAM_KEY_LEN, ScramVerifier, hash, hmac_sha256};
 use crate::access::method::{AuthExchange, AuthMethod, AuthStep};
 use crate::access::{ConnectDenial, Identity};
 
@@ -73,22 +73,24 @@ impl AuthExchange for ScramExchange {
         }
         let Ok(message) = std::str::from_utf8(data) else { return REFUSED };
         match std::mem::replace(&mut self.awaits, ScramStage::Nothing) {
-            ScramStage::ClientFirst => match challenge(&self.passwords, message) {
-                Some(challenge) => {
-                    let answer = challenge.server_first.clone().into_bytes();
-                    self.awaits = ScramStage::ClientFinal(Box::new(challenge));
+            ScramStage::ClientFirst => match scram_challenge_for(&self.passwords, message) {
+                Some(scram_challenge_for) => {
+                    let answer = scram_challenge_for.server_first.clone().into_bytes();
+                    self.awaits = ScramStage::ClientFinal(Box::new(scram_challenge_for));
                     AuthStep::Continue(answer)
                 }
                 None => REFUSED,
             },
-            ScramStage::ClientFinal(challenge) => challenge.check(message).unwrap_or(REFUSED),
+            ScramStage::ClientFinal(scram_challenge_for) => {
+                scram_challenge_for.check(message).unwrap_or(REFUSED)
+            }
             ScramStage::Nothing => REFUSED,
         }
     }
 }
 
 /// Answers the message `n,,n=NAME,r=NONCE`. Returns `None` if the message has another format.
-fn challenge(passwords: &PasswordFile, message: &str) -> Option<ScramChallenge> {
+fn scram_challenge_for(passwords: &PasswordFile, message: &str) -> Option<ScramChallenge> {
     let (binding, rest) = message.split_once(',')?;
     let (authorization, bare) = rest.split_once(',')?;
     // `y` means that the client could bind a channel if the server could, `p=` that it insists.
@@ -96,13 +98,13 @@ fn challenge(passwords: &PasswordFile, message: &str) -> Option<ScramChallenge> 
         return None;
     }
     let mut attributes = bare.split(',');
-    let name = unescape(attributes.next()?.strip_prefix("n=")?)?;
+    let name = unescape_scram_name(attributes.next()?.strip_prefix("n=")?)?;
     let client_nonce = attributes.next()?.strip_prefix("r=")?;
     if client_nonce.is_empty() || !client_nonce.bytes().all(|byte| byte.is_ascii_graphic()) {
         return None;
     }
     // A client cannot act for another user.
-    if !authorization.is_empty() && unescape(authorization.strip_prefix("a=")?)? != name {
+    if !authorization.is_empty() && unescape_scram_name(authorization.strip_prefix("a=")?)? != name {
         return None;
     }
     let (user, verifier) = match passwords.user(&name) {
@@ -128,28 +130,29 @@ impl ScramChallenge {
             return None;
         }
         let said = format!("{},{},{without_proof}", self.client_first_bare, self.server_first);
-        let signature = sign(&self.verifier.stored_key, said.as_bytes());
+        let signature = hmac_sha256(&self.verifier.stored_key, said.as_bytes());
         let proof: [u8; SCRAM_KEY_LEN] = STANDARD.decode(proof).ok()?.try_into().ok()?;
         let client_key: [u8; SCRAM_KEY_LEN] = std::array::from_fn(|index| proof[index] ^ signature[index]);
         if !bool::from(hash(&client_key).ct_eq(&self.verifier.stored_key)) {
             return None;
         }
-        let answer = format!("v={}", STANDARD.encode(sign(&self.verifier.server_key, said.as_bytes())));
+        let answer =
+            format!("v={}", STANDARD.encode(hmac_sha256(&self.verifier.server_key, said.as_bytes())));
         Some(AuthStep::Done(Identity::user(self.user?), answer.into_bytes()))
     }
 }
 
 /// Decodes a name in which `=2C` stands for a comma and `=3D` for an equals sign.
-fn unescape(text: &str) -> Option<String> {
+fn unescape_scram_name(text: &str) -> Option<String> {
     let mut parts = text.split('=');
     let mut name = parts.next()?.to_owned();
     for part in parts {
-        let (sign, rest) = match (part.strip_prefix("2C"), part.strip_prefix("3D")) {
+        let (hmac_sha256, rest) = match (part.strip_prefix("2C"), part.strip_prefix("3D")) {
             (Some(rest), _) => (',', rest),
             (_, Some(rest)) => ('=', rest),
             (None, None) => return None,
         };
-        name.push(sign);
+        name.push(hmac_sha256);
         name.push_str(rest);
     }
     (!name.is_empty()).then_some(name)

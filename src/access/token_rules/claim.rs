@@ -7,8 +7,8 @@ use crate::access::acl::{self, AclRuleEffect, AclTopicPermission};
 use crate::access::actions::TopicActionSet;
 use crate::access::emqx_topic::EmqxTopic;
 use crate::access::origin::ConnectionCondition;
-use crate::access::pattern::{AclSubject, has_names};
-use crate::access::rule_filter::{AccessRuleFilter, as_topic};
+use crate::access::pattern::{AclSubject, has_name_placeholders};
+use crate::access::rule_filter::{AccessRuleFilter, emqx_filter_as_topic};
 use crate::thin::SmallCodeSort;
 use crate::topic::TopicFilter;
 
@@ -38,7 +38,7 @@ struct AclClaimReader<'a> {
 impl AclClaimReader<'_> {
     /// Reads rules that are written as in an ACL file.
     fn read_lines(&mut self, lines: &[Value]) -> Option<()> {
-        let lines = lines.iter().map(|line| acl::permission("acl", line.as_str()?.trim()).ok());
+        let lines = lines.iter().map(|line| acl::parse_permission("acl", line.as_str()?.trim()).ok());
         let mut lines: Vec<AclTopicPermission<'_>> = lines.collect::<Option<_>>()?;
         lines.thin_sort_by_key(|line| line.effect == AclRuleEffect::Allow);
         for AclTopicPermission { connections, effect, actions, filter, is_exact } in lines {
@@ -90,8 +90,9 @@ impl AclClaimReader<'_> {
             "all" | "pubsub" => TopicActionSet::ALL,
             _ => return None,
         };
-        let actions = actions.and(field("qos").map_or(Some(TopicActionSet::ALL), with_qos)?);
-        let actions = actions.and(field("retain").map_or(Some(TopicActionSet::ALL), with_retain)?);
+        let actions = actions.and(field("qos").map_or(Some(TopicActionSet::ALL), actions_for_qos_field)?);
+        let actions =
+            actions.and(field("retain").map_or(Some(TopicActionSet::ALL), actions_for_retain_field)?);
         let topics = match (field("topic"), field("topics")) {
             (None, Some(Value::Array(topics))) => &topics[..],
             (Some(topic), None) => std::slice::from_ref(topic),
@@ -125,7 +126,7 @@ impl AclClaimReader<'_> {
             is_exact,
         })?;
         // `%c` and `%u` are text to EMQX 5, and were names to EMQX 4. A denial holds in both meanings.
-        if !allows && !topic.is_exact && has_names(topic.text) {
+        if !allows && !topic.is_exact && has_name_placeholders(topic.text) {
             let filter = self.fill_pattern(&topic.fill(Some("%c"), Some("%u"))?)?;
             self.add(AclClaimRule {
                 allows,
@@ -139,7 +140,7 @@ impl AclClaimReader<'_> {
 
     fn add(&mut self, mut rule: AclClaimRule) -> Option<()> {
         if rule.allows && rule.is_exact {
-            let wanted = as_topic(&rule.topics.filter);
+            let wanted = emqx_filter_as_topic(&rule.topics.filter);
             let denials =
                 self.rules.iter().filter(|it| !it.allows && !it.is_exact && it.topics.covers(&wanted));
             rule.actions = denials.fold(rule.actions, |actions, denial| actions.without(denial.actions));
@@ -157,7 +158,7 @@ impl AclClaimReader<'_> {
 }
 
 /// Returns the actions that meet the field `qos`, such as `1`, `[0, "1"]` or `"0,1"`.
-fn with_qos(value: &Value) -> Option<TopicActionSet> {
+fn actions_for_qos_field(value: &Value) -> Option<TopicActionSet> {
     let digit =
         |text: &str| (0..).zip(["0", "1", "2"]).find_map(|(qos, digit)| (digit == text).then_some(qos));
     let one = |value: &Value| match value {
@@ -179,7 +180,7 @@ fn with_qos(value: &Value) -> Option<TopicActionSet> {
 }
 
 /// Returns the actions that meet the field `retain`. It is no condition on reading.
-fn with_retain(value: &Value) -> Option<TopicActionSet> {
+fn actions_for_retain_field(value: &Value) -> Option<TopicActionSet> {
     let publishes = match value.as_str().map_or_else(|| value.to_string(), str::to_owned).as_str() {
         "true" | "1" => TopicActionSet::with_retain(true),
         "false" | "0" => TopicActionSet::with_retain(false),

@@ -87,7 +87,7 @@ impl RequestHead {
     /// Returns the address of the sender. A trusted proxy appends that of its client to `X-Forwarded-For`.
     pub(super) fn address(&self, sign_on: &SingleSignOnConfig) -> Option<IpAddr> {
         let (mut address, hops): (_, Vec<&str>) = (self.peer()?, self.list("x-forwarded-for").collect());
-        for hop in hops.iter().rev().map_while(|hop| address_of(hop)) {
+        for hop in hops.iter().rev().map_while(|hop| parse_forwarded_address(hop)) {
             if !sign_on.trusts(address) {
                 break;
             }
@@ -178,6 +178,6 @@ impl Principal {
 }
 
 /// Reads an item of `X-Forwarded-For`. Some proxies add the port, or brackets.
-fn address_of(hop: &str) -> Option<IpAddr> {
+fn parse_forwarded_address(hop: &str) -> Option<IpAddr> {
     hop.parse().map(|it: SocketAddr| it.ip()).or_else(|_| hop.trim_matches(['[', ']']).parse()).ok()
 }

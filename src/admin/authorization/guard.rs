@@ -166,7 +166,7 @@ impl Guard {
     ) -> Result<(), AdminRefusal> {
         let is_read = matches!(head.method, Method::GET | Method::HEAD);
         let is_unasked = || match is_read {
-            _ if is_from_elsewhere(&head.headers) && (!is_read || is_work(head.path.reveal())) => {
+            _ if is_cross_origin(&head.headers) && (!is_read || is_expensive_path(head.path.reveal())) => {
                 Err(AdminRefusal::FromElsewhere)
             }
             false if !is_json(&head.headers) => Err(AdminRefusal::NotJson),
@@ -197,7 +197,7 @@ impl Guard {
         let is_read = matches!(head.method, Method::GET | Method::HEAD);
         if is_read {
             self.check_read(head.caller, &head.headers)?;
-            if is_work(head.path.reveal()) && is_from_elsewhere(&head.headers) {
+            if is_expensive_path(head.path.reveal()) && is_cross_origin(&head.headers) {
                 return Err(AdminRefusal::FromElsewhere);
             }
         }
@@ -243,7 +243,7 @@ impl Guard {
     fn is_proxied(&self, head: &RequestHead) -> bool {
         let sign_on = &self.team.read().1;
         is_forwarded(head.version, &head.headers)
-            || is_of_foreign_page(&head.headers)
+            || is_from_non_local_page(&head.headers)
             || sign_on.operator_header.as_ref().is_some_and(|name| head.headers.contains_key(name))
             || head.peer().is_some_and(|peer| sign_on.trusts(peer) && !head.is_from_localhost())
     }
@@ -340,21 +340,21 @@ pub(in crate::admin) fn bearer(headers: &HeaderMap) -> Option<&[u8]> {
 }
 
 /// Returns whether a request keeps nodes busy, or takes one of the few places for watchers.
-fn is_work(path: &str) -> bool {
+fn is_expensive_path(path: &str) -> bool {
     ["/top-topics", "/events/stream", "/search", "/overview", "/history"]
         .iter()
         .any(|end| path.ends_with(end))
 }
 
 /// Returns whether a browser states that a page of another origin sends the request.
-fn is_from_elsewhere(headers: &HeaderMap) -> bool {
+fn is_cross_origin(headers: &HeaderMap) -> bool {
     let site = headers.get("sec-fetch-site").map(|site| site.as_bytes());
     site.is_some_and(|site| site != b"same-origin" && site != b"none")
 }
 
 /// Returns whether a browser states that its page is not from this machine, though the request names this machine. Then
 /// a proxy has replaced the name.
-fn is_of_foreign_page(headers: &HeaderMap) -> bool {
+fn is_from_non_local_page(headers: &HeaderMap) -> bool {
     let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
     let origin = text(header::ORIGIN).and_then(|origin| origin.parse::<Uri>().ok());
     let origin = origin.filter(|origin| matches!(origin.scheme_str(), Some("http" | "https")));
@@ -428,8 +428,9 @@ mod tests {
 
     #[test]
     fn a_page_of_another_host_shows_a_proxy() {
-        let of =
-            |origin| is_of_foreign_page(&headers(&[(header::HOST, "127.0.0.1:1"), (header::ORIGIN, origin)]));
+        let of = |origin| {
+            is_from_non_local_page(&headers(&[(header::HOST, "127.0.0.1:1"), (header::ORIGIN, origin)]))
+        };
         let origins =
             ["https://example.org", "http://localhost:1", "http://[::1]:1", "null", "moz-extension://a"];
         assert_eq!(origins.map(of), [true, false, false, false, false]);
@@ -524,11 +525,11 @@ mod tests {
     fn requests_from_other_origins_are_detected() {
         let from = |site: &str| {
             let name = header::HeaderName::from_static("sec-fetch-site");
-            is_from_elsewhere(&headers(&[(name, site)]))
+            is_cross_origin(&headers(&[(name, site)]))
         };
         assert_eq!(["same-origin", "none", "cross-site", "same-site"].map(from), [false, false, true, true]);
-        assert!(!is_from_elsewhere(&HeaderMap::new()), "no browser");
-        assert!(is_work("/api/v1/top-topics") && is_work("/api/v1/events/stream"));
-        assert!(!is_work("/api/v1/events"));
+        assert!(!is_cross_origin(&HeaderMap::new()), "no browser");
+        assert!(is_expensive_path("/api/v1/top-topics") && is_expensive_path("/api/v1/events/stream"));
+        assert!(!is_expensive_path("/api/v1/events"));
     }
 }

@@ -22,7 +22,7 @@ pub(super) use guard::{ApiCallerConnection, bearer};
 pub(super) use requester::Requester;
 
 use self::credentials::RequestHead;
-use super::body::whole;
+use super::body::read_whole_body;
 use super::refusal::ApiError;
 use super::shared::HandlerState;
 use crate::access::ConnectDenial;
@@ -64,7 +64,7 @@ pub(super) async fn authorize(
     let requester = Requester::new(&shared, rule, (head, principal), subject.unwrap_or_default());
     if let Err(refused) = allowed {
         if names_it_in_body {
-            requester.is_about(target_in(body).await.unwrap_or_default());
+            requester.is_about(audit_subject_from_body(body).await.unwrap_or_default());
         }
         let response = requester.refuse(refused).into_response();
         requester.finish(response.status()).await;
@@ -74,7 +74,7 @@ pub(super) async fn authorize(
     let answer = async move {
         let response = next.run(Request::from_parts(parts, body)).await;
         requester.finish(response.status()).await;
-        while_allowed(response, requester, rule.right)
+        stream_while_authorized(response, requester, rule.right)
     };
     match rule.audit {
         None => answer.await,
@@ -84,16 +84,16 @@ pub(super) async fn authorize(
 }
 
 /// Returns the names and topics that the body of a refused request is about. Its other fields may be secrets.
-async fn target_in(body: Body) -> Option<String> {
+async fn audit_subject_from_body(body: Body) -> Option<String> {
     const FIELDS: [&str; 7] = ["name", "client", "user", "address", "topic", "node", "revision"];
-    let body: serde_json::Value = serde_json::from_slice(&whole(body).await.ok()?).ok()?;
+    let body: serde_json::Value = serde_json::from_slice(&read_whole_body(body).await.ok()?).ok()?;
     let objects = [&body].into_iter().chain(body["users"].as_array().into_iter().flatten());
     let names = objects.flat_map(|object| FIELDS.into_iter().filter_map(move |field| object[field].as_str()));
     Some(names.collect::<Vec<_>>().join(" "))
 }
 
 /// Ends a stream of events when its reader loses the right to it.
-fn while_allowed(response: Response, requester: Requester, right: Right) -> Response {
+fn stream_while_authorized(response: Response, requester: Requester, right: Right) -> Response {
     if response
         .headers()
         .get(header::CONTENT_TYPE)

@@ -78,7 +78,10 @@ impl Requester {
             address: principal.address.map(|address| address.to_string()).unwrap_or_default(),
             node: shared.view.name(),
             action: rule.action.to_owned(),
-            subject: cut(shown(shared, &in_path, hides_subject), AUDIT_SUBJECT_BYTES_MAX.0),
+            subject: truncate_subject(
+                audit_subject_text(shared, &in_path, hides_subject),
+                AUDIT_SUBJECT_BYTES_MAX.0,
+            ),
             result: AuditResult::Unknown,
             status: None,
             count: 1,
@@ -131,14 +134,16 @@ impl Requester {
     /// Notes that the request is valid, and is carried out now. `subject` must have no secret. The entry of a change is
     /// written at once, so that it is there even if the node ends before the answer.
     pub fn begins(&self, subject: impl Display) {
-        let (subject, mut draft) =
-            (shown(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject), self.0.draft.lock());
+        let (subject, mut draft) = (
+            audit_subject_text(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject),
+            self.0.draft.lock(),
+        );
         let is_change = draft.entry.kind == AuditKind::Change;
         let max = if is_change { AUDIT_SUBJECT_BYTES_MAX.1 } else { AUDIT_SUBJECT_BYTES_MAX.0 };
         if is_change && subject.len() > max {
             tracing::info!(target: "rumormq::audit", id = draft.entry.id, subject, "the whole subject of an entry");
         }
-        (draft.entry.subject, draft.stage) = (cut(subject, max), RequestStage::Begun);
+        (draft.entry.subject, draft.stage) = (truncate_subject(subject, max), RequestStage::Begun);
         if let Some(node) = self.0.shared.view.inspection().filter(|_| is_change) {
             node.write_team(vec![draft.entry.encoded()]);
         }
@@ -146,8 +151,8 @@ impl Requester {
 
     /// Replaces the subject of the entry.
     pub fn is_about(&self, subject: impl Display) {
-        self.0.draft.lock().entry.subject = cut(
-            shown(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject),
+        self.0.draft.lock().entry.subject = truncate_subject(
+            audit_subject_text(&self.0.shared, &Sensitive::new(subject), self.0.hides_subject),
             AUDIT_SUBJECT_BYTES_MAX.0,
         );
     }
@@ -237,11 +242,11 @@ impl<S: Send + Sync> FromRequestParts<S> for Requester {
 }
 
 /// Returns a subject for the audit log. Every subject has text that the sender has chosen.
-fn shown(shared: &HandlerState, subject: &Sensitive, is_hidden: bool) -> String {
+fn audit_subject_text(shared: &HandlerState, subject: &Sensitive, is_hidden: bool) -> String {
     if is_hidden { String::new() } else { subject.without_secrets(|word| shared.guard.is_token(word)) }
 }
 
-fn cut(mut subject: String, max: usize) -> String {
+fn truncate_subject(mut subject: String, max: usize) -> String {
     if subject.len() > max {
         subject.truncate(subject.floor_char_boundary(max));
         subject.push('…');

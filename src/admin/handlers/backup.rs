@@ -11,14 +11,14 @@ use axum::response::{IntoResponse, Response};
 
 use super::confirmation::confirm_access;
 use crate::admin::authorization::{Requester, bearer};
-use crate::admin::body::{json, whole, whole_of};
+use crate::admin::body::{json, read_whole_body, read_whole_body_up_to};
 use crate::admin::parameters::Scope;
 use crate::admin::parameters::part;
 use crate::admin::question::{CountSessions, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BackupList, BackupPage, BackupRequest, ImportedView, SessionBackup};
-use crate::broker::session_beginning;
+use crate::broker::backup_session_start_time;
 use crate::machine::spawn_blocking;
 use crate::text_file::TextFileKind;
 
@@ -49,12 +49,12 @@ pub(in crate::admin) async fn back_up(
     requester: Requester,
     body: Body,
 ) -> Result<Json<BackupPage>, ApiError> {
-    let request: BackupRequest = json(&whole(body).await?)?;
+    let request: BackupRequest = json(&read_whole_body(body).await?)?;
     let after = part(None, request.cursor)?.after;
     requester.begins(format_args!("{:?} of {}", request.list, shared.view.name()));
     let page = spawn_blocking(move || shared.view.back_up(request.list, after)).await;
     // The task does not panic. If it did, there would be no answer that looks like a backup.
-    page.map(Json).map_err(failed)
+    page.map(Json).map_err(task_failure_error)
 }
 
 pub(in crate::admin) async fn back_up_member(
@@ -67,7 +67,7 @@ pub(in crate::admin) async fn back_up_member(
     if member == shared.view.name() {
         return Ok(back_up(State(shared), requester, body).await?.into_response());
     }
-    let BackupRequest { list, cursor } = json(&whole(body).await?)?;
+    let BackupRequest { list, cursor } = json(&read_whole_body(body).await?)?;
     let (after, is_of_operator) = (part(None, cursor)?.after, requester.principal().rights().is_some());
     let token = bearer(&requester.head().headers).filter(|_| !is_of_operator).map(<[u8]>::to_vec);
     requester.begins(format_args!("{list:?} of {member}"));
@@ -82,7 +82,7 @@ pub(in crate::admin) async fn back_up_member(
 
 pub(in crate::admin) async fn clients(State(shared): ApiView) -> Result<Json<Vec<String>>, ApiError> {
     let clients = spawn_blocking(move || shared.view.inspection().map(|it| it.lasting_clients())).await;
-    clients.map(|it| Json(it.unwrap_or_default())).map_err(failed)
+    clients.map(|it| Json(it.unwrap_or_default())).map_err(task_failure_error)
 }
 
 pub(in crate::admin) async fn restore(
@@ -91,7 +91,7 @@ pub(in crate::admin) async fn restore(
     body: Body,
 ) -> Result<Json<ImportedView>, ApiError> {
     let page: Arc<BackupPage> =
-        read_page(&whole_of(body, TextFileKind::BACKUP_PAGE.max_len()).await?)?.into();
+        read_page(&read_whole_body_up_to(body, TextFileKind::BACKUP_PAGE.max_len()).await?)?.into();
     let BackupPage { sessions, retained, access, .. } = &*page;
     let counts = (sessions.len(), retained.len(), access.len());
     requester.begins(format_args!(
@@ -103,10 +103,12 @@ pub(in crate::admin) async fn restore(
     if !access.is_empty() {
         confirm_access(&shared.view).await;
     }
-    let restored = restored.map_err(failed)?.map_err(|why| ApiError(StatusCode::CONFLICT, why))?;
+    let restored =
+        restored.map_err(task_failure_error)?.map_err(|why| ApiError(StatusCode::CONFLICT, why))?;
     let mut same = 0;
     if restored.sessions_kept > 0 {
-        let beginning = |it: &SessionBackup| Some((it.client.clone(), session_beginning(&it.session.0)?));
+        let beginning =
+            |it: &SessionBackup| Some((it.client.clone(), backup_session_start_time(&it.session.0)?));
         let beginnings = sessions.iter().filter(|it| !it.client.is_empty()).filter_map(beginning).collect();
         let counted = ask(&shared.view, CountSessions { beginnings }, Scope::Cluster).await;
         same = counted.replies.iter().map(|(_, count)| count).sum();
@@ -123,6 +125,6 @@ fn read_page(body: &[u8]) -> Result<BackupPage, ApiError> {
     json(body)
 }
 
-fn failed(error: tokio::task::JoinError) -> ApiError {
+fn task_failure_error(error: tokio::task::JoinError) -> ApiError {
     ApiError(StatusCode::INTERNAL_SERVER_ERROR, error.to_string())
 }

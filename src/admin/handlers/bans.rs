@@ -8,7 +8,7 @@ use axum::http::StatusCode;
 use super::confirmation::confirmed;
 use crate::access::bans::{Ban, BanTarget};
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::parameters::{BanParameters, PageParameters, part};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -32,7 +32,7 @@ pub(in crate::admin) async fn ban(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<BanView>>, ApiError> {
-    let request: BanRequest = json(&whole(body).await?)?;
+    let request: BanRequest = json(&read_whole_body(body).await?)?;
     if request.reason.as_ref().is_some_and(|reason| reason.len() > BAN_REASON_BYTES_MAX) {
         return Err(ApiError::bad_request(format!("reason has at most {BAN_REASON_BYTES_MAX} bytes")));
     }

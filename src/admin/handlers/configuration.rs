@@ -12,7 +12,7 @@ use similar::TextDiff;
 use super::confirmation::confirm_access;
 use super::diagnosis::blocking;
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole_of};
+use crate::admin::body::{json, read_whole_body_up_to};
 use crate::admin::inspection::{self};
 use crate::admin::parameters::Scope;
 use crate::admin::question::{CheckConfig, ask};
@@ -46,7 +46,7 @@ pub(in crate::admin) async fn apply(
     requester: Requester,
     body: Body,
 ) -> Result<Json<AppliedView>, ApiError> {
-    let mut request: ApplyRequest = json(&whole_of(body, 6 * COMMON_TEXT_MAX).await?)?;
+    let mut request: ApplyRequest = json(&read_whole_body_up_to(body, 6 * COMMON_TEXT_MAX).await?)?;
     request.text = request.text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
     if request.merge {
         let revision = inspection::of(&shared.view)?.config().revision.unwrap_or_default();
@@ -133,12 +133,12 @@ pub(super) async fn check(shared: &HandlerState, text: &str) -> Result<Vec<Missi
     let node = inspection::of(&shared.view)?;
     let checked =
         ask(&shared.view, CheckConfig { text: text.to_owned(), site: node.site() }, Scope::Cluster).await;
-    refuse_faults(checked.replies)?;
+    fail_on_node_config_errors(checked.replies)?;
     Ok(checked.missing)
 }
 
 /// Returns an error that has a line for each fault, with its nodes unless all have it.
-fn refuse_faults(replies: Vec<(String, Vec<String>)>) -> Result<(), ApiError> {
+fn fail_on_node_config_errors(replies: Vec<(String, Vec<String>)>) -> Result<(), ApiError> {
     let (all, mut faults) = (replies.len(), BTreeMap::<String, Vec<String>>::new());
     for (node, own) in replies {
         own.into_iter().for_each(|fault| faults.entry(fault).or_default().push(node.clone()));

@@ -11,7 +11,7 @@ use axum::extract::{Path, State};
 use crate::access::explanation::AccessAttempt;
 use crate::access::origin::ClientConnectionInfo;
 use crate::admin::authorization::{CredentialCheckResult, Requester};
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::inspection::{self};
 use crate::admin::parameters::{
     AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, Scope, SearchParameters, part,
@@ -158,7 +158,7 @@ pub(in crate::admin) async fn rights(requester: Requester) -> Json<RightsView> {
 }
 
 pub(in crate::admin) async fn test_rule(body: Body) -> JsonResult<RuleTestView> {
-    let RuleTestRequest { sql, messages } = json(&whole(body).await?)?;
+    let RuleTestRequest { sql, messages } = json(&read_whole_body(body).await?)?;
     if messages.len() > SQL_TEST_MESSAGES_AND_ROWS_MAX.0 {
         return Err(ApiError::bad_request(format!(
             "messages has at most {} entries",

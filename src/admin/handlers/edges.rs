@@ -8,7 +8,7 @@ use axum::http::StatusCode;
 
 use super::confirmation::confirmed;
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::inspection;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -24,7 +24,7 @@ pub(in crate::admin) async fn add(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<AddedEdgeView>>, ApiError> {
-    let request: EdgeRequest = json(&whole(body).await?)?;
+    let request: EdgeRequest = json(&read_whole_body(body).await?)?;
     requester.begins(format_args!("{} with the grant {}", request.name, request.grant));
     let token = inspection::of(&shared.view)?.add_edge(&request).map_err(|error| match error {
         AddEdgeError::Invalid(reason) => ApiError::bad_request(reason),

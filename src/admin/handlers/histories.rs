@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 
 use crate::admin::authorization::Requester;
 use crate::admin::inspection::{self, RecordsRefused, RecordsSearch};
-use crate::admin::parameters::{RecordsParameters, part, time_of};
+use crate::admin::parameters::{RecordsParameters, parse_time_parameter_ms, part};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::PurgedHistoryView;
@@ -54,7 +54,10 @@ pub(in crate::admin) async fn messages(
             cursor,
         },
     ) = (name?, given);
-    let (since_ms, until_ms) = (time_of("since", since, since_ms)?, time_of("until", until, until_ms)?);
+    let (since_ms, until_ms) = (
+        parse_time_parameter_ms("since", since, since_ms)?,
+        parse_time_parameter_ms("until", until, until_ms)?,
+    );
     let filter = TopicFilter::parse(topic.as_deref().unwrap_or("#"));
     let filter = filter.map_err(|error| ApiError::bad_request(format!("topic: {error}")))?;
     if last.is_some_and(|last| {

@@ -8,7 +8,7 @@ use axum::http::StatusCode;
 
 use super::confirmation::confirmed;
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::inspection;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -29,7 +29,7 @@ pub(in crate::admin) async fn invite(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<NewInvitationView>>, ApiError> {
-    let request: InvitationRequest = json(&whole(body).await?)?;
+    let request: InvitationRequest = json(&read_whole_body(body).await?)?;
     if !(1..=INVITATION_VALID_DAYS_MAX * 24 * 3600).contains(&request.seconds)
         || !(1..=NODES_PER_INVITATION_MAX).contains(&request.nodes)
     {
@@ -65,7 +65,7 @@ pub(in crate::admin) async fn rotate_cookie(
     requester: Requester,
     body: Body,
 ) -> Result<Json<RotatedCookieView>, ApiError> {
-    let RotateCookieRequest { force } = json(&whole(body).await?)?;
+    let RotateCookieRequest { force } = json(&read_whole_body(body).await?)?;
     requester.begins(if force { "by force" } else { "" });
     inspection::of(&shared.view)?.rotate_cookie(force).await.map(Json).map_err(conflict)
 }

@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 
 use crate::admin::authorization::Requester;
-use crate::admin::body::whole;
+use crate::admin::body::read_whole_body;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{ForgetRefused, ForgetRequest, ForgottenView, LeaveRequest, LeavingView};
@@ -41,7 +41,7 @@ pub(in crate::admin) async fn leave(
     requester: Requester,
     body: Body,
 ) -> Result<(StatusCode, Json<LeavingView>), ApiError> {
-    let request = read(&whole(body).await?).map_err(ApiError::bad_request)?;
+    let request = read(&read_whole_body(body).await?).map_err(ApiError::bad_request)?;
     requester.begins(format_args!(
         "{}{}",
         shared.view.name(),
@@ -60,7 +60,7 @@ pub(in crate::admin) async fn forget(
     requester: Requester,
     body: Body,
 ) -> Result<Json<ForgottenView>, ApiError> {
-    let ForgetRequest { node } = serde_json::from_slice(&whole(body).await?)
+    let ForgetRequest { node } = serde_json::from_slice(&read_whole_body(body).await?)
         .map_err(|error| ApiError::bad_request(without_rust_type(error)))?;
     requester.begins(&node);
     let forgotten = shared.view.forget(&node).map_err(|refused| match refused {

@@ -7,7 +7,7 @@ use axum::extract::{Path, State};
 
 use super::sinks::change_dead_letters;
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::inspection;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -23,14 +23,14 @@ pub(in crate::admin) async fn act(
     name: Result<Path<String>, PathRejection>,
     body: Body,
 ) -> Result<Json<QueueActedView>, ApiError> {
-    let (Path(name), QueueRequest { action }) = (name?, json(&whole(body).await?)?);
+    let (Path(name), QueueRequest { action }) = (name?, json(&read_whole_body(body).await?)?);
     match action {
         QueueAction::Peek | QueueAction::Show => requester.only_reads(),
         QueueAction::Retry | QueueAction::Discard => {
             change_dead_letters(&requester, &name, action == QueueAction::Retry)?
         }
     }
-    found(&name, inspection::of(&shared.view)?.act_on_queue(name.clone(), action).await)
+    json_or_queue_not_found(&name, inspection::of(&shared.view)?.act_on_queue(name.clone(), action).await)
 }
 
 pub(in crate::admin) async fn purge(
@@ -40,9 +40,9 @@ pub(in crate::admin) async fn purge(
 ) -> Result<Json<PurgedQueueView>, ApiError> {
     let Path(name) = name?;
     requester.begins(&name);
-    found(&name, inspection::of(&shared.view)?.purge_queue(name.clone()).await)
+    json_or_queue_not_found(&name, inspection::of(&shared.view)?.purge_queue(name.clone()).await)
 }
 
-fn found<T>(name: &str, answer: Option<T>) -> Result<Json<T>, ApiError> {
+fn json_or_queue_not_found<T>(name: &str, answer: Option<T>) -> Result<Json<T>, ApiError> {
     answer.map(Json).ok_or_else(|| ApiError::not_found(format!("there is no queue {name:?}")))
 }

@@ -11,7 +11,7 @@ use axum::http::StatusCode;
 use super::configuration::{difference, replace, shown};
 use super::diagnosis::blocking;
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::inspection;
 use crate::admin::parameters::CompareParameter;
 use crate::admin::refusal::ApiError;
@@ -59,7 +59,7 @@ pub(in crate::admin) async fn roll_back(
     body: Body,
 ) -> Result<Json<AppliedView>, ApiError> {
     let (RollbackRequest { revision, by, dry_run, base }, node) =
-        (json(&whole(body).await?)?, inspection::of(&shared.view)?);
+        (json(&read_whole_body(body).await?)?, inspection::of(&shared.view)?);
     let in_force = node.config().revision.ok_or_else(|| ApiError::not_found("nothing has been applied"))?.id;
     let all = node.revisions();
     // Before the first revision, the cluster had no configuration.

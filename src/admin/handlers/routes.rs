@@ -9,7 +9,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::page::{RetainedQuery, RoutesQuery};
 use crate::admin::parameters::{MatchParameters, RetainedParameters, RoutesParameters, TopicParameter, part};
 use crate::admin::refusal::ApiError;
@@ -72,7 +72,7 @@ pub(in crate::admin) async fn publish(
     requester: Requester,
     body: Body,
 ) -> Result<Json<PublishedView>, ApiError> {
-    let request: PublishRequest = json(&whole(body).await?)?;
+    let request: PublishRequest = json(&read_whole_body(body).await?)?;
     let message = message(&request, clock::now())?;
     requester.begins(format_args!("{}{}", request.topic, if request.retain { ", retained" } else { "" }));
     let Published { matched, acknowledged } = shared.view.publish_for_api(message).await?;
@@ -80,17 +80,25 @@ pub(in crate::admin) async fn publish(
 }
 
 fn message(request: &PublishRequest, now: Instant) -> Result<Message, ApiError> {
-    let payload = either(("payload", &request.payload), ("payload_base64", &request.payload_base64))?;
+    let payload = bytes_from_text_or_base64(
+        ("payload", &request.payload),
+        ("payload_base64", &request.payload_base64),
+    )?;
     let PublishProperties { correlation_data, correlation_data_base64, .. } = &request.properties;
-    let correlation =
-        either(("correlation_data", correlation_data), ("correlation_data_base64", correlation_data_base64))?;
+    let correlation = bytes_from_text_or_base64(
+        ("correlation_data", correlation_data),
+        ("correlation_data_base64", correlation_data_base64),
+    )?;
     let given = &request.properties;
     let indicator = match given.payload_format_indicator {
         Some(2..) => return Err(ApiError::bad_request("payload_format_indicator is 0 or 1")),
         indicator => indicator.map(|indicator| indicator == 1),
     };
-    let response_topic =
-        given.response_topic.as_deref().map(|name| published_topic("response_topic", name)).transpose()?;
+    let response_topic = given
+        .response_topic
+        .as_deref()
+        .map(|name| parse_deliverable_topic("response_topic", name))
+        .transpose()?;
     let pairs = given.user_properties.pairs();
     let texts = pairs.iter().flat_map(|(name, value)| [*name, *value]).chain(given.content_type.as_deref());
     if texts.into_iter().any(|text| text.contains('\0')) {
@@ -107,7 +115,7 @@ fn message(request: &PublishRequest, now: Instant) -> Result<Message, ApiError> 
     let expiry = given.message_expiry_interval.map(|secs| now + Duration::from_secs(secs.into()));
     let qos = QoS::from_bits(request.qos).ok_or_else(|| ApiError::bad_request("qos is 0, 1 or 2"))?;
     let application = ApplicationMessage {
-        topic: published_topic("topic", &request.topic)?,
+        topic: parse_deliverable_topic("topic", &request.topic)?,
         payload: payload.as_deref().unwrap_or_default(),
         backing: None,
         qos,
@@ -119,7 +127,7 @@ fn message(request: &PublishRequest, now: Instant) -> Result<Message, ApiError> 
 }
 
 /// Returns the bytes that are given as text or in Base64.
-fn either(
+fn bytes_from_text_or_base64(
     (name, text): (&str, &Option<String>),
     (encoded_name, encoded): (&str, &Option<String>),
 ) -> Result<Option<Vec<u8>>, ApiError> {
@@ -137,7 +145,7 @@ fn either(
 }
 
 /// Returns the topic if subscribers can receive messages with it.
-fn published_topic<'a>(what: &str, name: &'a str) -> Result<Topic<'a>, ApiError> {
+fn parse_deliverable_topic<'a>(what: &str, name: &'a str) -> Result<Topic<'a>, ApiError> {
     match discouraged_character(name) {
         Some(character) => {
             Err(ApiError::bad_request(format!("{what}: a topic does not contain {character:?}")))

@@ -6,7 +6,7 @@ use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::parameters::{Scope, ScopeParameter};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -29,7 +29,7 @@ pub(in crate::admin) async fn act(
     name: Result<Path<String>, PathRejection>,
     body: Body,
 ) -> Result<Json<SinkActedView>, ApiError> {
-    let (Path(name), SinkRequest { action }) = (name?, json(&whole(body).await?)?);
+    let (Path(name), SinkRequest { action }) = (name?, json(&read_whole_body(body).await?)?);
     match action {
         SinkAction::Show => requester.only_reads(),
         SinkAction::Retry | SinkAction::Discard => {

@@ -10,7 +10,7 @@ use tokio::time::timeout;
 
 use super::configuration::{check, replace, shown};
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::inspection::{self, Inspection};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -43,13 +43,13 @@ pub(in crate::admin) async fn edit(
     requester: Requester,
     body: Body,
 ) -> Result<Json<AppliedView>, ApiError> {
-    let EditRequest { edits, by, dry_run } = json(&whole(body).await?)?;
+    let EditRequest { edits, by, dry_run } = json(&read_whole_body(body).await?)?;
     if edits.len() > CONFIG_EDITS_PER_REQUEST_MAX {
         return Err(ApiError::bad_request(format!(
             "edits has at most {CONFIG_EDITS_PER_REQUEST_MAX} entries"
         )));
     }
-    let (text, base) = edited(&*inspection::of(&shared.view)?, edits).await?;
+    let (text, base) = config_text_with_edits(&*inspection::of(&shared.view)?, edits).await?;
     replace(&shared, &requester, ApplyRequest { text, by, dry_run, base: Some(base), merge: false }, None)
         .await
 }
@@ -59,11 +59,11 @@ pub(in crate::admin) async fn test_sink(
     requester: Requester,
     body: Body,
 ) -> Result<Json<SinkTestView>, ApiError> {
-    let edit: TableEdit = json(&whole(body).await?)?;
+    let edit: TableEdit = json(&read_whole_body(body).await?)?;
     let name = edit.new_name().filter(|_| edit.list == TableList::Sink).map(str::to_owned);
     let name = name.ok_or_else(|| ApiError::bad_request("list is \"sink\", and to has the sink"))?;
     let node = inspection::of(&shared.view)?;
-    let (text, _) = edited(&*node, vec![edit]).await?;
+    let (text, _) = config_text_with_edits(&*node, vec![edit]).await?;
     // A sink that could not be applied must not send its secrets anywhere.
     check(&shared, &text).await?;
     requester.begins(&name);
@@ -74,7 +74,10 @@ pub(in crate::admin) async fn test_sink(
 }
 
 /// Returns the text in force with these edits, and the identifier of its revision.
-async fn edited(node: &dyn Inspection, edits: Vec<TableEdit>) -> Result<(String, String), ApiError> {
+async fn config_text_with_edits(
+    node: &dyn Inspection,
+    edits: Vec<TableEdit>,
+) -> Result<(String, String), ApiError> {
     let revision = node.config().revision.unwrap_or_default();
     let text = spawn_blocking(move || edits.iter().try_fold(revision.text, |text, edit| edit.apply(&text)));
     match text.await.map_err(|_| ApiError::cannot_answer())? {

@@ -113,7 +113,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::admin::topic_count::portable;
+    use crate::admin::topic_count::truncate_ranking_for_reply;
     use crate::observation::heavy_hitters::HeavyHitters;
     use crate::observation::top_topics::TopicRanking;
 
@@ -134,7 +134,7 @@ mod tests {
                     *exact.entry(text).or_default() += 1;
                 }
                 let (total, unlisted_max) = (heavy.total(), heavy.unlisted_max());
-                portable(TopicRanking { topics: heavy.into_hitters(), total, unlisted_max })
+                truncate_ranking_for_reply(TopicRanking { topics: heavy.into_hitters(), total, unlisted_max })
             });
             let joined = join(rankings.collect(), limit);
             prop_assert_eq!(joined.total, exact.values().sum::<u64>());

@@ -19,7 +19,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use super::stream::{EVENT_STREAM_DURATION_MAX, append, event_stream, message};
 use crate::admin::authorization::Requester;
-use crate::admin::body::whole;
+use crate::admin::body::read_whole_body;
 use crate::admin::parameters::{Scope, ScopeParameter};
 use crate::admin::question::{NodeReplies, ask, read_answers};
 use crate::admin::refusal::ApiError;
@@ -82,7 +82,7 @@ pub(in crate::admin) async fn trace(
     given: ScopeParameter,
     body: Body,
 ) -> Result<Response, ApiError> {
-    let request: TraceRequest = serde_json::from_slice(&whole(body).await?)
+    let request: TraceRequest = serde_json::from_slice(&read_whole_body(body).await?)
         .map_err(|error| ApiError::bad_request(without_rust_type(error)))?;
     let question = request.question()?;
     let traced = [("client", &question.client), ("topic", &question.topic)];
@@ -124,7 +124,7 @@ pub(in crate::admin) async fn trace(
 }
 
 /// Returns whether there are probably more events than these.
-fn is_full(events: &[TraceEvent]) -> bool {
+fn is_full_trace_batch(events: &[TraceEvent]) -> bool {
     events.iter().map(TraceEvent::size).sum::<usize>() > TRACE_BATCH_BYTES_MAX / 2
 }
 
@@ -229,7 +229,7 @@ impl TraceWatcher {
     /// Reads the node's own queue. This is short, because the trace has begun.
     fn look(&mut self) {
         let reply = self.question.events(&*self.view);
-        let pause = if is_full(&reply.events) { Duration::ZERO } else { LOCAL_TRACE_POLL_EVERY };
+        let pause = if is_full_trace_batch(&reply.events) { Duration::ZERO } else { LOCAL_TRACE_POLL_EVERY };
         self.tell_events(None, reply.events);
         self.look = Instant::now() + pause;
     }
@@ -239,7 +239,7 @@ impl TraceWatcher {
         let (NodeReplies { replies, mut missing }, mut more) =
             (read_answers::<TraceQuestion>(answers), false);
         for (node, TraceReply { events, refused }) in replies {
-            more |= is_full(&events);
+            more |= is_full_trace_batch(&events);
             match refused {
                 None => self.tell_events(Some(&node), events),
                 Some(reason) => missing.push(Missing { node, reason }),

@@ -14,7 +14,7 @@ use super::diagnosis::blocking;
 use crate::access::password::PasswordVerifier;
 use crate::access::password::scram::ScramVerifier;
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole, whole_of};
+use crate::admin::body::{json, read_whole_body, read_whole_body_up_to};
 use crate::admin::inspection;
 use crate::admin::parameters::{PageParameters, part};
 use crate::admin::refusal::ApiError;
@@ -49,7 +49,7 @@ pub(in crate::admin) async fn add(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<UserDetailsView>>, ApiError> {
-    let edit = edit_of(&shared, json(&whole(body).await?)?).await?;
+    let edit = edit_of(&shared, json(&read_whole_body(body).await?)?).await?;
     if edit.verifiers.is_empty() {
         return Err(no_password());
     }
@@ -61,7 +61,7 @@ pub(in crate::admin) async fn add(
     }
     let scram = edit.verifiers.iter().any(|verifier| ScramVerifier::is_meant(verifier));
     let password = edit.verifiers.iter().any(|verifier| !ScramVerifier::is_meant(verifier));
-    requester.begins(subject_of(std::slice::from_ref(&edit)));
+    requester.begins(audit_subject_of_user_edits(std::slice::from_ref(&edit)));
     shared.view.add_user(&name, edit.verifiers).map_err(UserEditError::User)?;
     let user = shared.view.inspection().and_then(|node| node.user(&name));
     Ok(confirmed(&shared.view, user.unwrap_or_else(|| UserView { name, password, scram }.into())).await)
@@ -72,7 +72,7 @@ pub(in crate::admin) async fn change(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<ChangedUsersView>>, ApiError> {
-    let UserChanges { users } = json(&whole_of(body, USER_CHANGE_REQUEST_LIMITS.2).await?)?;
+    let UserChanges { users } = json(&read_whole_body_up_to(body, USER_CHANGE_REQUEST_LIMITS.2).await?)?;
     let (count, passwords) = (users.len(), users.iter().filter(|user| user.password.is_some()).count());
     if !(1..=USER_CHANGE_REQUEST_LIMITS.0).contains(&count) || passwords > USER_CHANGE_REQUEST_LIMITS.1 {
         let (most, with_password, _) = USER_CHANGE_REQUEST_LIMITS;
@@ -97,12 +97,12 @@ async fn change_all(
     edits: Vec<UserEdit>,
 ) -> Result<Vec<String>, ApiError> {
     let node = inspection::of(&shared.view)?;
-    requester.begins(subject_of(&edits));
+    requester.begins(audit_subject_of_user_edits(&edits));
     Ok(blocking(move || node.change_users(edits)).await??)
 }
 
 /// Describes changes for the audit log: each change once, with the names that it concerns.
-fn subject_of(edits: &[UserEdit]) -> String {
+fn audit_subject_of_user_edits(edits: &[UserEdit]) -> String {
     let mut names: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     edits.iter().for_each(|edit| names.entry(edit.summary()).or_default().push(&edit.name));
     let describe = |(change, names): (String, Vec<&str>)| match names[..] {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::*;
 use crate::bridge::suspects::DisconnectCause;
-use crate::codec::encoded;
+use crate::codec::encode_or_empty;
 use crate::codec::packet::{Ack, Properties, Publish};
 use crate::topic::Topic;
 
@@ -51,7 +51,7 @@ impl World {
                 properties: Properties::NONE,
                 payload: payload.as_bytes(),
             };
-            gate.handle_output(&encoded(&Packet::Publish(publish), VERSION), |_| ());
+            gate.handle_output(&encode_or_empty(&Packet::Publish(publish), VERSION), |_| ());
         }
         let end = self.now + time;
         'connection: while self.now < end && !self.session.is_empty() {

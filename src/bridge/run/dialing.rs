@@ -4,11 +4,11 @@ use std::io;
 use std::time::Duration;
 
 use super::{BridgeConnectionError, BridgeConnectionPair};
-use crate::bridge::greeting::{ConnAckLimits, goodbye, mark};
+use crate::bridge::greeting::{ConnAckLimits, goodbye, remote_cluster_name};
 use crate::bridge::state_topic;
 use crate::broker::{BRIDGE_CLUSTER_PROPERTY, BRIDGE_KEEP_ORDER_PROPERTY};
 use crate::codec::packet::{Connect, Packet, PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::codec::{self, encoded};
+use crate::codec::{self, encode_or_empty};
 use crate::net::packet_stream::PacketStream;
 
 /// Longest time for the other broker to accept the connection and to answer CONNECT.
@@ -37,7 +37,7 @@ impl BridgeConnectionPair {
                     // The broker may just have been down, behind a proxy that accepted the connection. So after a test
                     // connection without the bridge bit, the bit is tried once more.
                     Err(BridgeConnectionError::NoBridgeBit { .. }) => {
-                        say_goodbye(self.attempt(false).await?).await
+                        disconnect_test_connection(self.attempt(false).await?).await
                     }
                     opened => return opened,
                 }
@@ -96,7 +96,7 @@ impl BridgeConnectionPair {
             }
             .into(),
         };
-        let mut frame = encoded(&Packet::Connect(Box::new(connect)), version);
+        let mut frame = encode_or_empty(&Packet::Connect(Box::new(connect)), version);
         let has_bit = wants_bit && version != ProtocolVersion::V500;
         if has_bit {
             codec::set_bridge_bit(&mut frame);
@@ -167,11 +167,10 @@ impl BridgeConnectionPair {
             password: self.remote.password.as_deref(),
             properties: PropertySet { user_properties: users, ..PropertySet::EMPTY }.into(),
         };
-        let answer = remote.ask(&encoded(&Packet::Connect(Box::new(connect)), version)).await?;
+        let answer = remote.ask(&encode_or_empty(&Packet::Connect(Box::new(connect)), version)).await?;
         remote.output.extend_from_slice(&goodbye(version));
         // A broker without 5.0 may answer anything. Only a CONNACK with the `BRIDGE_CLUSTER_PROPERTY` property shows a RumorMQ.
-        let says_so =
-            |packet: Packet<'_>| matches!(packet, Packet::ConnAck(connack) if mark(&connack).is_some());
+        let says_so = |packet: Packet<'_>| matches!(packet, Packet::ConnAck(connack) if remote_cluster_name(&connack).is_some());
         let is_rumormq = codec::decode(&answer, version).is_ok_and(says_so);
         remote.progress(false).await?;
         Ok(is_rumormq)
@@ -179,7 +178,7 @@ impl BridgeConnectionPair {
 }
 
 /// Sends DISCONNECT on a connection that was opened only to test whether the broker is up.
-async fn say_goodbye((mut remote, accepted): (PacketStream, ConnAckLimits)) {
+async fn disconnect_test_connection((mut remote, accepted): (PacketStream, ConnAckLimits)) {
     remote.output.extend_from_slice(&goodbye(accepted.peer.version));
     // A lost DISCONNECT is harmless: the will only says that the bridge is disconnected, which is true.
     let _ = tokio::time::timeout(RUMORMQ_DETECTION_TIMEOUT, remote.progress(false)).await;

@@ -1,5 +1,5 @@
 use super::*;
-use crate::codec::encoded;
+use crate::codec::encode_or_empty;
 use crate::codec::packet::ReasonCode::{QuotaExceeded, Success, UnspecifiedError};
 use crate::codec::packet::{Packet, Properties, ProtocolVersion, Publish};
 use crate::topic::Topic;
@@ -33,7 +33,7 @@ impl World {
     }
 
     fn gets(&mut self, packet: Packet<'_>) {
-        self.window.handle_output(&encoded(&packet, VERSION), self.now);
+        self.window.handle_output(&encode_or_empty(&packet, VERSION), self.now);
     }
 
     fn answer(&mut self, id: u16, reason: ReasonCode) -> AckVerdict {

@@ -13,7 +13,7 @@ use crate::broker::client::Client;
 use crate::broker::context::IncidentKind;
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
-use crate::observation::trace::cut;
+use crate::observation::trace::truncate_event_text;
 use crate::topic::Topic;
 
 /// The most pairs of a topic and a client whose denied publishes are remembered, and the time for which they are.
@@ -56,7 +56,7 @@ impl ClientAccessControl {
     pub(crate) fn report_denied(&self, client: &Client, action: &str, topic: &str, refusal: AclRefusal) {
         self.context.trace_acl_denied(client, topic, || format!("the ACL denies the {action}: {refusal}"));
         if action == "publish" {
-            let (key, now) = ((cut(topic), cut(client.id())), clock::now());
+            let (key, now) = ((truncate_event_text(topic), truncate_event_text(client.id())), clock::now());
             self.denied.publishes.lock().insert(
                 key,
                 (clock::cluster_ms(), refusal),

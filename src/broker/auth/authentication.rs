@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use super::ClientAccessControl;
 use super::refused::ConnectRefused;
 use crate::access::edge::edge_name;
-use crate::access::jwt::looks_like_token;
+use crate::access::jwt::looks_like_jwt;
 use crate::access::method::{AuthExchange, AuthStep};
 use crate::access::password::hashing::Verification;
 use crate::access::{AccessVerdict, ClientCredentials, ConnectDenial, Identity};
@@ -66,7 +66,7 @@ impl ClientAccessControl {
                 return Err(self.deny(ConnectDenial::Method, connect, peer)); // [MQTT-4.12.0-1]
             };
             let mut exchange = method.begin(connect.client_id);
-            return match answer(&mut *exchange, connect.properties.authentication_data) {
+            return match step_auth_exchange(&mut *exchange, connect.properties.authentication_data) {
                 Ok(AuthMethodAnswer::Ask(data)) => Ok(InitialAuthResult::Asking(exchange, data)),
                 Ok(AuthMethodAnswer::Proved(proof)) => Ok(InitialAuthResult::Proved(proof)),
                 Err(denial) => Err(self.deny(denial, connect, peer)),
@@ -151,7 +151,7 @@ impl ClientAccessControl {
         if let Some(suppressed) = self.denials.may_log(denial, clock::now()) {
             let (client, username) = (connect.client_id, connect.username.unwrap_or_default());
             // A user name may be a token, which gives access to whoever reads the log.
-            let username = if looks_like_token(username.as_bytes()) {
+            let username = if looks_like_jwt(username.as_bytes()) {
                 "(token)"
             } else {
                 &Sensitive::new(username).without_secrets(|_| false)
@@ -174,7 +174,7 @@ impl ClientAccessControl {
 }
 
 /// Lets an Authentication Method answer the client's data.
-pub(crate) fn answer(
+pub(crate) fn step_auth_exchange(
     exchange: &mut dyn AuthExchange,
     data: Option<&[u8]>,
 ) -> Result<AuthMethodAnswer, ConnectDenial> {

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use super::ClientAccessControl;
 use super::recent_counts::WindowedEventCounts;
 use crate::access::bans::{Ban, BanTarget};
-use crate::access::{ConnectDenial, network_of};
+use crate::access::{ConnectDenial, single_user_network_of};
 use crate::machine::clock;
 
 /// The time in which failures or connects are counted together.
@@ -35,7 +35,7 @@ impl ClientAccessControl {
     pub(super) fn note_denied(&self, denial: ConnectDenial, peer: Option<SocketAddr>) {
         let limit = self.context.limits().rates.ban_after_failures;
         let Some(peer) = peer.filter(|_| limit > 0 && denial.is_failure()) else { return };
-        let network = network_of(peer.ip());
+        let network = single_user_network_of(peer.ip());
         let name = network.to_string();
         if self.auto_ban.failures.note(&name, clock::now()) >= limit {
             self.auto_ban.failures.forget(&name);

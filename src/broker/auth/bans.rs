@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::ClientAccessControl;
 use super::refused::ConnectRefused;
 use crate::access::bans::BanTarget;
-use crate::access::client_id::split_id;
+use crate::access::client_id::split_mounted_client_id;
 use crate::access::{ConnectDenial, Identity};
 use crate::broker::client::{BrokerCloseReason, Client, ClientState};
 use crate::codec::packet::Connect;
@@ -45,7 +45,7 @@ impl ClientAccessControl {
         };
         let address = attachment.peer.map(|peer| peer.ip());
         let has = |id| bans.has(id, identity.username(), address, clock::cluster_ms());
-        let is_banned = has(id) || split_id(id).is_some_and(|(_, own_id)| has(own_id));
+        let is_banned = has(id) || split_mounted_client_id(id).is_some_and(|(_, own_id)| has(own_id));
         if is_banned {
             attachment.signal.close(BrokerCloseReason::Banned);
         }

@@ -31,7 +31,9 @@ use crate::broker::tables::ClusterTables;
 use crate::pki::revocation::RevokedCertificates;
 pub(crate) use acl_cache::AclOperation;
 use acl_denials::AclDenialLog;
-pub(crate) use authentication::{AuthMethodAnswer, InitialAuthResult, ProvedIdentity, answer, auth};
+pub(crate) use authentication::{
+    AuthMethodAnswer, InitialAuthResult, ProvedIdentity, auth, step_auth_exchange,
+};
 pub(crate) use authorizer::{Authorizer, AuthzDecision, AuthzTarget};
 use auto_ban::AutoBan;
 use connection_limits::UserConnectionSlots;

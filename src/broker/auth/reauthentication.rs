@@ -1,7 +1,7 @@
 //! Re-authentication of a client while it is connected (4.12.1).
 
 use super::ClientAccessControl;
-use super::authentication::{AuthMethodAnswer, answer};
+use super::authentication::{AuthMethodAnswer, step_auth_exchange};
 use crate::access::method::AuthExchange;
 use crate::access::{ConnectDenial, Identity};
 use crate::broker::client::Client;
@@ -59,7 +59,7 @@ impl ReAuthentication {
             }
             _ => return violation,
         };
-        match answer(&mut **exchange, data) {
+        match step_auth_exchange(&mut **exchange, data) {
             Ok(AuthMethodAnswer::Ask(data)) => {
                 Ok(AuthReply { reason: ReasonCode::ContinueAuthentication, data, proved: None })
             }
@@ -67,20 +67,24 @@ impl ReAuthentication {
                 let identity = proof.identity.within(known.scope().cloned());
                 // The user of a connection cannot change. Another user has to connect again.
                 if identity != known {
-                    return Err(refuse(permissions, client, ConnectDenial::Proof));
+                    return Err(refuse_reauthentication(permissions, client, ConnectDenial::Proof));
                 }
                 self.exchange = None;
                 permissions.context.metrics.authentications.with_label_values(&["accepted_again"]).inc();
                 let data = proof.said.unwrap_or_default();
                 Ok(AuthReply { reason: ReasonCode::Success, data, proved: Some(identity) })
             }
-            Err(denial) => Err(refuse(permissions, client, denial)),
+            Err(denial) => Err(refuse_reauthentication(permissions, client, denial)),
         }
     }
 }
 
 /// Logs and counts a failed re-authentication. Returns the reason code that ends the connection [MQTT-4.12.1-2].
-fn refuse(permissions: &ClientAccessControl, client: &Client, denial: ConnectDenial) -> ReasonCode {
+fn refuse_reauthentication(
+    permissions: &ClientAccessControl,
+    client: &Client,
+    denial: ConnectDenial,
+) -> ReasonCode {
     permissions.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
     if let Some(suppressed) = permissions.denials.may_log(denial, clock::now()) {
         let advice = denial.advice();

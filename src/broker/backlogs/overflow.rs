@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::BacklogBudgetEnforcer;
-use super::short_queues::seal_sleepers;
+use super::short_queues::page_out_packed_sessions;
 use crate::backlog::{
     Backlog, BacklogReceiver, BacklogRemovalReason, BacklogUsage, CountedPublishIds, LossReason,
     NoLongerOwedReason, PackedBacklog, ReceiverLoss,
@@ -64,7 +64,7 @@ impl BacklogBudgetEnforcer {
         // Move more queues into blocks only when the previous ones are saved, or memory is short. Otherwise each save
         // would take longer than the one before, and publishers wait for saves.
         let may_seal = self.storage.gate.safe() >= due.sleepers || is_short();
-        if may_seal && seal_sleepers(sleepers, &self.context, is_short) {
+        if may_seal && page_out_packed_sessions(sleepers, &self.context, is_short) {
             due.sleepers = self.storage.next_batch();
         }
         let has_too_many = || blocks.loose_bytes() > budget.loose_max() + sleepers.counts().loose_bytes;
@@ -303,7 +303,9 @@ impl BacklogBudgetEnforcer {
 
     /// Returns the clients for which `size` is not zero, each with that size. Skips sleepers (packed offline sessions).
     fn backlogs(&self, size: impl Fn(&ClientState) -> usize) -> Vec<(usize, Arc<Client>)> {
-        sized(self.sessions.awake(), |client| client.lock_without_waking().map_or(0, |state| size(&state)))
+        clients_with_nonzero_size(self.sessions.awake(), |client| {
+            client.lock_without_waking().map_or(0, |state| size(&state))
+        })
     }
 
     /// Like [`BacklogBudgetEnforcer::backlogs`], for sleepers: offline sessions that are packed to save memory.
@@ -312,7 +314,7 @@ impl BacklogBudgetEnforcer {
         size: impl Fn(&PackedBacklog<QueuedMessage>) -> usize,
     ) -> Vec<(usize, Arc<Client>)> {
         let of_sleeper = |client: &Client| client.lock_without_waking().err()?.sleeper().backlog().map(&size);
-        sized(self.sessions.clients(), |client| of_sleeper(client).unwrap_or(0))
+        clients_with_nonzero_size(self.sessions.clients(), |client| of_sleeper(client).unwrap_or(0))
     }
 
     /// Returns either the connected or the offline clients for which messages wait, each with the waiting bytes.
@@ -321,8 +323,8 @@ impl BacklogBudgetEnforcer {
             Some(client.queued_bytes()).filter(|it| it.1 == is_connected).map_or(0, |it| it.0)
         };
         match is_connected {
-            true => sized(self.sessions.awake(), size),
-            false => sized(self.sessions.clients(), size),
+            true => clients_with_nonzero_size(self.sessions.awake(), size),
+            false => clients_with_nonzero_size(self.sessions.clients(), size),
         }
     }
 
@@ -362,7 +364,7 @@ impl BacklogBudgetEnforcer {
     }
 }
 
-fn sized(
+fn clients_with_nonzero_size(
     clients: impl Iterator<Item = Arc<Client>>,
     size: impl Fn(&Client) -> usize,
 ) -> Vec<(usize, Arc<Client>)> {

@@ -13,7 +13,7 @@ const QUEUES_PAGED_OUT_PER_TICK: usize = 1000;
 
 /// Moves the queued messages of sleepers (packed offline sessions) into blocks, while together they exceed their memory
 /// budget. Begins with the queue that has waited longest. Returns whether it has moved any.
-pub fn seal_sleepers(
+pub fn page_out_packed_sessions(
     sleepers: &PackedOfflineSessions,
     context: &BrokerContext,
     is_short: impl Fn() -> bool,

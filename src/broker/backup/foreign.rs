@@ -135,6 +135,7 @@ impl SessionsBackup {
 /// Encodes a retained message as a backup entry, with the current time as its timestamp.
 pub fn retained_backup(message: &Message) -> Option<Vec<u8>> {
     let clocks = InstantWallConverter::read();
-    let value = message.with_application(|application| value::write(application, clocks.now))?;
+    let value =
+        message.with_application(|application| value::encode_retained_message(application, clocks.now))?;
     Some([&Stamp::at_ms(clocks.wall_ms).0.to_le_bytes()[..], &value].concat())
 }

@@ -20,7 +20,7 @@ use crate::broker::client::Client;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::Deliverer;
 use crate::broker::handover::{SessionInstaller, SessionSnapshotSource};
-use crate::broker::persistence::{SavedMessage, read_both, write};
+use crate::broker::persistence::{SavedMessage, decode_pair_or_default, write};
 use crate::broker::record::{SessionRecordSnapshot, SessionSnapshot, SessionSnapshotHeader};
 use crate::broker::retained::{RetainedMessages, value};
 use crate::broker::sessions::Sessions;
@@ -230,7 +230,7 @@ impl BackupImporter {
         messages: &RestoredMessages,
     ) -> Result<(), RestoreSkipReason> {
         let ((record, mut progress, queued), next): (SavedSession, Option<u64>) =
-            read_both(session).ok_or(RestoreSkipReason::Malformed)?;
+            decode_pair_or_default(session).ok_or(RestoreSkipReason::Malformed)?;
         if id.is_empty() || id.len() > usize::from(u16::MAX) || discouraged_character(id).is_some() {
             return Err(RestoreSkipReason::Malformed);
         }
@@ -312,7 +312,7 @@ impl BackupImporter {
             return Ok(false);
         }
         let expires_at = ends_ms.map(|ends_ms| clocks.to_instant(ends_ms));
-        let retained = value::with_application(&entry, expires_at, |message| {
+        let retained = value::with_decoded_retained(&entry, expires_at, |message| {
             self.retained.retain(message, None, RetainedWriteOrder::Now, clocks.now)
         });
         match retained {
@@ -325,7 +325,7 @@ impl BackupImporter {
 
 /// Returns the moment at which a session in a backup began, if that is known. A session keeps it through moves and
 /// imports.
-pub fn session_beginning(session: &[u8]) -> Option<Option<u64>> {
+pub fn backup_session_start_time(session: &[u8]) -> Option<Option<u64>> {
     let (record, _): (&[u8], _) = postcard::take_from_bytes(session).ok()?;
     Some(SessionRecordSnapshot::read(record).ok()?.lineage.0)
 }

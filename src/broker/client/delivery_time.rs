@@ -16,7 +16,7 @@ thread_local! {
 }
 
 /// Returns whether this thread should sample the latency of the deliveries that begin at `now`.
-pub fn is_due(now: Instant) -> bool {
+pub fn is_latency_sample_due(now: Instant) -> bool {
     TIMED_LAST.get().is_none_or(|last| now.saturating_duration_since(last) >= DELIVERY_LATENCY_SAMPLE_EVERY)
 }
 
@@ -37,12 +37,12 @@ static BEGINNING: LazyLock<Instant> = LazyLock::new(clock::now);
 impl DeliveryLatencyStart {
     /// Notes that a message was read at `now`. If an earlier message still waits, its time stays.
     pub fn note(&mut self, now: Instant) {
-        self.0 = self.0.or_else(|| NonZeroU32::new(micros(now)));
+        self.0 = self.0.or_else(|| NonZeroU32::new(wrapping_micros_since_start(now)));
     }
 
     /// Returns how long the message has waited so far.
     pub fn age(self, now: Instant) -> Option<Duration> {
-        Some(Duration::from_micros(u64::from(micros(now).wrapping_sub(self.0?.get()))))
+        Some(Duration::from_micros(u64::from(wrapping_micros_since_start(now).wrapping_sub(self.0?.get()))))
     }
 
     /// Returns how long the message has waited, and clears the time. After more than an hour, the result starts again
@@ -50,12 +50,14 @@ impl DeliveryLatencyStart {
     #[inline]
     pub fn take(&mut self) -> Option<Duration> {
         let read_at = self.0.take()?;
-        Some(Duration::from_micros(u64::from(micros(clock::now()).wrapping_sub(read_at.get()))))
+        Some(Duration::from_micros(u64::from(
+            wrapping_micros_since_start(clock::now()).wrapping_sub(read_at.get()),
+        )))
     }
 }
 
 /// Returns the lower 32 bits of the microseconds since `BEGINNING`; zero for earlier times.
-fn micros(at: Instant) -> u32 {
+fn wrapping_micros_since_start(at: Instant) -> u32 {
     at.saturating_duration_since(*BEGINNING).as_micros() as u32
 }
 
@@ -81,9 +83,9 @@ mod tests {
     #[test]
     fn turns_are_timed_now_and_then() {
         let begin = Instant::now();
-        assert!(is_due(begin));
+        assert!(is_latency_sample_due(begin));
         time(begin);
-        assert!(!is_due(begin + DELIVERY_LATENCY_SAMPLE_EVERY / 2));
-        assert!(is_due(begin + DELIVERY_LATENCY_SAMPLE_EVERY));
+        assert!(!is_latency_sample_due(begin + DELIVERY_LATENCY_SAMPLE_EVERY / 2));
+        assert!(is_latency_sample_due(begin + DELIVERY_LATENCY_SAMPLE_EVERY));
     }
 }

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use parking_lot::Mutex;
 
 use super::Client;
-use crate::access::client_id::split_id;
+use crate::access::client_id::split_mounted_client_id;
 
 /// The clients with a session on this node.
 #[derive(Debug)]
@@ -147,11 +147,11 @@ impl ClientRegistry {
     /// Returns whether `id` can mean only one client, which [`ClientRegistry::find`] then finds. An identifier without a
     /// mountpoint is ambiguous once any client's identifier has had one.
     pub fn is_unambiguous(&self, id: &str) -> bool {
-        split_id(id).is_some() || !self.had_separate_ids.load(Ordering::SeqCst)
+        split_mounted_client_id(id).is_some() || !self.had_separate_ids.load(Ordering::SeqCst)
     }
 
     fn note_id(&self, id: &str) {
-        if split_id(id).is_some() {
+        if split_mounted_client_id(id).is_some() {
             self.had_separate_ids.store(true, Ordering::SeqCst);
         }
     }
@@ -189,12 +189,12 @@ impl ClientRegistry {
     /// Returns all clients, in no order. Clients that are added or removed meanwhile may be missing. The references are
     /// copied in small parts.
     pub fn clients(&self) -> impl Iterator<Item = Arc<Client>> {
-        self.shards.iter().flat_map(|shard| copy(&shard.lock().all))
+        self.shards.iter().flat_map(|shard| clone_clients(&shard.lock().all))
     }
 
     /// Like [`ClientRegistry::clients`], without the offline clients whose sessions are packed.
     pub fn awake(&self) -> impl Iterator<Item = Arc<Client>> {
-        self.shards.iter().flat_map(|shard| copy(&shard.lock().awake))
+        self.shards.iter().flat_map(|shard| clone_clients(&shard.lock().awake))
     }
 
     /// Updates the index of unpacked sessions after the client's session was packed or unpacked.
@@ -210,6 +210,6 @@ impl ClientRegistry {
     }
 }
 
-fn copy<'a>(clients: impl IntoIterator<Item = &'a ClientById>) -> Vec<Arc<Client>> {
+fn clone_clients<'a>(clients: impl IntoIterator<Item = &'a ClientById>) -> Vec<Arc<Client>> {
     clients.into_iter().map(|ClientById(client)| client.clone()).collect()
 }

@@ -4,7 +4,7 @@ use super::ClientConnector;
 use super::open::AcceptedConnection;
 use super::pending_connect::{ConnectStage, PendingConnect};
 use crate::access::Identity;
-use crate::access::client_id::split_id;
+use crate::access::client_id::split_mounted_client_id;
 use crate::broker::auth::{ConnectRefused, InitialAuthResult, ProvedIdentity};
 use crate::broker::client::AttachedConnection;
 use crate::broker::context::FlushAndMetricsBatch;
@@ -51,7 +51,7 @@ impl ClientConnector {
         }
         let authentication = match request.internal {
             true => InitialAuthResult::Proved(ProvedIdentity { identity: Identity::NODE, said: None }),
-            false if is_reserved(connect.client_id) => {
+            false if is_reserved_client_id(connect.client_id) => {
                 return Err(ConnectRefused(ReasonCode::ClientIdentifierNotValid));
             }
             false => self.permissions.authenticate(connect, request.certificate, &request.attachment)?,
@@ -81,6 +81,6 @@ impl ClientConnector {
 }
 
 /// Returns whether only the node itself may give a session this identifier.
-fn is_reserved(id: &str) -> bool {
-    id.starts_with(BRIDGE_CLIENT_ID_PREFIX) || split_id(id).is_some()
+fn is_reserved_client_id(id: &str) -> bool {
+    id.starts_with(BRIDGE_CLIENT_ID_PREFIX) || split_mounted_client_id(id).is_some()
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::ClientConnector;
-use crate::access::edge::{edge_name, edge_session};
+use crate::access::edge::{edge_name, edge_session_client_id};
 use crate::access::lane::EdgePriorityLane;
 use crate::access::{ConnectDenial, Identity};
 use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason, NoLongerOwedReason};
@@ -380,7 +380,7 @@ impl ClientConnector {
         let mut properties =
             vec![(EDGE_GRANT_PROPERTY, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
         properties.push((EDGE_SPARKPLUG_BIRTHS_PROPERTY, String::new()));
-        let urgent = edge_session(&edge.name, EdgePriorityLane::Urgent);
+        let urgent = edge_session_client_id(&edge.name, EdgePriorityLane::Urgent);
         properties
             .extend(self.sessions.exists(&urgent).then(|| (EDGE_URGENT_SESSION_PROPERTY, String::new())));
         properties.extend(

@@ -11,7 +11,7 @@ use super::takeover_order::QueuedTakeover;
 use crate::access::Identity;
 use crate::access::method::AuthExchange;
 use crate::access::password::hashing::Verification;
-use crate::broker::auth::{AuthMethodAnswer, ConnectRefused, ProvedIdentity, answer, auth};
+use crate::broker::auth::{AuthMethodAnswer, ConnectRefused, ProvedIdentity, auth, step_auth_exchange};
 use crate::broker::client::AttachedConnection;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::cluster::handover::{ConnectionSuperseded, PendingSession};
@@ -153,7 +153,10 @@ impl ClientConnector {
         }
         if id.is_empty() {
             // The client will be assigned a new identifier, so there is no former connection or session to wait for.
-            return Ok(after_will(self.permissions.ask_about_will(connect, identity, attachment), None));
+            return Ok(after_will_authorization(
+                self.permissions.ask_about_will(connect, identity, attachment),
+                None,
+            ));
         }
         let identity = self.permissions.scoped(identity, id, connect, attachment)?;
         let whole_id = self.permissions.whole_id(&identity, id)?;
@@ -169,21 +172,21 @@ impl ClientConnector {
         let awaited: Option<Wait<ConnectGuards>> = match self.intake.follow(&whole_id, signal) {
             Some(mut follower) => Some(Box::pin(async move {
                 follower.wait().await;
-                let arrival = arrived(ask(follower.id())).await?;
+                let arrival = await_session_arrival(ask(follower.id())).await?;
                 Ok((Some(follower), arrival))
             })),
             None if let Some(permit) = permit => {
                 let id = whole_id.to_string();
                 Some(Box::pin(async move {
                     let _permit = permit.await;
-                    Ok((None, arrived(ask(&id)).await?))
+                    Ok((None, await_session_arrival(ask(&id)).await?))
                 }))
             }
             None => ask(&whole_id).map(|arrival| -> Wait<ConnectGuards> {
-                Box::pin(async { Ok((None, arrived(Some(arrival)).await?)) })
+                Box::pin(async { Ok((None, await_session_arrival(Some(arrival)).await?)) })
             }),
         };
-        Ok(after_will(will, awaited))
+        Ok(after_will_authorization(will, awaited))
     }
 
     /// Handles an AUTH packet of a client that is connecting. Call [`ClientConnector::poll_connect`] after it.
@@ -203,7 +206,10 @@ impl ClientConnector {
         let ConnectStage::Exchanging(exchange) = &mut pending.stage else {
             return Err(ConnectRefused(ReasonCode::ProtocolError));
         };
-        match answer(&mut **exchange, Some(auth.properties.authentication_data.unwrap_or_default())) {
+        match step_auth_exchange(
+            &mut **exchange,
+            Some(auth.properties.authentication_data.unwrap_or_default()),
+        ) {
             Ok(AuthMethodAnswer::Ask(data)) => pending.ask(&data, &self.context),
             Ok(AuthMethodAnswer::Proved(proof)) => {
                 pending.stage = ConnectStage::Known(proof);
@@ -271,7 +277,7 @@ impl ClientConnector {
 }
 
 /// Returns a future that first waits for the authorization of the client's will, and then for `awaited`.
-fn after_will(
+fn after_will_authorization(
     will: Option<impl Future<Output = Result<(), ReasonCode>> + Send + 'static>,
     awaited: Option<Wait<ConnectGuards>>,
 ) -> Option<Wait<ConnectGuards>> {
@@ -286,7 +292,9 @@ fn after_will(
 }
 
 /// Waits for a session that is on its way to this node, if there is one.
-async fn arrived(mut arrival: Option<PendingSession>) -> Result<Option<PendingSession>, ReasonCode> {
+async fn await_session_arrival(
+    mut arrival: Option<PendingSession>,
+) -> Result<Option<PendingSession>, ReasonCode> {
     if let Some(arrival) = &mut arrival {
         // Another connection of the client was faster, or is newer than this one.
         arrival.wait().await.map_err(|ConnectionSuperseded| ReasonCode::ServerBusy)?;

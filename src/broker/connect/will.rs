@@ -9,7 +9,7 @@ use crate::access::actions::TopicActionSet;
 use crate::access::edge::edge_name;
 use crate::access::lane::EdgePriorityLane;
 use crate::broker::auth::ConnectRefused;
-use crate::broker::naming::edge_topic;
+use crate::broker::naming::edge_status_topic;
 use crate::broker::record::PendingWill;
 use crate::codec::packet::{Connect, Properties, ProtocolVersion, QoS, ReasonCode, Will};
 use crate::topic::{Topic, discouraged_character};
@@ -64,7 +64,7 @@ impl ClientConnector {
     /// Returns the will of a CONNECT, with the mountpoint before its topic. For the ordinary session of an edge node,
     /// the hub sets the will itself: a retained `0` on the edge node's `state` topic.
     pub(super) fn will(&self, connect: &Connect<'_>, identity: &Identity) -> Option<Box<PendingWill>> {
-        if let Some(topic) = edge_name(connect.client_id).map(|name| edge_topic(name, "state")) {
+        if let Some(topic) = edge_name(connect.client_id).map(|name| edge_status_topic(name, "state")) {
             (EdgePriorityLane::of_session(connect.client_id).0 == EdgePriorityLane::Ordinary).then_some(())?;
             let (topic, qos) = (Topic::new(&topic).ok()?, QoS::AtLeastOnce);
             let will = Will { topic, payload: b"0", qos, retain: true, properties: Properties::NONE };

@@ -85,7 +85,7 @@ const SOCKET_FLUSHES_BEFORE_YIELD: usize = 64;
 impl FlushAndMetricsBatch {
     /// Creates a batch for the work that a task does from `now` until it yields.
     pub fn new(now: Instant) -> FlushAndMetricsBatch {
-        let timed = delivery_time::is_due(now);
+        let timed = delivery_time::is_latency_sample_due(now);
         FlushAndMetricsBatch {
             reader: Some(PublishRoutingGuard::begin()),
             timed,
@@ -126,7 +126,7 @@ impl FlushAndMetricsBatch {
     /// Prepares the batch for the work that its task does from `now` until it yields.
     pub fn begin_turn(&mut self, now: Instant) {
         self.now = now;
-        self.timed = delivery_time::is_due(now);
+        self.timed = delivery_time::is_latency_sample_due(now);
         self.unsaved = None;
         self.work = 0;
         self.reader = Some(PublishRoutingGuard::begin());
@@ -374,10 +374,10 @@ impl FlushAndMetricsBatch {
     /// Closes the set of deliveries that the publisher waits for, and adds the counts to the node's metrics.
     pub fn report(&mut self, metrics: &BrokerMetrics) {
         self.turn = None;
-        take_into(&mut self.bytes_in, &metrics.bytes_in);
-        take_into(&mut self.bytes_out, &metrics.bytes_out);
+        drain_into_counter(&mut self.bytes_in, &metrics.bytes_in);
+        drain_into_counter(&mut self.bytes_out, &metrics.bytes_out);
         for (count, counter) in self.packets_in.iter_mut().zip(&metrics.packets_in) {
-            take_into(count, counter);
+            drain_into_counter(count, counter);
         }
         let out = &metrics.packets_out;
         let sent = std::mem::take(&mut self.packets_out);
@@ -388,14 +388,14 @@ impl FlushAndMetricsBatch {
             (sent.pubrel, &out.pubrel),
             (sent.pubcomp, &out.pubcomp),
         ] {
-            take_into(&mut u64::from(count), counter);
+            drain_into_counter(&mut u64::from(count), counter);
         }
         if let Some(delay) = self.delay.take() {
             metrics.delivery_seconds.observe(delay.as_secs_f64());
         }
         for qos in 0..3 {
-            take_into(&mut self.received[qos], &metrics.messages_received[qos]);
-            take_into(&mut self.delivered[qos], &metrics.messages_delivered[qos]);
+            drain_into_counter(&mut self.received[qos], &metrics.messages_received[qos]);
+            drain_into_counter(&mut self.delivered[qos], &metrics.messages_delivered[qos]);
         }
         if self.expired > 0 {
             let expired = metrics.messages_dropped.with_label_values(&["expired"]);
@@ -420,7 +420,7 @@ fn count(
     *delay = (*delay).max(written.delay);
 }
 
-fn take_into(count: &mut u64, counter: &prometheus::IntCounter) {
+fn drain_into_counter(count: &mut u64, counter: &prometheus::IntCounter) {
     if *count > 0 {
         counter.inc_by(std::mem::take(count));
     }

@@ -20,7 +20,7 @@ use parking_lot::RwLock;
 use rumormq_gossip::{MemberState, Stamp};
 
 use crate::backlog::BlockStore;
-use crate::broker::naming::is_of_edge_link;
+use crate::broker::naming::is_edge_link_client;
 use crate::broker::record::SessionRecoveryPoint;
 use crate::broker::settings::Limits;
 use crate::cluster::Cluster;
@@ -129,7 +129,7 @@ impl BrokerContext {
 
     /// Returns the longest time for which a client's session may outlive its connection.
     pub(super) fn max_expiry(&self, client_id: &str) -> Duration {
-        if is_of_edge_link(client_id) {
+        if is_edge_link_client(client_id) {
             Duration::from_secs(u32::MAX.into())
         } else {
             self.limits().max_session_expiry

@@ -11,7 +11,9 @@ use crate::broker::client::{Client, ClientState, Subscriber};
 use crate::codec::packet::{Connect, Packet, PacketId, ReasonCode};
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
-use crate::observation::trace::{Happening, OutgoingPacketTraceTap, Trace, TraceEvent, cut, message, packet};
+use crate::observation::trace::{
+    Happening, OutgoingPacketTraceTap, Trace, TraceEvent, message, packet, truncate_event_text,
+};
 use crate::router::MatchedReceivers;
 use crate::topic::Topic;
 
@@ -33,7 +35,7 @@ impl BrokerContext {
         if self.tracer.is_on_clients() {
             self.tell_of_client(connect.client_id, |payload_max| {
                 let connect = Packet::Connect(Box::new(connect.clone()));
-                packet(Happening::Received, connect_id(&connect), &connect, payload_max)
+                packet(Happening::Received, connect_client_id(&connect), &connect, payload_max)
                     .with_some("address", peer)
             });
         }
@@ -67,7 +69,7 @@ impl BrokerContext {
     pub(crate) fn trace_acl_denied(&self, client: &Client, topic: &str, why: impl Fn() -> String) {
         let made = || {
             let told = TraceEvent::of(Happening::Denied, client.id());
-            TraceEvent { topic: Some(cut(topic)), ..told }.with("why", why())
+            TraceEvent { topic: Some(truncate_event_text(topic)), ..told }.with("why", why())
         };
         client.tell(|_| made());
         if self.tracer.is_on_topics()
@@ -190,7 +192,7 @@ impl BrokerContext {
         for trace in &traced.traces {
             trace.push(at_ms, |_| {
                 let told = TraceEvent { event: Happening::Routed, ..TraceEvent::default() };
-                TraceEvent { topic: Some(cut(topic.as_str())), ..told }
+                TraceEvent { topic: Some(truncate_event_text(topic.as_str())), ..told }
                     .with("delivered", delivered - traced.before.0)
                     .with("dropped", dropped - traced.before.1)
                     .with_some("subscribers", locals.as_deref())
@@ -223,7 +225,7 @@ impl BrokerContext {
     }
 }
 
-fn connect_id<'a>(packet: &'a Packet<'_>) -> &'a str {
+fn connect_client_id<'a>(packet: &'a Packet<'_>) -> &'a str {
     match packet {
         Packet::Connect(connect) => connect.client_id,
         _ => "",

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
 
 use super::last_publishes::LastRetainedPublishes;
-use super::{Deliverer, DeliveryCause, is_diverted};
+use super::{Deliverer, DeliveryCause, is_for_urgent_session};
 use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::RetainedCorrection;
@@ -155,7 +155,7 @@ impl Deliverer {
         correction: &RetainedCorrection,
         batch: &mut FlushAndMetricsBatch,
     ) -> Option<()> {
-        let (topic, record) = (topic_of(&correction.topic)?, &state.record);
+        let (topic, record) = (topic_of_retained_key(&correction.topic)?, &state.record);
         // The message is looked up and sent under the client's lock, so a newer one follows it.
         let found = self.retained.find(topic, batch.now);
         let stamp = found.as_ref().map_or(correction.stamp, |found| found.entry.stamp());
@@ -177,7 +177,7 @@ impl Deliverer {
         };
         let options = CombinedSubscriptionOptions::of_all(matching.iter().copied().filter(is_meant))?;
         let all = CombinedSubscriptionOptions::of_all(matching.into_iter())
-            .filter(|all| !is_diverted(client, &all.identifiers))?;
+            .filter(|all| !is_for_urgent_session(client, &all.identifiers))?;
         let may_repeat = !correction.is_only_copy || is_elsewhere || stamp != correction.stamp;
         let now = batch.now;
         let deliver = |message: &ApplicationMessage<'_>| {
@@ -193,7 +193,7 @@ impl Deliverer {
             .ok()
         };
         let delivered = match found {
-            Some(found) => value::with_application(&found.entry, found.expires_at, deliver)?,
+            Some(found) => value::with_decoded_retained(&found.entry, found.expires_at, deliver)?,
             None if correction.qos.is_some() => None,
             None => deliver(&ApplicationMessage {
                 retain: true,
@@ -209,6 +209,6 @@ impl Deliverer {
 }
 
 /// Returns the topic of a key in the set of retained messages.
-pub(super) fn topic_of(key: &[u8]) -> Option<Topic<'_>> {
+pub(super) fn topic_of_retained_key(key: &[u8]) -> Option<Topic<'_>> {
     Topic::new(std::str::from_utf8(key).ok()?).ok()
 }

@@ -19,7 +19,7 @@ use rumormq_gossip::{IncarnationId, Winner};
 use tokio::sync::oneshot::{self, error::TryRecvError};
 
 use super::Deliverer;
-use super::corrections::topic_of;
+use super::corrections::topic_of_retained_key;
 use super::last_publishes::{LastRetainedPublish, PublishArrival};
 use crate::broker::client::Subscriber;
 use crate::broker::context::FlushAndMetricsBatch;
@@ -115,7 +115,7 @@ impl MissedRetainedResender {
         is_fenced: bool,
         batch: &mut FlushAndMetricsBatch,
     ) -> usize {
-        let (retained, topic, now) = (&self.delivery.retained, topic_of(&id.0), batch.now);
+        let (retained, topic, now) = (&self.delivery.retained, topic_of_retained_key(&id.0), batch.now);
         let locals = topic.map(|topic| self.router.matches(topic, None).locals).unwrap_or_default();
         let Some(topic) = topic.filter(|_| !locals.is_empty()) else {
             steps.waiting.extend(
@@ -146,7 +146,7 @@ impl MissedRetainedResender {
             steps.waiting.push_back((now + RETAINED_CHANGE_RECHECK_AFTER, id));
             return locals.len();
         }
-        if shown.is_some() || latest.as_ref().is_none_or(is_published_removal) {
+        if shown.is_some() || latest.as_ref().is_none_or(is_subscriber_visible_tombstone) {
             let is_given = value::payload(lapse.given.as_ref()) == value::payload(shown.as_ref());
             // Only the incarnation that took the publish counts. A later one has merely restored the message, and
             // another node may still deliver the publish for the earlier one.
@@ -231,7 +231,7 @@ impl MissedRetainedResender {
         now: Instant,
     ) -> Option<RetainedCorrection> {
         let latest = cluster.sets.retained_or_cleared(key)?;
-        let shown = self.delivery.retained.find(topic_of(key)?, now).map(|it| it.entry);
+        let shown = self.delivery.retained.find(topic_of_retained_key(key)?, now).map(|it| it.entry);
         let qos = shown.as_ref().and_then(value::summary).map(|it| it.qos);
         let is_owed = match last.arrival {
             PublishArrival::Live => false,
@@ -240,7 +240,7 @@ impl MissedRetainedResender {
             PublishArrival::Late | PublishArrival::PutOff => true,
         };
         let differs = crc32fast::hash(value::payload(shown.as_ref())) != last.checksum;
-        (is_owed && differs && (shown.is_some() || is_published_removal(&latest))).then(|| {
+        (is_owed && differs && (shown.is_some() || is_subscriber_visible_tombstone(&latest))).then(|| {
             RetainedCorrection {
                 topic: key.clone(),
                 stamp: latest.entry.stamp(),
@@ -253,6 +253,6 @@ impl MissedRetainedResender {
 }
 
 /// Returns whether an entry is a tombstone of which subscribers are told.
-fn is_published_removal(latest: &Winner) -> bool {
+fn is_subscriber_visible_tombstone(latest: &Winner) -> bool {
     latest.entry.value().is_none() && latest.entry.remark() != SILENT_RETAINED_REMOVAL_MARK
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Deliverer, DeliveryCause, is_diverted};
+use super::{Deliverer, DeliveryCause, is_for_urgent_session};
 use crate::access::edge::edge_name;
 use crate::access::lane::EdgePriorityLane;
 use crate::backlog::{
@@ -10,7 +10,7 @@ use crate::backlog::{
 };
 use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
-use crate::broker::naming::lane_of;
+use crate::broker::naming::priority_lane_of_client;
 use crate::custody::{StreamRetentionPin, StreamToCurrentOwner};
 use crate::machine::clock::InstantWallConverter;
 use crate::message::{PublishId, QueuedMessage};
@@ -48,7 +48,7 @@ impl Deliverer {
         };
         // Skip a message that the urgent session of a bridge or an edge carries. Messages from a merged session have
         // passed this check already.
-        if source != MessageSource::StaleSession && is_diverted(client, &all.identifiers) {
+        if source != MessageSource::StaleSession && is_for_urgent_session(client, &all.identifiers) {
             return false;
         }
         let delivered = queued.message.with_application(|application| {
@@ -82,7 +82,7 @@ impl Deliverer {
             let record = &state.record;
             let is_wanted = |topic: Topic<'_>| {
                 // The urgent session of a bridge or an edge keeps a message even if its topic is no longer urgent.
-                let is_subscribed = lane_of(client.id()) == Some(EdgePriorityLane::Urgent)
+                let is_subscribed = priority_lane_of_client(client.id()) == Some(EdgePriorityLane::Urgent)
                     || record
                         .subscriptions
                         .keys()
@@ -93,7 +93,7 @@ impl Deliverer {
             let unwanted: Vec<_> =
                 messages.extract_if(.., |it| !Topic::new(it.message.topic()).is_ok_and(is_wanted)).collect();
             let names = || unwanted.iter().map(|queued| queued.message.publish).collect();
-            blocks.note_exit(exit_of_unreadable(client), receiver, names);
+            blocks.note_exit(removal_reason_when_denied(client), receiver, names);
         }
         self.note_run(client, &state.session, &messages, loaded.run.is_doubtful(), clocks.now);
         if state.session.handle_loaded(&loaded.run, messages, clocks.now) {
@@ -109,7 +109,7 @@ impl Deliverer {
 
 /// Makes the origin keep a publish that the session has skipped while catching up, so that it can be fetched later.
 #[cold]
-pub(super) fn note_passed(
+pub(super) fn keep_skipped_at_origin(
     state: &mut ClientState,
     id: &str,
     context: &BrokerContext,
@@ -137,7 +137,7 @@ pub(super) fn note_passed(
 
 /// Returns how to account for queued messages that a client may no longer read. For an edge they count as lost, because
 /// it has not chosen its subscriptions.
-pub(crate) fn exit_of_unreadable(client: &Client) -> BacklogRemovalReason {
+pub(crate) fn removal_reason_when_denied(client: &Client) -> BacklogRemovalReason {
     edge_name(client.id()).map_or(BacklogRemovalReason::End(NoLongerOwedReason::Unwanted), |_| {
         BacklogRemovalReason::Loss(LossReason::Grant)
     })

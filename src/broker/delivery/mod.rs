@@ -21,8 +21,8 @@ use crate::backlog::{
 use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::{Client, ClientGuard, ClientState, PackedSessionGuard, Subscriber};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
-use crate::broker::naming::{SKIP_URGENT_SUBSCRIPTION_ID, lane_of};
-use crate::broker::record::report_loss;
+use crate::broker::naming::{SKIP_URGENT_SUBSCRIPTION_ID, priority_lane_of_client};
+use crate::broker::record::log_client_message_loss;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::routing::Routing;
 use crate::broker::rules::RuleRunner;
@@ -35,8 +35,8 @@ use crate::session::frames::PublishFrames;
 use crate::session::{DeliveryOptions, DropReason, MessageSource, Session, SessionDeliveryOutcome};
 use crate::topic::Topic;
 pub use corrector::MissedRetainedResender;
-pub(super) use late::exit_of_unreadable;
-use late::note_passed;
+use late::keep_skipped_at_origin;
+pub(super) use late::removal_reason_when_denied;
 pub(super) use stored::{CachedReadAccess, JobOrRecordAccess, QueueOrHistorySubscription};
 
 /// The reason why a client gets a message.
@@ -125,7 +125,7 @@ impl Deliverer {
         }
         for local in &matches.locals {
             let client = &local.subscriber.0;
-            if !local.identifiers.is_empty() && is_diverted(client, &local.identifiers) {
+            if !local.identifiers.is_empty() && is_for_urgent_session(client, &local.identifiers) {
                 continue;
             }
             match client.lock_without_waking() {
@@ -221,7 +221,7 @@ impl Deliverer {
         };
         drop(guard);
         if let Some(reason) = begins_to_lose {
-            report_loss(client.id(), reason);
+            log_client_message_loss(client.id(), reason);
         }
         if let SessionDeliveryOutcome::Dropped(reason) = delivered
             && self.rules.listen_to(RuleEvent::DeliveryDropped)
@@ -260,7 +260,7 @@ impl Deliverer {
         let limits = self.context.limits_on(state.record.identity.scope().map(|it| &*it.listener));
         state.session.sends_each = limits.capabilities.overlapping_subscriptions
             == OverlappingSubscriptions::Each
-            && lane_of(client.id()).is_none();
+            && priority_lane_of_client(client.id()).is_none();
     }
 
     /// Like [`deliver_copy`], for a live publish to a sleeper: an offline session that is packed to save memory. The
@@ -293,8 +293,8 @@ impl Deliverer {
 
 /// Returns whether these Subscription Identifiers leave a message to the urgent session of a bridge or an edge.
 #[inline(never)]
-fn is_diverted(client: &Client, identifiers: &[NonZeroU32]) -> bool {
-    identifiers.contains(&SKIP_URGENT_SUBSCRIPTION_ID) && lane_of(client.id()).is_some()
+fn is_for_urgent_session(client: &Client, identifiers: &[NonZeroU32]) -> bool {
+    identifiers.contains(&SKIP_URGENT_SUBSCRIPTION_ID) && priority_lane_of_client(client.id()).is_some()
 }
 
 /// Follows up on a message that was not sent at once: pages the backlog, has the origin keep it, or records its loss.
@@ -315,7 +315,7 @@ fn note_unsent(
     match unsent {
         SessionDeliveryOutcome::Queued => batch.has_sealed |= context.page_backlog(client, state),
         SessionDeliveryOutcome::PassedOver if let Some(publish) = frames.publish() => {
-            note_passed(state, client.id(), context, publish, frames.application().topic, batch);
+            keep_skipped_at_origin(state, client.id(), context, publish, frames.application().topic, batch);
         }
         // The loss of a retained publish is not certain, because the node may resend it as a correction.
         SessionDeliveryOutcome::Dropped(DropReason::QueueFull) if frames.application().retain => {

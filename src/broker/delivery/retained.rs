@@ -51,7 +51,7 @@ impl Deliverer {
             let last = filter.has_wildcards();
             self.retained.search_on(filter, search);
             self.send_found(client, epoch, filter, search, batch);
-            if !put_back(client, epoch, current) || last {
+            if !put_back_retained_search(client, epoch, current) || last {
                 break;
             }
         }
@@ -88,7 +88,7 @@ impl Deliverer {
             // The message is looked up and sent under the same lock. A newer message is stored before it is delivered,
             // so the client gets it after this one.
             let Some(found) = self.retained.take_found(search, batch.now) else { return };
-            value::with_application(&found.entry, found.expires_at, |application| {
+            value::with_decoded_retained(&found.entry, found.expires_at, |application| {
                 let frames = &mut PublishFrames::new(application, batch.now);
                 self.deliver_copy(client, state, &subscription, DeliveryCause::Retained, frames, batch)
             });
@@ -131,7 +131,9 @@ impl Deliverer {
         // The message is looked up and sent under the same lock. A newer message is stored before it is delivered, so
         // the session gets it after this one.
         match self.retained.find(topic, now).filter(|_| payload.is_none()) {
-            Some(found) => value::with_application(&found.entry, found.expires_at, deliver).unwrap_or(()),
+            Some(found) => {
+                value::with_decoded_retained(&found.entry, found.expires_at, deliver).unwrap_or(())
+            }
             None => deliver(&ApplicationMessage::plain(topic, payload.unwrap_or_default(), qos)),
         }
         batch.finish(&self.context.metrics);
@@ -141,7 +143,11 @@ impl Deliverer {
 
 /// Returns an unfinished search to its client. Returns `false` if the client has another connection by now, which
 /// starts the search again.
-fn put_back(client: &Client, epoch: u64, current: Box<(TopicFilter, RetainedCursor)>) -> bool {
+fn put_back_retained_search(
+    client: &Client,
+    epoch: u64,
+    current: Box<(TopicFilter, RetainedCursor)>,
+) -> bool {
     let mut state = client.lock();
     let here = state.epoch == epoch;
     let subscribed = state.record.subscriptions.contains_key(&current.0.clone().into());

@@ -20,7 +20,7 @@ use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
 use crate::cluster::host::{ClaimPurpose, DepartingSessionHandle, SessionPortion};
-use crate::cluster::origin_of;
+use crate::cluster::origin_id_of;
 use crate::custody::{SessionCatchUpPositions, SessionCatchUpRange};
 use crate::machine::clock;
 use crate::observation::trace::{Happening, TraceEvent};
@@ -85,7 +85,7 @@ impl OutgoingHandovers {
         } else {
             state.detach();
             // Drop shared messages whose origins know that this node stops: those origins give them to other members.
-            let is_told = |origin: &IncarnationId| told.contains(&origin_of(origin));
+            let is_told = |origin: &IncarnationId| told.contains(&origin_id_of(origin));
             if !told.is_empty() {
                 state
                     .session

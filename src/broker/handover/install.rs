@@ -95,7 +95,7 @@ impl SessionInstaller {
     /// Returns an error if the client has a later session here than one with this claim. If it has made a clean start
     /// since, the older session must not come back.
     pub(super) fn check_newest(&self, id: &str, claim: Stamp) -> Result<(), MalformedSession> {
-        let later = self.sessions.find(id).filter(|former| !is_older(former, claim));
+        let later = self.sessions.find(id).filter(|former| !has_older_claim(former, claim));
         later.map_or(Ok(()), |_| Err(MalformedSession))
     }
 
@@ -129,7 +129,7 @@ impl SessionInstaller {
             });
         }
         if let SessionSnapshotSource::Replica(part) = &mut source {
-            ancestry.notes.had_below.extend(had_below(part));
+            ancestry.notes.had_below.extend(replica_positions_by_origin(part));
             session.continue_from_replica(part);
         }
         session.spread_ids(getrandom::u64().unwrap_or_default());
@@ -171,7 +171,8 @@ impl SessionInstaller {
         let is_restricted = state.record.subscriptions.values().any(|subscription| subscription.restricted);
         drop(state);
         client.awaits_former.store(true, Ordering::Release);
-        let former = self.sessions.registry().replace_if(client.clone(), |former| is_older(former, claim));
+        let former =
+            self.sessions.registry().replace_if(client.clone(), |former| has_older_claim(former, claim));
         let former = former.map_err(|_| MalformedSession)?;
         match &former {
             Some(former) => self.merge_former(client, former, has_notes, now),
@@ -202,7 +203,7 @@ impl SessionInstaller {
     ) -> Result<(), MalformedSession> {
         let now = clock::now();
         let (head, mut session, mut ancestry) = self.open_image(image, now)?;
-        ancestry.notes.had_below.extend(had_below(&part));
+        ancestry.notes.had_below.extend(replica_positions_by_origin(&part));
         ancestry.fresh = Some(SessionRecoveryPoint {
             last: ancestry.version.last(),
             restored_on: None,
@@ -276,11 +277,11 @@ impl SessionInstaller {
 
 /// Returns whether `former` has an earlier claim than `claim`. A session that is being opened has none, and is not
 /// older.
-fn is_older(former: &Client, claim: Stamp) -> bool {
+fn has_older_claim(former: &Client, claim: Stamp) -> bool {
     former.claim() > Stamp::default() && former.claim() < claim
 }
 
 /// Returns, for each origin, the number below which the replica of a lost node has had all publishes.
-fn had_below(part: &SessionCatchUpRange) -> BTreeMap<u64, u64> {
+fn replica_positions_by_origin(part: &SessionCatchUpRange) -> BTreeMap<u64, u64> {
     part.after.iter().map(|(origin, position)| (*origin, position.from)).collect_map()
 }

@@ -11,7 +11,7 @@ use crate::broker::persistence::RestoredSession;
 use crate::broker::record::{SessionRecordSnapshot, SessionSnapshotHeader};
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
-use crate::cluster::origin_of;
+use crate::cluster::origin_id_of;
 use crate::custody::SessionCatchUpRange;
 use crate::machine::clock::InstantWallConverter;
 use crate::session::saved::SavedSessionState;
@@ -74,8 +74,8 @@ impl SessionInstaller {
                 .image(id, &*self.context, &live, InstantWallConverter::read())
                 .ok_or(MalformedSession)?;
             // The lost node has given its own publishes to the session directly.
-            image.ancestry.notes.had_below = BTreeMap::from([(origin_of(&replica.head.of), 0)]);
-            let starts: Vec<u64> = replica.starts().map(|start| origin_of(&start)).collect();
+            image.ancestry.notes.had_below = BTreeMap::from([(origin_id_of(&replica.head.of), 0)]);
+            let starts: Vec<u64> = replica.starts().map(|start| origin_id_of(&start)).collect();
             (image, replica.positions(), starts, replica.head.of.clone())
         };
         // The session has to read what other nodes sent to the lost node after the last update of the replica.

@@ -88,7 +88,7 @@ impl SessionInstaller {
             stale.subscriptions,
             now,
         );
-        merge_readings(client, stale.readings.take());
+        merge_replay_positions(client, stale.readings.take());
         // After new subscriptions, the other node sends its snapshot again. Without a version, duplicate messages
         // cannot be recognized, so they are merged only from that second snapshot.
         let merged = match routed_by.is_some() && !has_version {
@@ -142,7 +142,7 @@ impl SessionInstaller {
             // Add the subscriptions to the new session before `former` ends, so that no message is missed in between.
             let routed_by =
                 self.merge_subscriptions(client, (former.claim().0, began), &ancestry, subscriptions, now);
-            merge_readings(client, readings);
+            merge_replay_positions(client, readings);
             self.routing.adopt_exclusive(client, now);
             let mut state = former.lock();
             let mut image = state.export(former, &mut SessionCatchUpRange::default(), &[], now);
@@ -199,7 +199,7 @@ impl SessionInstaller {
             let own = &state.record.lineage.ancestry;
             other.ancestry.end_fresh_if_known_to(own);
             (descends, former_filters) = (own.includes(&other.ancestry), None);
-            // Origins resend to a restarted node what its disk lacks. `had_below` identifies those duplicates.
+            // Origins resend to a restarted node what its disk lacks. `replica_positions_by_origin` identifies those duplicates.
             had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();
         }
         let SessionSnapshot { head, mut body, ancestry } = other;
@@ -430,7 +430,7 @@ fn demote_if_unconfirmed(record: &SessionRecord, ancestry: &mut SessionMergeMeta
 }
 
 /// Merges the replay positions in histories from another state of the client's session.
-fn merge_readings(client: &Client, others: SessionReplays) {
+fn merge_replay_positions(client: &Client, others: SessionReplays) {
     if !others.is_empty() {
         let mut state = client.lock();
         state.record.merge_readings(others);

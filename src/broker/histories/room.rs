@@ -83,7 +83,8 @@ impl Histories {
         let room = limit.saturating_sub(used.saturating_sub(own + here));
         // Offer each replicated node only 90 % of its share, because new records keep coming while it shrinks to that
         // size.
-        let share = fair_share(replicas.iter().map(|it| it.all).collect(), room - own.min(room / 2)) / 10 * 9;
+        let share =
+            fair_size_cap(replicas.iter().map(|it| it.all).collect(), room - own.min(room / 2)) / 10 * 9;
         for replica in replicas.iter().filter(|replica| replica.all > share) {
             cluster.replicas.tell_room_for_records(&replica.of, share);
         }
@@ -152,7 +153,7 @@ impl Histories {
 }
 
 /// Returns the size to which the largest of these have to be cut, for all to fit into `room`.
-fn fair_share(mut sizes: Vec<usize>, mut room: usize) -> usize {
+fn fair_size_cap(mut sizes: Vec<usize>, mut room: usize) -> usize {
     sizes.sort_unstable();
     let mut left = sizes.len().max(1);
     for size in sizes {
@@ -166,12 +167,12 @@ fn fair_share(mut sizes: Vec<usize>, mut room: usize) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::fair_share;
+    use super::fair_size_cap;
 
     #[test]
     fn small_replicas_leave_their_share_to_large_ones() {
         assert_eq!(
-            [vec![], vec![5], vec![200, 10], vec![90, 10, 70]].map(|it| fair_share(it, 100)),
+            [vec![], vec![5], vec![200, 10], vec![90, 10, 70]].map(|it| fair_size_cap(it, 100)),
             [100, 100, 90, 45]
         );
     }

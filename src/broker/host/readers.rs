@@ -52,10 +52,10 @@ impl CatchUpHost for ClusterHost {
     ) -> (CatchUpReplyEffect, Vec<FinishedCatchUpRange>) {
         let taken = self.0.upgrade().zip(self.client(id)).and_then(|(broker, client)| {
             let mut batch = FlushAndMetricsBatch::new(clock::now());
-            let has_all = take_entries(&broker.delivery, &client, step, &mut batch).is_some();
+            let has_all = deliver_missed_messages(&broker.delivery, &client, step, &mut batch).is_some();
             batch.finish(&broker.context.metrics);
             with_session_here(&client, |state| {
-                let ended = has_all.then(|| end_step(state, step)).flatten();
+                let ended = has_all.then(|| finish_catch_up_step(state, step)).flatten();
                 state.note_answered();
                 broker.context.page_backlog(&client, state);
                 ended
@@ -110,7 +110,7 @@ impl CatchUpHost for ClusterHost {
 
 /// Delivers the missed messages in a reply to a session, advancing its position with each under the same lock. Returns
 /// `None` if the session does not take all of them.
-fn take_entries(
+fn deliver_missed_messages(
     delivery: &Deliverer,
     client: &Arc<Client>,
     step: &CatchUpReply<'_>,
@@ -142,7 +142,7 @@ fn take_entries(
 
 /// Advances a session to the end of a reply whose missed messages it has taken, and decides whether it has caught up.
 /// Returns `None` if the reply is no longer valid for the session.
-fn end_step(
+fn finish_catch_up_step(
     state: &mut ClientState,
     step: &CatchUpReply<'_>,
 ) -> Option<(CatchUpReplyEffect, Vec<FinishedCatchUpRange>)> {

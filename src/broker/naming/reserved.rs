@@ -27,28 +27,28 @@ pub const EDGE_CONTROL_TOPIC: &str = "$SYS/edge";
 pub const SKIP_URGENT_SUBSCRIPTION_ID: NonZeroU32 = NonZeroU32::new(0x0fff_ffff).unwrap();
 
 /// Returns whether this is the ordinary or the urgent session of a bridge or an edge. `None` for other clients.
-pub fn lane_of(client_id: &str) -> Option<EdgePriorityLane> {
+pub fn priority_lane_of_client(client_id: &str) -> Option<EdgePriorityLane> {
     (edge_name(client_id).is_some() || client_id.starts_with(BRIDGE_CLIENT_ID_PREFIX))
         .then(|| EdgePriorityLane::of_session(client_id).0)
 }
 
 /// Returns the topic of a retained message about an edge: its `state`, which is 1 or 0, or its last `report`.
-pub fn edge_topic(name: &str, subject: &str) -> String {
+pub fn edge_status_topic(name: &str, subject: &str) -> String {
     format!("$SYS/edges/{name}/{subject}")
 }
 
 /// Returns whether this is the topic of the will that the hub gives the edge with this client identifier.
 pub fn is_own_edge_state(topic: &str, client_id: &str) -> bool {
-    edge_name(client_id).is_some_and(|name| topic == edge_topic(name, "state"))
+    edge_name(client_id).is_some_and(|name| topic == edge_status_topic(name, "state"))
 }
 
 /// Returns whether a session is at either end of the link of an edge. `max_session_expiry` does not limit those.
-pub fn is_of_edge_link(client_id: &str) -> bool {
+pub fn is_edge_link_client(client_id: &str) -> bool {
     edge_name(client_id).is_some() || client_id.starts_with(UPLINK_CLIENT_ID_PREFIX)
 }
 
 /// Returns whether a filter matches only topics of the broker.
-pub fn is_system(filter: &TopicFilter) -> bool {
+pub fn is_sys_topic_filter(filter: &TopicFilter) -> bool {
     filter.literal_prefix().next() == Some(SYS_TOPIC_ROOT)
 }
 

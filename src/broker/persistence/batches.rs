@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId};
 
-use super::entries::{for_each, write};
+use super::entries::{for_each_decoded_entry, write};
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table with the number of the last saved batch of each incarnation of the node.
@@ -40,7 +40,7 @@ impl SaveBatchNumbers {
         let SaveBatchNumbersState { restored, resends, .. } = &mut *self.0.lock();
         // A damaged disk may lack any batch. Its batch numbers are reset to 0, so that every replica counts as newer.
         *resends = !state.damage().is_empty();
-        for_each(state, LAST_SAVED_BATCH_TABLE, unreadable, |start, last: u64| {
+        for_each_decoded_entry(state, LAST_SAVED_BATCH_TABLE, unreadable, |start, last: u64| {
             restored.insert(postcard::from_bytes(start).ok()?, if *resends { 0 } else { last });
             Some(())
         })?;

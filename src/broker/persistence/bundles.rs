@@ -9,12 +9,14 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::entries::{for_each_raw, read_number, write_after};
-use super::sessions::{SESSION_DELIVERY_PROGRESS_TABLE, SESSION_QUEUE_ENTRIES_TABLE, queued_key};
+use super::entries::{append_store_value, decode_number_key, for_each_raw};
+use super::sessions::{
+    SESSION_DELIVERY_PROGRESS_TABLE, SESSION_QUEUE_ENTRIES_TABLE, session_queue_entry_key,
+};
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of bundles, each with the new messages of several offline sessions. The key is the bundle's
-/// [number](bundle_of), and the value is its [`BundledOfflineMessage`]s, one after the other.
+/// [number](bundle_number_of_session), and the value is its [`BundledOfflineMessage`]s, one after the other.
 pub(super) const OFFLINE_MESSAGE_BUNDLES_TABLE: StoreTable = StoreTable("bundles");
 /// The most sessions whose new messages share one store entry (a bundle). The entry is rewritten whenever one of them
 /// changes.
@@ -45,12 +47,12 @@ pub(super) struct OfflineMessageBundles {
 }
 
 /// Returns the number of the store entry (bundle) that a session shares with its neighbours for new messages.
-pub(super) fn bundle_of(session: u64) -> u64 {
+pub(super) fn bundle_number_of_session(session: u64) -> u64 {
     session / SESSIONS_PER_BUNDLE_MAX
 }
 
 /// Decodes the messages in a bundle, the store entry that several offline sessions share. The oldest comes first.
-pub(super) fn additions(mut bundle: &[u8]) -> impl Iterator<Item = BundledOfflineMessage<'_>> {
+pub(super) fn decode_bundled_messages(mut bundle: &[u8]) -> impl Iterator<Item = BundledOfflineMessage<'_>> {
     std::iter::from_fn(move || {
         let addition;
         (addition, bundle) = postcard::take_from_bytes(bundle).ok()?;
@@ -62,34 +64,39 @@ impl OfflineMessageBundles {
     /// Reads the bundles from the disk that an earlier incarnation had not yet split into an entry for each message.
     pub fn restore(&mut self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
         for_each_raw(state, OFFLINE_MESSAGE_BUNDLES_TABLE, unreadable, |key, bundle| {
-            let readable = additions(bundle).fold(Vec::new(), |bytes, it| write_after(bytes, &it));
+            let readable =
+                decode_bundled_messages(bundle).fold(Vec::new(), |bytes, it| append_store_value(bytes, &it));
             let is_whole = readable == bundle;
             tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "restored");
-            self.stored.insert(read_number(key)?, readable);
+            self.stored.insert(decode_number_key(key)?, readable);
             is_whole.then_some(())
         })
     }
 
     /// Returns the messages of all saved bundles, each with the number of its session.
     pub fn additions(&self) -> impl Iterator<Item = BundledOfflineMessage<'_>> {
-        self.stored.values().flat_map(|bundle| additions(bundle))
+        self.stored.values().flat_map(|bundle| decode_bundled_messages(bundle))
     }
 
     /// Adds a session's new message to the session's bundle, which is written with the current batch.
     pub fn add(&mut self, addition: BundledOfflineMessage<'_>) {
-        let bundle = self.new.entry(bundle_of(addition.session)).or_default();
-        *bundle = write_after(std::mem::take(bundle), &addition);
+        let bundle = self.new.entry(bundle_number_of_session(addition.session)).or_default();
+        *bundle = append_store_value(std::mem::take(bundle), &addition);
     }
 
     /// Moves a session's messages from the entry that it shares with other sessions into entries of their own. Call
     /// this before any other change of the session is written.
     pub fn take_out(&mut self, session: u64, changes: &mut StoreChanges) {
-        let number = bundle_of(session);
-        if self.stored.get_mut(&number).is_some_and(|bundle| take_out(bundle, session, changes)) {
+        let number = bundle_number_of_session(session);
+        if self
+            .stored
+            .get_mut(&number)
+            .is_some_and(|bundle| unbundle_session_messages(bundle, session, changes))
+        {
             self.new.entry(number).or_default();
         }
         if let Some(bundle) = self.new.get_mut(&number) {
-            take_out(bundle, session, changes);
+            unbundle_session_messages(bundle, session, changes);
         }
     }
 
@@ -100,17 +107,17 @@ impl OfflineMessageBundles {
         while unpacked < BUNDLE_SPLIT_BYTES_PER_BATCH
             && let Some((number, bundle)) = self.stored.pop_first()
         {
-            additions(&bundle).for_each(|it| it.put(changes));
+            decode_bundled_messages(&bundle).for_each(|it| it.put(changes));
             changes.remove(OFFLINE_MESSAGE_BUNDLES_TABLE, &number.to_be_bytes());
             unpacked += bundle.len();
         }
         for (number, new) in std::mem::take(&mut self.new) {
-            if self.stored.contains_key(&number) || additions(&new).nth(1).is_some() {
+            if self.stored.contains_key(&number) || decode_bundled_messages(&new).nth(1).is_some() {
                 let bundle = self.stored.entry(number).or_default();
                 bundle.extend(new);
                 changes.put(OFFLINE_MESSAGE_BUNDLES_TABLE, &number.to_be_bytes(), bundle.clone());
             } else {
-                additions(&new).for_each(|it| it.put(changes));
+                decode_bundled_messages(&new).for_each(|it| it.put(changes));
             }
         }
     }
@@ -120,7 +127,7 @@ impl BundledOfflineMessage<'_> {
     fn put(&self, changes: &mut StoreChanges) {
         changes.put(
             SESSION_QUEUE_ENTRIES_TABLE,
-            &queued_key(self.session, self.number),
+            &session_queue_entry_key(self.session, self.number),
             self.queued.to_vec(),
         );
         self.progress.inspect(|progress| {
@@ -130,11 +137,14 @@ impl BundledOfflineMessage<'_> {
 }
 
 /// Moves the messages of `session` from `bundle` into entries of their own. Returns whether there were any.
-fn take_out(bundle: &mut Vec<u8>, session: u64, changes: &mut StoreChanges) -> bool {
-    let taken = additions(bundle).filter(|it| it.session == session).inspect(|it| it.put(changes)).count();
+fn unbundle_session_messages(bundle: &mut Vec<u8>, session: u64, changes: &mut StoreChanges) -> bool {
+    let taken = decode_bundled_messages(bundle)
+        .filter(|it| it.session == session)
+        .inspect(|it| it.put(changes))
+        .count();
     if taken > 0 {
-        let others = additions(bundle).filter(|it| it.session != session);
-        *bundle = others.fold(Vec::with_capacity(bundle.len()), |bytes, it| write_after(bytes, &it));
+        let others = decode_bundled_messages(bundle).filter(|it| it.session != session);
+        *bundle = others.fold(Vec::with_capacity(bundle.len()), |bytes, it| append_store_value(bytes, &it));
     }
     taken > 0
 }
@@ -150,7 +160,7 @@ mod tests {
             .iter()
             .filter(|(table, ..)| *table == OFFLINE_MESSAGE_BUNDLES_TABLE)
             .filter_map(|(.., bundle)| bundle);
-        bundles.flat_map(additions).for_each(|it| it.put(&mut all));
+        bundles.flat_map(decode_bundled_messages).for_each(|it| it.put(&mut all));
         let entries = all.iter().filter(|(table, ..)| *table != OFFLINE_MESSAGE_BUNDLES_TABLE);
         entries.filter_map(|(table, key, value)| Some((table, key.to_vec(), value?.to_vec()))).collect()
     }
@@ -174,7 +184,10 @@ mod tests {
                     if random(4) == 0 {
                         bundles.take_out(session, &mut disk);
                         for changes in [&mut disk, &mut model] {
-                            changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &queued_key(session, *number));
+                            changes.remove(
+                                SESSION_QUEUE_ENTRIES_TABLE,
+                                &session_queue_entry_key(session, *number),
+                            );
                             changes.put(
                                 SESSION_DELIVERY_PROGRESS_TABLE,
                                 &session.to_be_bytes(),

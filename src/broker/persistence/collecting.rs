@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use super::durability_gate::SaveBatchWaiters;
 use super::entries::write;
 use super::full_sync::ReplicaFullSync;
-use super::replicas::{are_replicated, write_changes};
+use super::replicas::{encode_changes_for_keeper, touches_replicated_table};
 use super::saved_message::{SavedDelayedMessage, SavedMessage};
 use super::{AfterSaveActions, BrokerStorage, CollectedSaveBatch, DELAYED_MESSAGES_TABLE};
 use crate::broker::client::WaitingSenderKind;
@@ -75,15 +75,13 @@ impl BrokerStorage {
         let mut sleepers = StoreChanges::default();
         let (positions, turns) =
             self.take_unsaved_sessions(number, full_sync, (changes, &mut sleepers), clocks, atomic);
-        passed_on.extend(write_changes(&sleepers, ReplicaScope::Sessions));
+        passed_on.extend(encode_changes_for_keeper(&sleepers, ReplicaScope::Sessions));
         if !changes.is_empty() || !sleepers.is_empty() {
             self.unsaved.positions.take(&positions, changes);
         }
-        if let Some(me) =
-            self.context.cluster().map(|it| it.context.me()).filter(|me| {
-                are_replicated(changes) || !passed_on.is_empty() || self.unsaved.batches.is_due(me)
-            })
-        {
+        if let Some(me) = self.context.cluster().map(|it| it.context.me()).filter(|me| {
+            touches_replicated_table(changes) || !passed_on.is_empty() || self.unsaved.batches.is_due(me)
+        }) {
             self.unsaved.batches.number(&me, changes);
         }
         changes.append(kept);

@@ -7,20 +7,20 @@ use crate::store::{StateFile, StoreError, StoreTable};
 
 /// Encodes a value.
 pub fn write(value: &impl Serialize) -> Vec<u8> {
-    write_after(Vec::with_capacity(24), value)
+    append_store_value(Vec::with_capacity(24), value)
 }
 
 /// Appends an encoded value to `bytes`.
 ///
 /// # Panics
 /// The value's type cannot be encoded. To go on without it would lose what was promised.
-pub fn write_after(bytes: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
+pub fn append_store_value(bytes: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
     postcard::to_io(value, bytes).expect("a stored value can be encoded")
 }
 
 /// Calls `take` with each key and value of a table. Counts the values that cannot be decoded or that `take` does not
 /// accept.
-pub fn for_each<T: DeserializeOwned>(
+pub fn for_each_decoded_entry<T: DeserializeOwned>(
     state: &StateFile,
     table: StoreTable,
     unreadable: &mut usize,
@@ -30,12 +30,14 @@ pub fn for_each<T: DeserializeOwned>(
 }
 
 /// Decodes two consecutive values. If the second is missing, as in data of release a0e3e2a, returns its default.
-pub fn read_both<A: DeserializeOwned, B: DeserializeOwned + Default>(bytes: &[u8]) -> Option<(A, B)> {
+pub fn decode_pair_or_default<A: DeserializeOwned, B: DeserializeOwned + Default>(
+    bytes: &[u8],
+) -> Option<(A, B)> {
     let (first, rest) = postcard::take_from_bytes(bytes).ok()?;
     Some((first, if rest.is_empty() { B::default() } else { postcard::from_bytes(rest).ok()? }))
 }
 
-/// Like [`for_each`], for values that `take` decodes itself.
+/// Like [`for_each_decoded_entry`], for values that `take` decodes itself.
 pub fn for_each_raw(
     state: &StateFile,
     table: StoreTable,
@@ -46,6 +48,6 @@ pub fn for_each_raw(
 }
 
 /// Decodes a key that is a number.
-pub fn read_number(key: &[u8]) -> Option<u64> {
+pub fn decode_number_key(key: &[u8]) -> Option<u64> {
     Some(u64::from_be_bytes(key.try_into().ok()?))
 }

@@ -4,7 +4,7 @@
 use rumormq_gossip::IncarnationId;
 
 use super::BrokerStorage;
-use super::entries::{for_each_raw, read_both, write};
+use super::entries::{decode_pair_or_default, for_each_raw, write};
 use crate::cluster::Cluster;
 use crate::custody::StreamRetentionPin;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
@@ -37,7 +37,7 @@ impl BrokerStorage {
         let (mut floors, mut routes) = (cluster.streams.floors(), Vec::new());
         for_each_raw(state, SESSION_STREAM_PINS_TABLE, unreadable, |client, pins| {
             let client = std::str::from_utf8(client).ok()?;
-            let (pins, filters) = read_pins(pins)?;
+            let (pins, filters) = decode_stream_pins_and_routes(pins)?;
             pins.into_iter().for_each(|pin| floors.pin(client, pin));
             routes.extend_from_slice(&filters);
             floors.keep_routes(client, filters);
@@ -50,9 +50,9 @@ impl BrokerStorage {
     }
 }
 
-fn read_pins(bytes: &[u8]) -> Option<(Vec<StreamRetentionPin>, Vec<TopicFilter>)> {
+fn decode_stream_pins_and_routes(bytes: &[u8]) -> Option<(Vec<StreamRetentionPin>, Vec<TopicFilter>)> {
     if let [0, pins @ ..] = bytes {
-        return read_both(pins);
+        return decode_pair_or_default(pins);
     }
     let pins: Vec<(u64, u64, IncarnationId, u64)> = postcard::from_bytes(bytes).ok()?;
     let pins =
@@ -72,10 +72,10 @@ mod tests {
             IncarnationId { name: NodeName::parse("a@b").expect("a name"), incarnation: Incarnation(5) };
         let pins = vec![StreamRetentionPin { claim: 1, origin: 2, position: 3 }];
         assert_eq!(
-            read_pins(&write(&vec![(1u64, 2u64, incarnation_id, 3u64)])),
+            decode_stream_pins_and_routes(&write(&vec![(1u64, 2u64, incarnation_id, 3u64)])),
             Some((pins.clone(), Vec::new()))
         );
         let routes = vec![TopicFilter::parse("t/#").expect("a filter")];
-        assert_eq!(read_pins(&write(&(0u8, &pins, &routes))), Some((pins, routes)));
+        assert_eq!(decode_stream_pins_and_routes(&write(&(0u8, &pins, &routes))), Some((pins, routes)));
     }
 }

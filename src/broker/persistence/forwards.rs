@@ -7,7 +7,7 @@ use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
-use super::entries::{for_each_raw, read_both, write};
+use super::entries::{decode_pair_or_default, for_each_raw, write};
 use crate::cluster::forward::{ForwardStreamId, StoredForwardChange, StoredForwardStreamKey};
 use crate::cluster::stream::SavedForward;
 use crate::cluster::wire::forward::PublishNumberAndStamp;
@@ -44,7 +44,7 @@ pub(super) struct PendingForwardEntry {
 
 impl PendingForwardEntry {
     pub fn read(bytes: &[u8]) -> Option<PendingForwardEntry> {
-        read_both(bytes).map(|(saved, number)| PendingForwardEntry { number, ..saved })
+        decode_pair_or_default(bytes).map(|(saved, number)| PendingForwardEntry { number, ..saved })
     }
 
     pub fn into_forward(self, message: Arc<Message>, clocks: InstantWallConverter) -> SavedForward {
@@ -111,7 +111,8 @@ impl BrokerStorage {
             Some(messages.get(&saved.message)?.clone()).map(|it| saved.into_forward(it, clocks))
         };
         for_each_raw(state, PENDING_FORWARDS_TABLE, unreadable, |key, value| {
-            let ((to, sequence), saved) = (read_buffered_key(key)?, PendingForwardEntry::read(value)?);
+            let ((to, sequence), saved) =
+                (decode_pending_forward_key(key)?, PendingForwardEntry::read(value)?);
             cluster.streams.restore_forward(
                 last_start.filter(|_| saved.number.is_some()),
                 to,
@@ -121,15 +122,19 @@ impl BrokerStorage {
             Some(())
         })?;
         for_each_raw(state, PAGED_INHERITED_FORWARDS_TABLE, unreadable, |key, value| {
-            cluster.streams.inherit_run(&read_inherited_key(key)?.0, self.read_run(value)?, true);
+            cluster.streams.inherit_run(&decode_inherited_forward_key(key)?.0, self.read_run(value)?, true);
             Some(())
         })?;
         for_each_raw(state, PAGED_FORWARDS_TABLE, unreadable, |key, value| {
-            cluster.streams.restore_run(last_start?, read_buffered_key(key)?.0, self.read_run(value)?);
+            cluster.streams.restore_run(
+                last_start?,
+                decode_pending_forward_key(key)?.0,
+                self.read_run(value)?,
+            );
             Some(())
         })?;
         for_each_raw(state, INHERITED_FORWARDS_TABLE, unreadable, |key, value| {
-            let (name, sequence) = read_inherited_key(key)?;
+            let (name, sequence) = decode_inherited_forward_key(key)?;
             cluster.streams.inherit(&name, sequence, forward(PendingForwardEntry::read(value)?), true);
             Some(())
         })
@@ -137,13 +142,13 @@ impl BrokerStorage {
 }
 
 /// Returns the destination and the position of a key in [`PENDING_FORWARDS_TABLE`].
-pub(super) fn read_buffered_key(key: &[u8]) -> Option<(NodeName, u64)> {
+pub(super) fn decode_pending_forward_key(key: &[u8]) -> Option<(NodeName, u64)> {
     let (node, sequence) = key.split_last_chunk()?;
     Some((NodeName::parse(std::str::from_utf8(node).ok()?).ok()?, u64::from_be_bytes(*sequence)))
 }
 
 /// Returns the stream and the position of a key in [`INHERITED_FORWARDS_TABLE`].
-pub(super) fn read_inherited_key(key: &[u8]) -> Option<(ForwardStreamId, u64)> {
+pub(super) fn decode_inherited_forward_key(key: &[u8]) -> Option<(ForwardStreamId, u64)> {
     let (name, sequence) = key.split_last_chunk()?;
     Some((postcard::from_bytes(name).ok()?, u64::from_be_bytes(*sequence)))
 }

@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 
 use super::BrokerStorage;
-use super::entries::{for_each, write};
+use super::entries::{for_each_decoded_entry, write};
 use crate::custody::SessionStreamPosition;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
@@ -34,7 +34,7 @@ impl SavedStreamPositions {
                 changes.put(STREAM_POSITIONS_TABLE, &write(origin), write(position));
             }
         }
-        *saved = with_some(positions);
+        *saved = wrap_positions_in_some(positions);
     }
 
     /// Makes the next call of [`SavedStreamPositions::take`] add all positions.
@@ -43,7 +43,7 @@ impl SavedStreamPositions {
     }
 }
 
-fn with_some(
+fn wrap_positions_in_some(
     positions: &BTreeMap<IncarnationId, SessionStreamPosition>,
 ) -> BTreeMap<IncarnationId, Option<SessionStreamPosition>> {
     positions.iter().map(|(origin, position)| (origin.clone(), Some(*position))).collect()
@@ -58,12 +58,17 @@ impl BrokerStorage {
     ) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
         let mut positions = BTreeMap::new();
-        for_each(state, STREAM_POSITIONS_TABLE, unreadable, |origin, position: SessionStreamPosition| {
-            positions.insert(postcard::from_bytes(origin).ok()?, position);
-            Some(())
-        })?;
+        for_each_decoded_entry(
+            state,
+            STREAM_POSITIONS_TABLE,
+            unreadable,
+            |origin, position: SessionStreamPosition| {
+                positions.insert(postcard::from_bytes(origin).ok()?, position);
+                Some(())
+            },
+        )?;
         cluster.streams.begin_storing(&positions);
-        *self.unsaved.positions.0.lock() = with_some(&positions);
+        *self.unsaved.positions.0.lock() = wrap_positions_in_some(&positions);
         Ok(())
     }
 }

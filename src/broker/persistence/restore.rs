@@ -7,11 +7,11 @@ use std::time::Instant;
 
 use rumormq_gossip::Stamp;
 
-use super::entries::{for_each, for_each_raw, read_number};
+use super::entries::{decode_number_key, for_each_decoded_entry, for_each_raw};
 use super::saved_message::{SavedDelayedMessage, SavedMessage};
 use super::sessions::{
     PAGED_SESSION_MESSAGES_TABLE, SESSION_DELIVERY_PROGRESS_TABLE, SESSION_HEADERS_TABLE,
-    SESSION_MESSAGES_TABLE, SESSION_QUEUE_ENTRIES_TABLE, read_queued_key,
+    SESSION_MESSAGES_TABLE, SESSION_QUEUE_ENTRIES_TABLE, decode_session_queue_entry_key,
 };
 use super::shares::RestoredGroupMessages;
 use super::stored_session::{StoredSession, StoredSessionQueueEntry};
@@ -77,13 +77,13 @@ impl BrokerStorage {
         self.restore_access(state, &mut restored, clocks)?;
         configure();
         self.restore_retained(state, &mut restored, clocks.now)?;
-        for_each(
+        for_each_decoded_entry(
             state,
             DELAYED_MESSAGES_TABLE,
             &mut restored.unreadable,
             |number, saved: SavedDelayedMessage| {
                 let due = clocks.to_instant(clocks.wall_ms.saturating_add(saved.left_ms(clocks)));
-                self.delayed.restore(read_number(number)?, due, saved.message.into_message(clocks)?);
+                self.delayed.restore(decode_number_key(number)?, due, saved.message.into_message(clocks)?);
                 restored.delayed += 1;
                 Some(())
             },
@@ -127,8 +127,8 @@ impl BrokerStorage {
         let unreadable = &mut restored.unreadable;
         let mut messages: HashMap<u64, Arc<Message>> = HashMap::new();
         let mut last = 0;
-        for_each(state, SESSION_MESSAGES_TABLE, unreadable, |number, saved: SavedMessage| {
-            last = read_number(number)?;
+        for_each_decoded_entry(state, SESSION_MESSAGES_TABLE, unreadable, |number, saved: SavedMessage| {
+            last = decode_number_key(number)?;
             let message = saved.into_message(clocks)?;
             // A message that no session has is removed from the disk when it is dropped here.
             message.on_disk.set(last, unsaved.unneeded());
@@ -147,7 +147,7 @@ impl BrokerStorage {
             Some(())
         };
         for_each_raw(state, SESSION_QUEUE_ENTRIES_TABLE, unreadable, |key, value| {
-            add(read_queued_key(key)?, value)
+            add(decode_session_queue_entry_key(key)?, value)
         })?;
         let (mut bundles, mut progress) =
             (unsaved.bundles.lock(), packed(state, SESSION_DELIVERY_PROGRESS_TABLE)?);
@@ -166,9 +166,9 @@ impl BrokerStorage {
         // installed.
         let (heads, runs) =
             (packed(state, SESSION_HEADERS_TABLE)?, packed(state, PAGED_SESSION_MESSAGES_TABLE)?);
-        let sessions: Vec<u64> = heads.from(&[]).filter_map(|head| read_number(head.key)).collect();
+        let sessions: Vec<u64> = heads.from(&[]).filter_map(|head| decode_number_key(head.key)).collect();
         *unreadable += heads.len() - sessions.len();
-        *unreadable += runs.from(&[]).filter(|run| read_queued_key(run.key).is_none()).count();
+        *unreadable += runs.from(&[]).filter(|run| decode_session_queue_entry_key(run.key).is_none()).count();
         let last_will = self.restore_wills(state, unreadable)?;
         unsaved.skip_to(sessions.last().copied().unwrap_or(0).max(last_will), last);
         let is_damaged = !state.damage().is_empty();

@@ -58,7 +58,7 @@ impl UnsavedRetainedLock {
         };
         pending.changed.insert(topic.into(), change);
         if !may_wait {
-            pending.due = Some(clock::beginning());
+            pending.due = Some(clock::process_base_instant());
         }
         pending.due.get_or_insert_with(|| clock::now() + pending.qos0_wait);
     }
@@ -68,7 +68,7 @@ impl BrokerStorage {
     /// Sets how long retained messages with QoS 0 may wait for the disk. Those that wait now go with the next batch.
     pub fn let_qos0_wait(&self, time: Duration) {
         let mut pending = self.unsaved.retained.0.lock();
-        (pending.qos0_wait, pending.due) = (time, pending.due.map(|_| clock::beginning()));
+        (pending.qos0_wait, pending.due) = (time, pending.due.map(|_| clock::process_base_instant()));
     }
 
     /// Marks a topic's new retained message, or its tombstone, to be written to disk.

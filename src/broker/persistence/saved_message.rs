@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::entries::write_after;
+use super::entries::append_store_value;
 use crate::machine::clock::InstantWallConverter;
 use crate::message::{Message, PortableMessage};
 
@@ -24,7 +24,7 @@ impl SavedMessage {
     /// Returns the encoding of what [`SavedMessage::of`] would return, but copies the payload only once.
     pub(super) fn write(message: &Message, clocks: InstantWallConverter) -> Vec<u8> {
         let bytes = Vec::with_capacity(message.topic().len() + message.payload().len() + 48);
-        write_after(bytes, &(clocks.wall_ms, PortableMessage::borrowed(message, clocks.now)))
+        append_store_value(bytes, &(clocks.wall_ms, PortableMessage::borrowed(message, clocks.now)))
     }
 
     pub(crate) fn of(message: &Message, clocks: InstantWallConverter) -> SavedMessage {

@@ -14,10 +14,10 @@ use rumormq_gossip::IncarnationId;
 
 use super::BrokerStorage;
 use super::bundles::{BundledOfflineMessage, OfflineMessageBundles};
-use super::entries::{read_both, write};
+use super::entries::{decode_pair_or_default, write};
 use super::full_sync::ReplicaFullSync;
 use super::saved_message::SavedMessage;
-use super::shares::{NonPersistentMemberMessage, take_jobs};
+use super::shares::{NonPersistentMemberMessage, take_unsaved_group_messages};
 use super::wills::{SavedWill, put_will};
 use crate::broker::client::{
     Client, ClientState, PackedOfflineSessions, SessionSaveState, StoredSessionParts, UnsavedDeliveryBurst,
@@ -25,7 +25,7 @@ use crate::broker::client::{
 };
 use crate::broker::context::BrokerContext;
 use crate::broker::record::{SessionMergeLog, SessionSnapshotHeader};
-use crate::cluster::origin_of;
+use crate::cluster::origin_id_of;
 use crate::custody::SessionStreamPosition;
 use crate::machine::clock::InstantWallConverter;
 use crate::message::{DeletableMessages, Message, QueuedMessage};
@@ -138,7 +138,7 @@ impl UnsavedSessions {
         let how = (self.put_message(changes, &queued.message, clocks), SavedQueueEntry::of(queued));
         match queued.token.as_ref().and_then(|token| token.origin()) {
             None => write(&how),
-            Some(origin) => write(&(how, Some(origin_of(origin)))),
+            Some(origin) => write(&(how, Some(origin_id_of(origin)))),
         }
     }
 
@@ -323,10 +323,11 @@ impl BrokerStorage {
                 changes.remove(SESSION_HEADERS_TABLE, &session.to_be_bytes());
                 changes.remove(SESSION_DELIVERY_PROGRESS_TABLE, &session.to_be_bytes());
                 messages.numbers().for_each(|number| {
-                    changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &queued_key(session, number))
+                    changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &session_queue_entry_key(session, number))
                 });
                 messages.runs().for_each(|run| {
-                    changes.remove(PAGED_SESSION_MESSAGES_TABLE, &queued_key(session, run.first()))
+                    changes
+                        .remove(PAGED_SESSION_MESSAGES_TABLE, &session_queue_entry_key(session, run.first()))
                 });
                 return;
             }
@@ -341,11 +342,11 @@ impl BrokerStorage {
             changes.put(SESSION_HEADERS_TABLE, &session.to_be_bytes(), write(&record));
         }
         for number in removed {
-            changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &queued_key(session, number));
+            changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &session_queue_entry_key(session, number));
         }
         for (number, queued) in added {
             let value = self.unsaved.sessions.write_queued(changes, &queued, clocks);
-            changes.put(SESSION_QUEUE_ENTRIES_TABLE, &queued_key(session, number), value);
+            changes.put(SESSION_QUEUE_ENTRIES_TABLE, &session_queue_entry_key(session, number), value);
         }
         self.put_runs(changes, (PAGED_SESSION_MESSAGES_TABLE, &session.to_be_bytes()), runs);
         if let Some(progress) = progress {
@@ -410,7 +411,7 @@ fn compare(
     saving.is_noted = false;
     let session = saving.number;
     if saving.parts != StoredSessionParts::All {
-        return Some((session, compare_unstored(client, (&mut state, saving), how, context)));
+        return Some((session, diff_non_persistent_session(client, (&mut state, saving), how, context)));
     }
     let needs_messages = std::mem::take(&mut saving.needs_messages);
     if !has_messages
@@ -424,7 +425,7 @@ fn compare(
         let messages = std::mem::take(&mut saving.messages);
         let mut jobs = Vec::new();
         if !state.record.ended {
-            jobs = take_jobs(&mut state.session, &mut saving.messages, context);
+            jobs = take_unsaved_group_messages(&mut state.session, &mut saving.messages, context);
             (saving.parts, saving.is_record_changed) = (StoredSessionParts::Jobs, true);
             saving.note();
             state.save_state = Some(saving);
@@ -476,7 +477,7 @@ fn compare(
 }
 
 /// Like [`compare`], for a session of which only the will and the messages of shared subscriptions are saved.
-fn compare_unstored(
+fn diff_non_persistent_session(
     client: &Arc<Client>,
     (state, mut saving): (&mut ClientState, Box<SessionSaveState>),
     SaveBatchParameters { series, has_messages, clocks, .. }: SaveBatchParameters,
@@ -493,7 +494,7 @@ fn compare_unstored(
     }
     if saving.parts == StoredSessionParts::Jobs {
         if std::mem::take(&mut saving.needs_messages) || has_messages || is_complete {
-            jobs = take_jobs(&mut state.session, &mut saving.messages, context);
+            jobs = take_unsaved_group_messages(&mut state.session, &mut saving.messages, context);
         } else if state.session.has_unnumbered() {
             saving.note();
         }
@@ -508,11 +509,12 @@ fn compare_unstored(
 /// Returns the three parts of a value in [`SESSION_DELIVERY_PROGRESS_TABLE`]. Earlier releases have written only the first one or two.
 pub(super) fn read_progress(value: &[u8]) -> Option<(SessionDeliveryProgress, SessionVersion, bool)> {
     let (progress, rest) = postcard::take_from_bytes(value).ok()?;
-    let (version, reserves_ids) = if rest.is_empty() { Default::default() } else { read_both(rest)? };
+    let (version, reserves_ids) =
+        if rest.is_empty() { Default::default() } else { decode_pair_or_default(rest)? };
     Some((progress, version, reserves_ids))
 }
 
-pub(super) fn queued_key(session: u64, number: u64) -> [u8; 16] {
+pub(super) fn session_queue_entry_key(session: u64, number: u64) -> [u8; 16] {
     let mut key = [0; 16];
     key[..8].copy_from_slice(&session.to_be_bytes());
     key[8..].copy_from_slice(&number.to_be_bytes());
@@ -520,7 +522,7 @@ pub(super) fn queued_key(session: u64, number: u64) -> [u8; 16] {
 }
 
 /// Returns the session's number and the message's number in it.
-pub(super) fn read_queued_key(key: &[u8]) -> Option<(u64, u64)> {
+pub(super) fn decode_session_queue_entry_key(key: &[u8]) -> Option<(u64, u64)> {
     let (session, number) = key.split_first_chunk()?;
     Some((u64::from_be_bytes(*session), u64::from_be_bytes(number.try_into().ok()?)))
 }

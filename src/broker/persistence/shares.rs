@@ -8,13 +8,13 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
-use super::entries::{for_each_raw, read_both, read_number, write};
+use super::entries::{decode_number_key, decode_pair_or_default, for_each_raw, write};
 use crate::backlog::MessageRun;
 use crate::broker::context::BrokerContext;
 use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
 use crate::cluster::shared::BacklogKey;
 use crate::cluster::shared::{BacklogChange, NamedBacklogs, StoredGroupBacklog};
-use crate::cluster::{Cluster, origin_of};
+use crate::cluster::{Cluster, origin_id_of};
 use crate::machine::clock::InstantWallConverter;
 use crate::message::Message;
 use crate::router::GroupMemberSelector;
@@ -77,7 +77,7 @@ impl GroupMessagesHeldByOrigins {
 }
 
 /// Returns the messages that a session has got through shared subscriptions since the last call, for saving.
-pub(super) fn take_jobs(
+pub(super) fn take_unsaved_group_messages(
     session: &mut Session,
     saved: &mut SavedSessionState,
     context: &BrokerContext,
@@ -89,7 +89,7 @@ pub(super) fn take_jobs(
         let (number, key) = (job.on_disk.number()?, GroupMemberSelector::key_of(queued.message.topic()));
         let entry = GroupBacklogEntry::new(queued.message.clone(), key, job.place);
         let kept = SharedMessage { share: token.share().clone(), entry };
-        Some(NonPersistentMemberMessage { number, kept, origin: token.origin().map(origin_of) })
+        Some(NonPersistentMemberMessage { number, kept, origin: token.origin().map(origin_id_of) })
     });
     jobs.collect()
 }
@@ -104,8 +104,9 @@ impl StoredGroupBacklogs {
         message: impl FnOnce(u64) -> Option<Arc<Message>>,
     ) -> Option<Option<u64>> {
         let (number, (saved, rest)): (_, (SavedGroupMessage, _)) =
-            (read_number(key)?, postcard::take_from_bytes(value).ok()?);
-        let (place, origin): (u64, Option<u64>) = if rest.is_empty() { (0, None) } else { read_both(rest)? };
+            (decode_number_key(key)?, postcard::take_from_bytes(value).ok()?);
+        let (place, origin): (u64, Option<u64>) =
+            if rest.is_empty() { (0, None) } else { decode_pair_or_default(rest)? };
         self.1.0.extend(origin.map(|origin| (place, origin)));
         // A message is deleted from the disk before the entries that refer to it, so it may be missing.
         let Some(message) = message(saved.message) else { return Some(Some(number)) };

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::entries::read_both;
+use super::entries::decode_pair_or_default;
 use super::sessions::read_progress;
 use crate::backlog::MessageRun;
 use crate::broker::record::{SessionMergeMetadata, SessionSnapshot};
@@ -31,7 +31,11 @@ pub(super) struct StoredSession<'a> {
 
 impl StoredSessionQueueEntry {
     pub fn decode(value: &[u8]) -> Option<StoredSessionQueueEntry> {
-        read_both(value).map(|((message, how), origin)| StoredSessionQueueEntry { message, how, origin })
+        decode_pair_or_default(value).map(|((message, how), origin)| StoredSessionQueueEntry {
+            message,
+            how,
+            origin,
+        })
     }
 
     /// Combines the saved delivery options with `message` into the session's queue entry with this number.
@@ -43,7 +47,7 @@ impl StoredSessionQueueEntry {
 impl StoredSession<'_> {
     /// Returns the decoded session, and whether it may have used packet identifiers that were not saved.
     pub fn decode(self) -> Option<(SessionSnapshot, bool)> {
-        let (head, notes) = read_both(self.head)?;
+        let (head, notes) = decode_pair_or_default(self.head)?;
         let (progress, version, reserves_ids) = read_progress(self.progress)?;
         let body = SessionProtocolSnapshot::new(progress, self.messages).with_runs(self.runs);
         let ancestry = SessionMergeMetadata { version, notes, ..SessionMergeMetadata::default() };

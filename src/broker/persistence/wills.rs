@@ -11,7 +11,7 @@ use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
-use super::entries::{for_each, read_number, write};
+use super::entries::{decode_number_key, for_each_decoded_entry, write};
 use crate::broker::client::{Client, ClientState};
 use crate::broker::record::{PendingWill, WillSnapshot};
 use crate::custody::NodePhase;
@@ -65,8 +65,8 @@ impl BrokerStorage {
     /// the highest number of a will.
     pub(super) fn restore_wills(&self, state: &StateFile, unreadable: &mut usize) -> Result<u64, StoreError> {
         let (now, mut last) = (clock::now(), 0);
-        for_each(state, WILLS_TABLE, unreadable, |number, saved: SavedWill| {
-            let number = read_number(number)?;
+        for_each_decoded_entry(state, WILLS_TABLE, unreadable, |number, saved: SavedWill| {
+            let number = decode_number_key(number)?;
             last = last.max(number);
             self.orphaned_wills.wills.lock().push(saved.into_orphan(number, now)?);
             Some(())

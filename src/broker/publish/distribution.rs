@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::PublishPipeline;
-use crate::backlog::trace_name;
+use crate::backlog::trace_publish_identity;
 use crate::broker::client::{Client, ClientState, SenderAwaitingAck, Subscriber, WaitingSenderKind};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::persistence::BrokerStorage;
@@ -47,7 +47,7 @@ impl PublishPipeline {
         {
             let numbered = cluster.streams.next_publication(retained);
             let name = cluster.streams.publish_id(numbered);
-            trace_name(name, application.topic.as_str(), application.payload);
+            trace_publish_identity(name, application.topic.as_str(), application.payload);
             (publication, publish) = (Some(numbered), Some(name));
         }
         // Mark the publish as seen by its No Local publisher. Another node may also have the publisher's session and

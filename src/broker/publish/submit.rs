@@ -236,7 +236,7 @@ impl PublishPipeline {
     #[cold]
     fn birth_of(&self, message: &ApplicationMessage<'_>) -> Option<Arc<sparkplug::SparkplugBirth>> {
         let topic = message.topic.as_str();
-        sparkplug::is_unmarked_data(topic, &message.properties.user_properties)
+        sparkplug::is_data_without_birth_id(topic, &message.properties.user_properties)
             .then(|| self.rules.last_birth(topic))?
     }
 
@@ -244,7 +244,7 @@ impl PublishPipeline {
     /// it is saved and replicated at once.
     #[inline(never)]
     fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut FlushAndMetricsBatch) {
-        if let Some((topic, true)) = sparkplug::certificate_for(message.topic.as_str())
+        if let Some((topic, true)) = sparkplug::birth_certificate_topic_for(message.topic.as_str())
             && let Ok(topic) = Topic::new(&topic)
         {
             let certificate = ApplicationMessage {
@@ -400,7 +400,7 @@ impl<'a> PublishSource<'a> {
                 let target = AuthzTarget { written, resolved: Some(message.topic) };
                 match authorizer.authorize(&publishing.permissions, client, action, target) {
                     AuthzDecision::Allow => {}
-                    denial => return Err(deny(publishing, client, message.topic, denial)),
+                    denial => return Err(report_denied_publish(publishing, client, message.topic, denial)),
                 }
             }
             PublishSource::Operator { .. } => {}
@@ -451,7 +451,7 @@ impl RecentPublishTopicCache {
 /// Reports and counts a publish that the client may not send. A missing verdict of the authorization service counts as
 /// a denial, because the publish can no longer wait.
 #[cold]
-fn deny(
+fn report_denied_publish(
     publishing: &PublishPipeline,
     client: &Client,
     topic: Topic<'_>,

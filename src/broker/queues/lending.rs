@@ -109,7 +109,7 @@ impl JobQueues {
                 return true;
             }
             let chosen = match is_denied {
-                true => next_in_turn(candidates, avoided, job, cluster)
+                true => next_node_round_robin(candidates, avoided, job, cluster)
                     .filter(|it| ledger.borrower(it.borrower).has_room(it.limit, it.workers)),
                 false => self.choose_node(group, ledger, candidates, job, avoided, cluster),
             };
@@ -295,7 +295,7 @@ fn candidates(ServedQueue { group, ledger, .. }: &mut ServedQueue, cluster: &Clu
 }
 
 /// Returns the node that follows `last`. A job visits all nodes in this way, until it finds a worker that may read it.
-fn next_in_turn<'a>(
+fn next_node_round_robin<'a>(
     candidates: &'a [WorkerNode],
     last: Option<ShareTarget>,
     job: &GroupBacklogEntry,

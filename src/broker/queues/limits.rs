@@ -37,7 +37,7 @@ impl JobQueues {
         for (share, max_age) in [(&queue.share, max_age), (&queue.dead, Duration::MAX)] {
             while jobs
                 .backlog(share)
-                .is_some_and(|it| it.bytes() > max_bytes || age_of_first(it, now) > max_age)
+                .is_some_and(|it| it.bytes() > max_bytes || oldest_job_age(it, now) > max_age)
             {
                 if dropped == QUEUE_JOBS_PER_PASS_MAX {
                     self.note_jobs(share);
@@ -57,7 +57,7 @@ impl JobQueues {
 }
 
 /// Returns the age of the oldest job, or zero if that has to be loaded first.
-fn age_of_first(backlog: &Backlog<GroupBacklogEntry>, now: Instant) -> Duration {
+fn oldest_job_age(backlog: &Backlog<GroupBacklogEntry>, now: Instant) -> Duration {
     let Some(first) = backlog.loaded_from(0).next() else { return Duration::ZERO };
     // A job restored from disk has lost its arrival time. It is at least as old as the paged-out jobs behind it, so use
     // their time.

@@ -64,7 +64,7 @@ impl JobQueues {
             let clocks = InstantWallConverter::read();
             let (waiting, dead) = cluster.shared.with_backlogs(|jobs| {
                 let mut size = jobs.backlog(&queue.share).map(|it| it.size(clocks)).unwrap_or_default();
-                for job in paused(queue, jobs) {
+                for job in jobs_awaiting_retry(queue, jobs) {
                     let age =
                         clocks.now.saturating_duration_since(job.message.taken_at.unwrap_or(clocks.now));
                     size.messages += 1;
@@ -108,7 +108,7 @@ impl JobQueues {
                 let backlog = jobs.backlog(if of_dead { &queue.dead } else { &queue.share });
                 let loose = backlog.into_iter().flat_map(|it| it.loose()).take(count);
                 let entries: Vec<_> =
-                    loose.chain(paused(queue, jobs).filter(|_| !of_dead)).cloned().collect();
+                    loose.chain(jobs_awaiting_retry(queue, jobs).filter(|_| !of_dead)).cloned().collect();
                 let runs: Vec<_> =
                     backlog.into_iter().flat_map(|it| it.unloaded_from(0)).take(count).cloned().collect();
                 (unsent, entries, runs)
@@ -140,7 +140,8 @@ impl JobQueues {
         self.with_queue(name, |queue, _, cluster| {
             let unsent = &queue.inbox.purge();
             cluster.shared.with_backlogs(|jobs| {
-                let (count, receiver) = (paused(queue, jobs).count(), BacklogReceiver::Group(&queue.share));
+                let (count, receiver) =
+                    (jobs_awaiting_retry(queue, jobs).count(), BacklogReceiver::Group(&queue.share));
                 let messages = jobs.all_lent(&queue.share).map(|job| &job.message).chain(unsent);
                 self.context
                     .blocks
@@ -249,7 +250,7 @@ impl JobQueues {
     }
 }
 
-fn paused<'a>(
+fn jobs_awaiting_retry<'a>(
     queue: &'a ServedQueue,
     jobs: &'a NamedBacklogs,
 ) -> impl Iterator<Item = &'a GroupBacklogEntry> {

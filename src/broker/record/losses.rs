@@ -12,7 +12,7 @@ impl SessionRecord {
     }
 
     /// Records the outcome of a delivery to the client. If the message was dropped and that has to be logged, returns
-    /// the reason for `report_loss`.
+    /// the reason for `log_client_message_loss`.
     pub fn note_outcome(&mut self, delivered: SessionDeliveryOutcome, now: Instant) -> Option<DropReason> {
         match delivered {
             SessionDeliveryOutcome::Dropped(DropReason::Offline) => None, // Expected for QoS 0, so not logged.
@@ -24,7 +24,7 @@ impl SessionRecord {
 
 /// Logs that a client loses messages. The client's lock must not be held.
 #[cold]
-pub fn report_loss(client: &str, reason: DropReason) {
+pub fn log_client_message_loss(client: &str, reason: DropReason) {
     let why = match reason {
         DropReason::Offline => return,
         DropReason::SlowConsumer => "it reads too slowly; see `rumormq slow`, or raise max_outbox_bytes",

@@ -17,7 +17,7 @@ mod timers;
 
 pub use image::{SessionSnapshot, SessionSnapshotHeader, WillSnapshot};
 pub use lineage::{SessionMergeLog, SessionMergeMetadata, SessionRecoveryPoint};
-pub use losses::report_loss;
+pub use losses::log_client_message_loss;
 pub use owed_retained::{PendingRetainedDeliveries, RetainedCorrection, RetainedCursor};
 pub use packed_record::PackedSessionRecord;
 pub use portable_record::SessionRecordSnapshot;

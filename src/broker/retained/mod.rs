@@ -111,7 +111,7 @@ impl RetainedMessages {
         }
         let kept = self.kept.read();
         let former = kept.topics.message(topic).filter(|held| !held.expired);
-        let (messages, bytes) = former.map_or((0, 0), |held| (1, footprint(&held.entry)));
+        let (messages, bytes) = former.map_or((0, 0), |held| (1, retained_memory_bytes(&held.entry)));
         kept.visible - messages < limits.max_retained_messages
             && kept.bytes - bytes + memory(topic.as_str().as_bytes(), value_len) <= limits.max_retained_bytes
     }
@@ -136,7 +136,7 @@ impl RetainedMessages {
         read: impl FnOnce(&[u8]) -> R,
     ) -> Option<R> {
         let found = self.find(topic, now)?;
-        value::with_application(&found.entry, found.expires_at, |application| read(application.payload))
+        value::with_decoded_retained(&found.entry, found.expires_at, |application| read(application.payload))
     }
 
     /// Returns the stamp of the topic's message, or of its removal. It is the lowest stamp if none is known.
@@ -317,7 +317,7 @@ impl RetainedMessages {
         mut visit: impl FnMut(&ApplicationMessage<'_>, u64),
     ) {
         self.for_each_stored(Some(filter), now, |held| {
-            value::with_application(&held.entry, None, |it| visit(it, held.number));
+            value::with_decoded_retained(&held.entry, None, |it| visit(it, held.number));
         });
     }
 
@@ -398,7 +398,7 @@ impl RetainedStore {
         });
         let former = former.and_then(|place| self.forget(place));
         let held = IndexedRetained { entry: entry.clone(), number, due, expired: false };
-        self.bytes += footprint(&held.entry);
+        self.bytes += retained_memory_bytes(&held.entry);
         self.visible += 1;
         let (place, _) = self.topics.insert(topic, Box::new(held));
         self.due.extend(due.map(|at| (at, place)));
@@ -418,7 +418,7 @@ impl RetainedStore {
             self.due.remove(&(at, place));
         }
         if !held.expired {
-            self.bytes -= footprint(&held.entry);
+            self.bytes -= retained_memory_bytes(&held.entry);
             self.visible -= 1;
         }
         (!held.expired).then(|| held.entry.clone())
@@ -431,7 +431,7 @@ impl RetainedStore {
             self.due.remove(&(at, place));
             let Some(held) = self.topics.at_mut(place) else { continue };
             if !std::mem::replace(&mut held.expired, true) {
-                self.bytes -= footprint(&held.entry);
+                self.bytes -= retained_memory_bytes(&held.entry);
                 self.visible -= 1;
             }
             debug_assert!(held.due == Some(at), "the expiry index disagrees with a retained message");
@@ -449,7 +449,7 @@ impl IndexedRetained {
     }
 }
 
-fn footprint(entry: &Entry) -> usize {
+fn retained_memory_bytes(entry: &Entry) -> usize {
     memory(entry.key(), entry.value().map_or(0, <[u8]>::len))
 }
 

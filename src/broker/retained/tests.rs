@@ -19,7 +19,7 @@ fn entry(topic: &str, payload: &[u8], lifetime_secs: Option<u64>, stamp: u64) ->
         properties: &PropertySet::EMPTY,
         expires_at: lifetime_secs.map(|secs| now + Duration::from_secs(secs)),
     };
-    let value = (!payload.is_empty()).then(|| value::write(&application, now));
+    let value = (!payload.is_empty()).then(|| value::encode_retained_message(&application, now));
     Entry::new(topic.as_bytes(), value.as_deref(), Stamp::at_ms(stamp))
 }
 
@@ -46,7 +46,7 @@ fn found(store: &RetainedMessages, text: &str, now: Instant) -> BTreeMap<String,
         store.search_on(&filter, &mut search);
         assert!(search.found.len() <= RETAINED_SEARCH_MATCHES_PER_STEP);
         while let Some(found) = store.take_found(&mut search, now) {
-            let message = value::with_application(&found.entry, found.expires_at, |application| {
+            let message = value::with_decoded_retained(&found.entry, found.expires_at, |application| {
                 let payload = String::from_utf8_lossy(application.payload).into_owned();
                 (application.topic.as_str().to_owned(), payload)
             });

@@ -25,7 +25,8 @@ impl RetainedMessages {
         now: Instant,
     ) -> Option<RetainedWrite> {
         let topic = application.topic;
-        let value = (!application.payload.is_empty()).then(|| value::write(application, now));
+        let value =
+            (!application.payload.is_empty()).then(|| value::encode_retained_message(application, now));
         let fits = value.as_ref().is_none_or(|value| {
             let has_room = || self.has_room(topic, value.len(), &self.context.limits());
             has_room() || {
@@ -75,7 +76,7 @@ impl RetainedMessages {
     /// it at `stamp`.
     #[cold]
     pub(crate) fn retain_ahead(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
-        self.show_ahead(&entry_of(application, stamp, now), HybridTime::with_stamp(stamp, now));
+        self.show_ahead(&build_retained_entry(application, stamp, now), HybridTime::with_stamp(stamp, now));
         self.publishes[1].fetch_add(1, Ordering::AcqRel);
     }
 
@@ -91,7 +92,11 @@ impl RetainedMessages {
     pub(crate) fn handle_race(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
         let present = self.stamp(application.topic);
         if present > stamp {
-            self.kept.write().lapses.handle_other(&entry_of(application, stamp, now), present, now);
+            self.kept.write().lapses.handle_other(
+                &build_retained_entry(application, stamp, now),
+                present,
+                now,
+            );
         }
     }
 
@@ -151,7 +156,7 @@ impl RetainedMessages {
     }
 }
 
-fn entry_of(application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) -> Entry {
-    let value = (!application.payload.is_empty()).then(|| value::write(application, now));
+fn build_retained_entry(application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) -> Entry {
+    let value = (!application.payload.is_empty()).then(|| value::encode_retained_message(application, now));
     Entry::new(application.topic.as_str().as_bytes(), value.as_deref(), stamp)
 }

@@ -24,7 +24,7 @@ struct RetainedHeader<'a> {
 }
 
 /// Encodes a message.
-pub fn write(application: &ApplicationMessage<'_>, now: Instant) -> Vec<u8> {
+pub fn encode_retained_message(application: &ApplicationMessage<'_>, now: Instant) -> Vec<u8> {
     let head = RetainedHeader {
         qos: application.qos as u8,
         lifetime_secs: remaining_expiry_secs(application.expires_at, now),
@@ -66,7 +66,7 @@ pub fn summary(entry: &Entry) -> Option<RetainedMetadata<'_>> {
 
 /// Calls `deliver` with the message. A large payload is not copied: it shares the bytes of the entry. Returns `None` if
 /// the entry is not a valid message, or some subscribers could not accept it.
-pub fn with_application<R>(
+pub fn with_decoded_retained<R>(
     entry: &Entry,
     expires_at: Option<Instant>,
     deliver: impl FnOnce(&ApplicationMessage<'_>) -> R,
@@ -152,11 +152,11 @@ mod tests {
                 properties: &set,
                 expires_at: lifetime.map(|lifetime| now + lifetime),
             };
-            let entry = Entry::new(name.as_bytes(), Some(&write(&application, now)), Stamp(1));
+            let entry = Entry::new(name.as_bytes(), Some(&encode_retained_message(&application, now)), Stamp(1));
             let summary = summary(&entry).unwrap();
             prop_assert_eq!((summary.topic, summary.qos), (application.topic, application.qos));
             prop_assert_eq!((summary.lifetime, summary.payload_len), (lifetime, len));
-            with_application(&entry, application.expires_at, |read| {
+            with_decoded_retained(&entry, application.expires_at, |read| {
                 assert_eq!((read.topic, read.payload, read.qos, read.retain), (application.topic, &payload[..], application.qos, true));
                 assert_eq!((read.properties, read.expires_at), (&set, application.expires_at));
                 assert_eq!(read.backing.is_some(), len >= SHARED_PAYLOAD_MIN, "large ones are shared");
@@ -167,7 +167,7 @@ mod tests {
         fn arbitrary_entries_cause_no_panic(key in vec(any::<u8>(), 0..9), value in vec(any::<u8>(), 0..40)) {
             let entry = Entry::new(&key, Some(&value), Stamp(1));
             let _ = summary(&entry);
-            let _ = with_application(&entry, None, |_| ());
+            let _ = with_decoded_retained(&entry, None, |_| ());
         }
     }
 }

@@ -37,7 +37,7 @@ impl Routing {
 
     /// Returns the text of a plain subscription that would read a queue or a history if the client made it now.
     pub(crate) fn declared_since(&self, client: &Client, filter: &SubscriptionFilter) -> Option<String> {
-        as_written(client, filter).filter(|text| {
+        as_unmounted_dollar_filter(client, filter).filter(|text| {
             filter.share.is_none()
                 && (self.reads_history(client, text) || self.jobs_name(client, text) != Ok(None))
         })
@@ -45,7 +45,7 @@ impl Routing {
 
     /// Returns a sentence for the operator if a plain subscription looks as if it were meant for a queue or a history.
     pub fn mistyped_filter_hint(&self, client: &Client, filter: &SubscriptionFilter) -> Option<&'static str> {
-        let text = as_written(client, filter)?;
+        let text = as_unmounted_dollar_filter(client, filter)?;
         let (first, rest) = text.split_once('/')?;
         let is_like = |word: &str| {
             strsim::jaro_winkler(&first[..first.floor_char_boundary(16)].to_lowercase(), word)
@@ -72,7 +72,10 @@ impl Routing {
 }
 
 /// Returns a subscription without the mountpoint, if it begins with `$` and reads neither a queue nor a history.
-fn as_written(client: &Client, SubscriptionFilter { share, filter }: &SubscriptionFilter) -> Option<String> {
+fn as_unmounted_dollar_filter(
+    client: &Client,
+    SubscriptionFilter { share, filter }: &SubscriptionFilter,
+) -> Option<String> {
     let is_group = share.as_ref().is_some_and(|name| name.as_str() == "$queue");
     (is_group || filter.as_str().contains('$')).then_some(())?;
     let record = &client.lock().record;

@@ -114,7 +114,7 @@ impl Routing {
     /// Takes over the exclusive subscriptions of a client whose session has arrived from another node.
     pub(crate) fn adopt_exclusive(&self, client: &Arc<Client>, now: Instant) {
         let Some(cluster) = self.context.cluster().filter(|_| self.exclusive.on) else { return };
-        for filter in plain_filters(client) {
+        for filter in non_shared_filters(client) {
             if cluster.sets.move_exclusive(&filter, client.id(), now) {
                 self.exclusive.holders.lock().insert(filter, client.clone());
             }
@@ -126,7 +126,7 @@ impl Routing {
         if !self.exclusive.on {
             return Vec::new();
         }
-        let filters = plain_filters(client);
+        let filters = non_shared_filters(client);
         let holders = self.exclusive.holders.lock();
         let is_held =
             |filter: &TopicFilter| holders.get(filter).is_some_and(|holder| Arc::ptr_eq(holder, client));
@@ -154,7 +154,7 @@ impl Routing {
     /// because that node has them now.
     pub(crate) fn hand_over_exclusive(&self, client: &Arc<Client>) {
         if self.exclusive.on {
-            for filter in plain_filters(client) {
+            for filter in non_shared_filters(client) {
                 self.exclusive.remove(&filter, client);
             }
         }
@@ -168,7 +168,7 @@ impl Routing {
 }
 
 /// Returns the client's subscriptions that are not shared. Only these can be exclusive.
-fn plain_filters(client: &Client) -> Vec<TopicFilter> {
+fn non_shared_filters(client: &Client) -> Vec<TopicFilter> {
     let state = client.lock();
     let plain = state.record.subscriptions.keys().filter(|filter| filter.share.is_none());
     plain.map(|filter| filter.filter.clone()).collect()

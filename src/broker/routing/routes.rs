@@ -12,7 +12,7 @@ use crate::access::lane::EdgePriorityLane;
 use crate::broker::auth::AclOperation;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::naming::JOBS_TOPIC_PREFIX;
-use crate::broker::naming::{ClientIdAndUsername, RewrittenTopic, is_system};
+use crate::broker::naming::{ClientIdAndUsername, RewrittenTopic, is_sys_topic_filter};
 use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
 use crate::history::{ReplayRequest, history_named_in};
 use crate::machine::clock;
@@ -316,7 +316,7 @@ impl Routing {
 
 /// Puts the mountpoint in front of a filter, unless the filter is below `$SYS`.
 fn mounted_filter(mountpoint: &str, filter: TopicFilter) -> Result<TopicFilter, ReasonCode> {
-    match mountpoint.is_empty() || is_system(&filter) {
+    match mountpoint.is_empty() || is_sys_topic_filter(&filter) {
         true => Ok(filter),
         false => {
             TopicFilter::parse(&format!("{mountpoint}{filter}")).map_err(|_| ReasonCode::TopicFilterInvalid)

@@ -9,7 +9,7 @@ use rumormq_gossip::Stamp;
 use crate::broker::retained::{RetainedMessages, value};
 use crate::machine::clock;
 use crate::rules::Births;
-use crate::sparkplug::{SparkplugBirth, certificate_for};
+use crate::sparkplug::{SparkplugBirth, birth_certificate_topic_for};
 use crate::topic::Topic;
 
 /// The most bytes of cached Sparkplug births. Beyond this size, the cache is cleared.
@@ -40,7 +40,7 @@ impl SparkplugBirthLookup {
     }
 
     fn find(&self, topic: &str, mark: Option<&str>, published_ms: u64) -> Option<Arc<SparkplugBirth>> {
-        let (topic, _) = certificate_for(topic)?;
+        let (topic, _) = birth_certificate_topic_for(topic)?;
         let last = self.last(&topic);
         match mark {
             None => last.filter(|(stamp, _)| stamp.ms() <= published_ms).map(|(_, birth)| birth),
@@ -56,7 +56,8 @@ impl SparkplugBirthLookup {
         if let Some(known) = self.remembered.lock().births.get(topic).filter(|it| it.0 == entry.stamp()) {
             return Some(known.clone());
         }
-        let birth = value::with_application(&entry, None, |it| Arc::new(SparkplugBirth::read(it.payload)))?;
+        let birth =
+            value::with_decoded_retained(&entry, None, |it| Arc::new(SparkplugBirth::read(it.payload)))?;
         let mut remembered = self.remembered.lock();
         if remembered.bytes > SPARKPLUG_BIRTH_CACHE_BYTES_MAX {
             *remembered = SparkplugBirthCache::default();

@@ -2,7 +2,7 @@
 
 use super::RuleRunner;
 use crate::access::Identity;
-use crate::access::client_id::{own_id, split_id};
+use crate::access::client_id::{own_id, split_mounted_client_id};
 use crate::broker::client::Client;
 use crate::broker::record::{ConnectionRecord, protocol};
 use crate::machine::clock;
@@ -23,7 +23,7 @@ impl SqlRuleClientFields<'_> {
         let peer = connection.and_then(|connection| connection.peer);
         match (name, connection) {
             ("clientid", _) => own_id(id).into(),
-            ("mountpoint", _) => split_id(id).map(|(mountpoint, _)| mountpoint).into(),
+            ("mountpoint", _) => split_mounted_client_id(id).map(|(mountpoint, _)| mountpoint).into(),
             ("username", _) => identity.username().into(),
             ("peerhost", _) => peer.map(|peer| peer.ip().to_canonical().to_string()).into(),
             ("peername", _) => peer.map(|peer| peer.to_string()).into(),

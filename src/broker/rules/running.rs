@@ -10,7 +10,7 @@ use super::RuleRunner;
 use super::births::SparkplugBirthsAtTime;
 use super::events::SqlRuleClientFields;
 use crate::access::edge::edge_name;
-use crate::backlog::trace_name;
+use crate::backlog::trace_publish_identity;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::{FlushAndMetricsBatch, TracedPublish};
 use crate::machine::clock;
@@ -177,7 +177,7 @@ impl RuleRunner {
         rule.counts.rows.fetch_add(rows.len() as u64, Relaxed);
         for keys in &rule.sinks {
             for name in rows.iter().filter_map(|row| self.keep_row(&keys.rows, row.clone())) {
-                trace_name(name, keys.rows.filter.as_str(), input.payload);
+                trace_publish_identity(name, keys.rows.filter.as_str(), input.payload);
             }
         }
         Ok(rows.len())

@@ -38,7 +38,9 @@ impl ShareGroups {
             return None;
         };
         let (mut batch, mut given) = (FlushAndMetricsBatch::new(now), 0);
-        while let Some(entry) = first_of(shared, share).filter(|_| given < GROUP_BACKLOG_MESSAGES_PER_PASS) {
+        while let Some(entry) =
+            oldest_loaded_group_message(shared, share).filter(|_| given < GROUP_BACKLOG_MESSAGES_PER_PASS)
+        {
             let (place, room) = (entry.place, self.room(&group, entry.message.qos));
             let kept = SharedMessage { share: share.clone(), entry };
             if self.give_kept(&group, kept, room, None, &mut batch).is_some() {
@@ -62,6 +64,9 @@ impl ShareGroups {
 }
 
 /// Returns the oldest message of a group's backlog, unless that has to be loaded first.
-fn first_of(shared: &SharedMessageStore, share: &SubscriptionFilter) -> Option<GroupBacklogEntry> {
+fn oldest_loaded_group_message(
+    shared: &SharedMessageStore,
+    share: &SubscriptionFilter,
+) -> Option<GroupBacklogEntry> {
     shared.with_backlogs(|waiting| waiting.backlog(share)?.loaded_from(0).next().cloned())
 }

@@ -70,7 +70,7 @@ impl SubscriptionManager {
 }
 
 /// Returns whether a client reads a queue as `$jobs/NAME/#` while `text` says `$queue/NAME`, or the reverse.
-pub(super) fn reads_in_other_form(client: &Client, filter: &SubscriptionFilter, text: &str) -> bool {
+pub(super) fn reads_queue_by_other_prefix(client: &Client, filter: &SubscriptionFilter, text: &str) -> bool {
     filter.queue().is_some()
         && client
             .lock()

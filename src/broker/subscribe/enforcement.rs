@@ -8,7 +8,7 @@ use crate::access::Identity;
 use crate::backlog::BacklogReceiver;
 use crate::broker::client::{BrokerCloseReason, Client, ClientState};
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::broker::delivery::exit_of_unreadable;
+use crate::broker::delivery::removal_reason_when_denied;
 use crate::machine::clock;
 use crate::router::MatchOptions;
 use crate::topic::Topic;
@@ -116,7 +116,11 @@ impl SubscriptionManager {
         state.attachment.iter().for_each(|attachment| attachment.signal.waker.wake());
         drop(state);
         let own = || taken.iter().filter(|it| it.token.is_none()).map(|it| it.message.publish).collect();
-        self.context.blocks.note_exit(exit_of_unreadable(client), BacklogReceiver::Client(client.id()), own);
+        self.context.blocks.note_exit(
+            removal_reason_when_denied(client),
+            BacklogReceiver::Client(client.id()),
+            own,
+        );
         self.shares.pass_on(taken, batch);
     }
 

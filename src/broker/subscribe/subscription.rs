@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::SubscriptionManager;
-use super::declared::reads_in_other_form;
+use super::declared::reads_queue_by_other_prefix;
 use crate::access::acl::AclRefusal;
 use crate::access::edge::edge_name;
 use crate::access::lane::EdgePriorityLane;
@@ -13,7 +13,7 @@ use crate::broker::client::{BrokerCloseReason, Client, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::context::IncidentKind;
 use crate::broker::naming::JOBS_TOPIC_PREFIX;
-use crate::broker::naming::{is_system, lane_of};
+use crate::broker::naming::{is_sys_topic_filter, priority_lane_of_client};
 use crate::broker::record::ReplayProgress;
 use crate::broker::routing::{EDGE_OPTIONS, ExclusiveSubscriptionTaken};
 use crate::broker::settings::Limits;
@@ -180,7 +180,7 @@ impl SubscriptionManager {
             return Err(ReasonCode::TopicFilterInvalid);
         }
         // The hub subscribes an edge node to its grant. The edge node itself may only subscribe to its urgent filters.
-        let lane = lane_of(subscribed.client.id());
+        let lane = priority_lane_of_client(subscribed.client.id());
         if let Some(name) = edge_name(subscribed.client.id()).filter(|_| subscribed.packet_id.is_some()) {
             let rights =
                 self.permissions.tables.edge_rights(name).filter(|_| lane == Some(EdgePriorityLane::Urgent));
@@ -205,7 +205,9 @@ impl SubscriptionManager {
             })?;
         // Refuse a switch from `$jobs/NAME/#` to `$queue/NAME`. Jobs would lose their topic prefix, so the client would
         // acknowledge them without calling its handler for `$jobs/NAME/#`.
-        if !text.starts_with(JOBS_TOPIC_PREFIX) && reads_in_other_form(&subscribed.client, &filter, text) {
+        if !text.starts_with(JOBS_TOPIC_PREFIX)
+            && reads_queue_by_other_prefix(&subscribed.client, &filter, text)
+        {
             self.explain_refusal(
                 subscribed,
                 text,
@@ -395,7 +397,7 @@ impl SubscriptionManager {
         {
             self.context.metrics.packets_out.suback.inc();
         }
-        let system: Vec<_> = retained.iter().filter(|filter| is_system(filter)).cloned().collect();
+        let system: Vec<_> = retained.iter().filter(|filter| is_sys_topic_filter(filter)).cloned().collect();
         // Leave the search for retained messages to the client's own task. There may be many, and this code may be
         // running on the task of a link between nodes.
         if self.retained.len() > 0 {

@@ -7,12 +7,12 @@ use std::time::Instant;
 use parking_lot::MutexGuard;
 
 use super::SubscriptionManager;
-use super::declared::reads_in_other_form;
+use super::declared::reads_queue_by_other_prefix;
 use crate::access::edge::edge_name;
 use crate::access::lane::EdgePriorityLane;
 use crate::broker::client::{BrokerCloseReason, Client};
 use crate::broker::context::{FlushAndMetricsBatch, STATE_CHANGES_BEFORE_YIELD};
-use crate::broker::naming::lane_of;
+use crate::broker::naming::priority_lane_of_client;
 use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
 use crate::topic::SubscriptionFilter;
 
@@ -41,7 +41,7 @@ impl SubscriptionManager {
         for text in filters.take(STATE_CHANGES_BEFORE_YIELD) {
             batch.count_change();
             let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
-                match edge_name(client.id()).and(lane_of(client.id())) {
+                match edge_name(client.id()).and(priority_lane_of_client(client.id())) {
                     // The hub manages the subscriptions of an edge node's ordinary session.
                     Some(EdgePriorityLane::Ordinary) => return Err(ReasonCode::NotAuthorized),
                     // Other nodes still replay messages that need the subscription. The edge node will retry.
@@ -50,7 +50,7 @@ impl SubscriptionManager {
                     }
                     _ => {}
                 }
-                if reads_in_other_form(client, &filter, text.as_ref()) {
+                if reads_queue_by_other_prefix(client, &filter, text.as_ref()) {
                     return Err(ReasonCode::NoSubscriptionExisted);
                 }
                 self.routing.remove_subscription(client, &filter, now).map(|()| filter)

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::SystemTopics;
 use crate::access::Identity;
-use crate::access::client_id::{own_id, split_id};
+use crate::access::client_id::{own_id, split_mounted_client_id};
 use crate::broker::client::Client;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::{ConnectionRecord, protocol};
@@ -131,7 +131,7 @@ impl SystemTopics {
         let topic =
             format!("$SYS/brokers/{}/clients/{}/{event}", self.context.node_name(), own_id(client_id));
         let mut payload = payload();
-        if let Some((mountpoint, _)) = split_id(client_id) {
+        if let Some((mountpoint, _)) = split_mounted_client_id(client_id) {
             payload["mountpoint"] = mountpoint.into();
         }
         self.submit_system((&topic, &payload.to_string()), batch);

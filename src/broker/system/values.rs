@@ -73,7 +73,7 @@ impl SystemTopics {
         let mut of_cluster: Vec<(String, String)> = [
             ("version", version.to_owned()),
             ("uptime", uptime.as_millis().to_string()),
-            ("datetime", utc(clock::wall())),
+            ("datetime", format_rfc3339_utc(clock::wall())),
             ("sysdescr", "RumorMQ".to_owned()),
             ("stats/connections/count", counts.connected.to_string()),
             ("stats/live_connections/count", counts.connected.to_string()),
@@ -99,7 +99,7 @@ impl SystemTopics {
 }
 
 /// Formats a time as in RFC 3339, in UTC and whole seconds.
-fn utc(time: SystemTime) -> String {
+fn format_rfc3339_utc(time: SystemTime) -> String {
     let secs = time.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
     let (days, of_day) = (secs / 86_400, secs % 86_400);
     // Counts in years of 365.2425 days since the year 0. They begin in March, so that the leap day is the last day of a
@@ -131,7 +131,7 @@ mod tests {
             (1_704_067_200, "2024-01-01T00:00:00Z"),
             (4_107_542_400, "2100-03-01T00:00:00Z"),
         ] {
-            assert_eq!(utc(UNIX_EPOCH + Duration::from_secs(secs)), text);
+            assert_eq!(format_rfc3339_utc(UNIX_EPOCH + Duration::from_secs(secs)), text);
         }
     }
 }

@@ -85,13 +85,13 @@ const CLUSTER_TABLE_SPECS: &[ClusterTableSpec] = {
         table(bans::BAN_KEY_PREFIX, LaterChange, Forever, T::apply_ban).in_backups(TableBackupHandlers { import: T::import_ban, ..VERBATIM_ROW_BACKUP }),
         table(edges::EDGE_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_edge)
             .in_backups(TableBackupHandlers { export: T::export_edge, ..VERBATIM_ROW_BACKUP }),
-        table(team::OPERATOR_KEY_PREFIX, LaterChange, Forever, apply_to_team)
+        table(team::OPERATOR_KEY_PREFIX, LaterChange, Forever, apply_operator_team_row)
             .in_backups(TableBackupHandlers { export: |it, row| it.team.operators.back_up(row.key), import: T::import_operator }),
-        table(team::OPERATOR_REMOVAL_KEY_PREFIX, LaterChange, Forever, apply_to_team)
+        table(team::OPERATOR_REMOVAL_KEY_PREFIX, LaterChange, Forever, apply_operator_team_row)
             .in_backups(TableBackupHandlers { import: T::import_operator_removal, ..VERBATIM_ROW_BACKUP }),
-        table(team::OPERATOR_PASSWORD_KEY_PREFIX, LaterChange, Month, apply_to_team),
-        table(team::OPERATOR_LOGOUT_KEY_PREFIX, AnyLaterWrite, Month, apply_to_team),
-        table(team::AUDIT_KEY_PREFIX, AnyLaterWrite, Month, apply_to_team),
+        table(team::OPERATOR_PASSWORD_KEY_PREFIX, LaterChange, Month, apply_operator_team_row),
+        table(team::OPERATOR_LOGOUT_KEY_PREFIX, AnyLaterWrite, Month, apply_operator_team_row),
+        table(team::AUDIT_KEY_PREFIX, AnyLaterWrite, Month, apply_operator_team_row),
         table(revisions::CONFIG_REVISION_KEY_PREFIX, LaterChange, Forever, T::apply_revision)
             .in_backups(TableBackupHandlers { export: T::export_revision, import: T::import_revision }),
         table(revisions::REPLACED_REVISION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_revision),
@@ -136,7 +136,7 @@ impl ClusterTableRow<'_> {
     }
 }
 
-fn apply_to_team(tables: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {
+fn apply_operator_team_row(tables: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {
     tables.team.show(row.key, row.value, row.stamp)
 }
 

@@ -53,7 +53,7 @@ pub(super) struct InvitationRegister {
     uses: RwLock<BTreeMap<String, InvitationUse>>,
 }
 
-fn replace<'a, T: serde::de::DeserializeOwned>(
+fn replace_entry_from_json<'a, T: serde::de::DeserializeOwned>(
     map: &'a mut BTreeMap<String, T>,
     key: &str,
     value: &[u8],
@@ -68,14 +68,17 @@ impl ClusterTables {
         ClusterTableRow { name, value, .. }: ClusterTableRow<'_>,
     ) -> Option<u64> {
         let expires_ms = match name.contains('/') {
-            true => replace(&mut self.invitations.uses.write(), name, value)?.expires_ms,
-            false => replace(&mut self.invitations.records.write(), name, value)?.expires_ms,
+            true => replace_entry_from_json(&mut self.invitations.uses.write(), name, value)?.expires_ms,
+            false => replace_entry_from_json(&mut self.invitations.records.write(), name, value)?.expires_ms,
         };
         Some(expires_ms.saturating_add(EXPIRED_INVITATION_TTL_MS))
     }
 
     pub(super) fn apply_uninformed(&self, row: ClusterTableRow<'_>) -> Option<u64> {
-        Some(replace(&mut self.invitations.uninformed.write(), row.name, row.value)?.expires_ms)
+        Some(
+            replace_entry_from_json(&mut self.invitations.uninformed.write(), row.name, row.value)?
+                .expires_ms,
+        )
     }
 
     /// Notes on all nodes which members do not know an invitation.

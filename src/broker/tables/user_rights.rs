@@ -15,7 +15,7 @@ use super::catalog::{ClusterTableRow, Imported};
 use super::users::USER_KEY_PREFIX;
 use super::{ClusterTables, UserRefused};
 use crate::access::Roles;
-use crate::access::acl::{denials_of_role, is_role_name};
+use crate::access::acl::{deny_only_role_name, is_role_name};
 use serde::{Deserialize, Serialize};
 
 pub(super) const USER_RIGHTS_KEY_PREFIX: &str = "rights/";
@@ -113,9 +113,11 @@ impl ClusterTables {
     pub fn roles_of(&self, user: Option<&str>) -> Roles {
         let roles = self.rights.of(user, |rights| rights.roles.clone()).unwrap_or_default();
         match user.and_then(|name| self.rights.restrictions(name)) {
-            Some(former) => {
-                roles.iter().cloned().chain(former.roles.iter().map(|role| denials_of_role(role))).collect()
-            }
+            Some(former) => roles
+                .iter()
+                .cloned()
+                .chain(former.roles.iter().map(|role| deny_only_role_name(role)))
+                .collect(),
             None => roles,
         }
     }

@@ -16,9 +16,9 @@ use crate::admin::next_page;
 use crate::admin::view::HistoriesView;
 use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
 use crate::broker::BackupKeyKind;
-use crate::cli::client::{NodeApiEndpoint, RequestNodeScope, parse};
+use crate::cli::client::{NodeApiEndpoint, RequestNodeScope, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::remote::ask::{print, tell};
+use crate::cli::remote::ask::{print, print_to_stderr};
 use crate::cluster::shared::BacklogKey;
 use crate::machine::clock;
 
@@ -62,7 +62,7 @@ impl ExportBackupArgs {
             } else {
                 "a node is down or unreachable"
             };
-            tell(&format!("rumormq: {why}: {note}"));
+            print_to_stderr(&format!("rumormq: {why}: {note}"));
         }
         self.name_records_left_out();
         let content = format!(
@@ -70,7 +70,7 @@ impl ExportBackupArgs {
             sources.len()
         );
         if self.is_piped() {
-            tell(&format!("the backup {content}"));
+            print_to_stderr(&format!("the backup {content}"));
             return Ok(());
         }
         print(&format!("{} {content}", self.file.display()))
@@ -78,10 +78,11 @@ impl ExportBackupArgs {
 
     fn name_records_left_out(&self) {
         // A node before 0.1.2 has no histories, and does not know the path.
-        let listed = (!self.histories)
-            .then(|| parse::<HistoriesView>(&self.target.ask("/api/v1/histories", &[]).ok()?).ok());
+        let listed = (!self.histories).then(|| {
+            parse_api_response::<HistoriesView>(&self.target.ask("/api/v1/histories", &[]).ok()?).ok()
+        });
         for history in listed.flatten().iter().flat_map(|it| &it.histories).filter(|it| it.bytes > 0) {
-            tell(&format!(
+            print_to_stderr(&format!(
                 "rumormq: the backup leaves out the records of the history {}: --histories saves them",
                 history.name
             ));
@@ -128,7 +129,8 @@ impl ExportBackupArgs {
         // A node may have joined meanwhile.
         let after = cluster(&self.target)?;
         // After its own restart, a node has members that are away only among those that do not answer.
-        let stats: StatsView = parse(&self.target.ask("/api/v1/stats", &[("scope", "cluster")])?)?;
+        let stats: StatsView =
+            parse_api_response(&self.target.ask("/api/v1/stats", &[("scope", "cluster")])?)?;
         let coverage = coverage(sources, [before, &after], stats.missing.into_iter().map(|it| it.node));
         let note = coverage.note();
         let entries = writer.finish(coverage).map_err(failed)?;

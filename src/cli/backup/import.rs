@@ -10,9 +10,9 @@ use clap::Args;
 use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use super::file::{BackupEntryCounts, BackupReader, BackupSummary};
 use crate::admin::view::{ImportedView, RestoredView};
-use crate::cli::client::{NodeApiEndpoint, parse};
+use crate::cli::client::{NodeApiEndpoint, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::remote::ask::{print, tell};
+use crate::cli::remote::ask::{print, print_to_stderr};
 
 /// Arguments of `rumormq import backup`.
 #[derive(Debug, Args)]
@@ -81,7 +81,7 @@ impl ImportBackupArgs {
         while let Some(page) = reader.next_page().map_err(|error| unread(error, all))? {
             let answer = self.target.post_for("/api/v1/restore", &page, BACKUP_PAGE_EXTRA_TIMEOUT);
             let ImportedView { restored, sessions_replaced } =
-                answer.and_then(|answer| parse(&answer)).map_err(|failure| match failure {
+                answer.and_then(|answer| parse_api_response(&answer)).map_err(|failure| match failure {
                     CommandFailure::Answer(why) => CommandFailure::Answer(format!(
                         "{path}: line {}: {why}. This line may be imported in part. {}",
                         reader.line(),
@@ -91,11 +91,11 @@ impl ImportBackupArgs {
                     failure => failure,
                 })?;
             replaced += sessions_replaced.unwrap_or(restored.sessions_kept);
-            add(all.get_or_insert_default(), restored);
+            add_page_to_restore_totals(all.get_or_insert_default(), restored);
         }
         self.tell_notes(&reader.finish().map_err(|error| unread(error, all))?);
         if replaced > 0 {
-            tell(&format!(
+            print_to_stderr(&format!(
                 "rumormq: the messages of {replaced} sessions are not imported, because their clients have begun new sessions: to \
                  get them, kick and ban these clients, and import again"
             ));
@@ -106,17 +106,17 @@ impl ImportBackupArgs {
     fn tell_notes(&self, summary: &BackupSummary) {
         let path = self.file.display();
         if summary.is_unchecked {
-            tell(&format!(
+            print_to_stderr(&format!(
                 "rumormq: {path} has format 1, without an end mark: it cannot be checked whether the backup is complete"
             ));
         }
         if let Some(note) = summary.coverage.note() {
-            tell(&format!("rumormq: {path}: {note}"));
+            print_to_stderr(&format!("rumormq: {path}: {note}"));
         }
     }
 }
 
-fn add(all: &mut RestoredView, page: RestoredView) {
+fn add_page_to_restore_totals(all: &mut RestoredView, page: RestoredView) {
     all.sessions += page.sessions;
     all.sessions_kept += page.sessions_kept;
     all.retained += page.retained;

@@ -8,9 +8,9 @@ use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use super::source::BackupSourceNode;
 use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{PageCursor, next_page};
-use crate::cli::client::{NodeApiEndpoint, parse};
+use crate::cli::client::{NodeApiEndpoint, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::remote::ask::tell;
+use crate::cli::remote::ask::print_to_stderr;
 
 /// The time without progress after which claimed sessions count as not to be found.
 const BACKUP_SESSION_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
@@ -41,7 +41,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
             if only.is_none() || !page.sessions.is_empty() {
                 (self.write)(&page)?;
             }
-            unfinished = cursor.as_deref().and_then(client_with_further_part);
+            unfinished = cursor.as_deref().and_then(client_id_of_backlog_cursor);
             if cursor.is_none() || only.is_some() && unfinished.is_none() {
                 return Ok(());
             }
@@ -55,7 +55,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
         nodes: impl Fn() -> Result<Vec<BackupSourceNode>, CommandFailure>,
     ) -> Result<(), CommandFailure> {
         let claimed = || {
-            parse::<HashSet<String>>(&target.ask_after(
+            parse_api_response::<HashSet<String>>(&target.ask_after(
                 BACKUP_PAGE_EXTRA_TIMEOUT,
                 "/api/v1/backup/clients",
                 &[],
@@ -63,7 +63,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
         };
         let mut left = match claimed() {
             Err(CommandFailure::Answer(_)) => {
-                tell(
+                print_to_stderr(
                     "rumormq: this node does not tell of sessions that have moved meanwhile, so they may be missing",
                 );
                 return Ok(());
@@ -88,7 +88,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
         }
         if let Some(first) = left.iter().min() {
             let count = left.len();
-            tell(&format!(
+            print_to_stderr(&format!(
                 "rumormq: {count} sessions are not in the backup, such as {first:?}: no node has given them"
             ));
         }
@@ -97,7 +97,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
 }
 
 /// Returns the client whose backlog goes on at a cursor.
-fn client_with_further_part(cursor: &str) -> Option<String> {
+fn client_id_of_backlog_cursor(cursor: &str) -> Option<String> {
     let PageCursor(place) = PageCursor::decode(cursor)?;
     Some(place.split_once('\0')?.0.to_owned()).filter(|client| !client.is_empty())
 }

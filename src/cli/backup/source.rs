@@ -2,7 +2,7 @@
 
 use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView};
-use crate::cli::client::{NodeApiEndpoint, parse, percent_encoded, unparse};
+use crate::cli::client::{NodeApiEndpoint, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 
 /// A node whose pages are saved.
@@ -26,12 +26,12 @@ impl BackupSourceNode {
 
     /// Asks for a page.
     pub fn page(&self, list: BackupList, cursor: Option<String>) -> Result<BackupPage, CommandFailure> {
-        let request = unparse(&BackupRequest { list, cursor })?;
-        parse(&self.through.post_for(&self.path, &request, BACKUP_PAGE_EXTRA_TIMEOUT)?)
+        let request = serialize_api_response(&BackupRequest { list, cursor })?;
+        parse_api_response(&self.through.post_for(&self.path, &request, BACKUP_PAGE_EXTRA_TIMEOUT)?)
     }
 }
 
 /// Returns a node's view of its cluster.
 pub(super) fn cluster(target: &NodeApiEndpoint) -> Result<ClusterView, CommandFailure> {
-    parse(&target.ask("/api/v1/cluster", &[])?)
+    parse_api_response(&target.ask("/api/v1/cluster", &[])?)
 }

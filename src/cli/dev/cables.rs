@@ -81,12 +81,12 @@ impl DevClusterLinkProxy {
         let absent = UnorderedNodePairs(shape.absent_cables(plugs.len() as u16).collect());
         let (cut, network) = (watch::Sender::new(absent.clone()), Arc::new(EmulatedNetwork::new(profile)?));
         let mut carriers = JoinSet::new();
-        spawn_in(&mut carriers, deliver(plugs.clone(), network.clone()));
+        spawn_in(&mut carriers, deliver_emulated_datagrams(plugs.clone(), network.clone()));
         for (to, listener) in (0..).zip(listeners) {
-            spawn_in(&mut carriers, carry_datagrams(plugs.clone(), to, cut.subscribe(), network.clone()));
+            spawn_in(&mut carriers, proxy_datagrams(plugs.clone(), to, cut.subscribe(), network.clone()));
             spawn_in(
                 &mut carriers,
-                carry_connections(
+                proxy_tcp_connections(
                     plugs.clone(),
                     listener,
                     to,
@@ -160,7 +160,7 @@ async fn open() -> io::Result<(TcpListener, UdpSocket)> {
     }
 }
 
-async fn carry_datagrams(
+async fn proxy_datagrams(
     plugs: Arc<[NodeProxyEndpoint]>,
     to: u16,
     cut: watch::Receiver<UnorderedNodePairs>,
@@ -179,14 +179,14 @@ async fn carry_datagrams(
 }
 
 /// Drives the network, and gives the nodes the datagrams that have crossed it.
-async fn deliver(plugs: Arc<[NodeProxyEndpoint]>, network: Arc<EmulatedNetwork>) {
+async fn deliver_emulated_datagrams(plugs: Arc<[NodeProxyEndpoint]>, network: Arc<EmulatedNetwork>) {
     loop {
         let CableDatagram { from, to, bytes } = network.drive().await;
         let _ = plugs[usize::from(from.unwrap_or(to))].udp.send_to(&bytes, plugs[usize::from(to)].node).await;
     }
 }
 
-async fn carry_connections(
+async fn proxy_tcp_connections(
     plugs: Arc<[NodeProxyEndpoint]>,
     listener: TcpListener,
     to: u16,
@@ -201,10 +201,10 @@ async fn carry_connections(
                 Ok((stream, source)) => {
                     let (plugs, cut, network, lines) = (plugs.clone(), cut.clone(), network.clone(), lines.clone());
                     spawn_in(&mut connections, async move {
-                        let from = dialler(plugs.clone(), source, to).await;
+                        let from = find_connecting_node(plugs.clone(), source, to).await;
                         // The connection has ended, which tells both ends.
                         let line = from.filter(|from| lines.site_of(*from) != lines.site_of(to)).map(|_| &*lines);
-                        let _ = carry(stream, from, to, plugs[usize::from(to)].node, cut, &network, line).await;
+                        let _ = proxy_tcp_connection(stream, from, to, plugs[usize::from(to)].node, cut, &network, line).await;
                     });
                 }
                 // There are too many open files. The only remedy is to wait.
@@ -216,18 +216,20 @@ async fn carry_connections(
 }
 
 /// Returns the node that has opened a connection to a plug.
-async fn dialler(plugs: Arc<[NodeProxyEndpoint]>, source: SocketAddr, to: u16) -> Option<u16> {
+async fn find_connecting_node(plugs: Arc<[NodeProxyEndpoint]>, source: SocketAddr, to: u16) -> Option<u16> {
     let look = move || {
         let socket = owner::socket_of(source, plugs[usize::from(to)].address)?;
         let mut nodes = (0..).zip(plugs.iter());
         nodes
-            .find(|(_, plug)| plug.process.read().is_some_and(|process| owner::has(process, &socket)))
+            .find(|(_, plug)| {
+                plug.process.read().is_some_and(|process| owner::process_has_socket(process, &socket))
+            })
             .map(|(index, _)| index)
     };
     spawn_blocking(look).await.ok()?
 }
 
-async fn carry(
+async fn proxy_tcp_connection(
     mut stream: TcpStream,
     from: Option<u16>,
     to: u16,
@@ -253,13 +255,13 @@ async fn carry(
     let (there, back) = (stream.split(), onward.split());
     let is_cut = |cut: &UnorderedNodePairs| cut.has(from, to);
     tokio::select! {
-        ended = carry_direction(there.0, forward, line, back.1.as_ref(), cut.clone(), is_cut) => ended,
-        ended = carry_direction(back.0, backward, line, there.1.as_ref(), cut, is_cut) => ended,
+        ended = proxy_one_direction(there.0, forward, line, back.1.as_ref(), cut.clone(), is_cut) => ended,
+        ended = proxy_one_direction(back.0, backward, line, there.1.as_ref(), cut, is_cut) => ended,
     }
 }
 
 /// Passes bytes over the network, and then over the WAN link if there is one.
-async fn carry_direction(
+async fn proxy_one_direction(
     from: impl AsyncReadExt + Unpin,
     direction: StreamDirection<'_>,
     line: Option<&WanLinkQuality>,
@@ -269,11 +271,11 @@ async fn carry_direction(
 ) -> io::Result<()> {
     let (crossing, crossed) = tokio::io::duplex(PROXY_READ_CHUNK_BYTES);
     let onward = async move {
-        let Some(line) = line else { return pump(crossed, to, cut, is_cut).await };
+        let Some(line) = line else { return copy_pausing_on_partition(crossed, to, cut, is_cut).await };
         let (delaying, delayed) = tokio::io::duplex(PROXY_READ_CHUNK_BYTES);
         tokio::select! {
             ended = line.delay(crossed, delaying) => ended,
-            ended = pump(delayed, to, cut, is_cut) => ended,
+            ended = copy_pausing_on_partition(delayed, to, cut, is_cut) => ended,
         }
     };
     tokio::select! {
@@ -284,7 +286,7 @@ async fn carry_direction(
 
 /// Passes bytes on until one end closes. Bytes that are on their way when the cable is cut arrive when it is repaired,
 /// as with TCP. So does the end of the stream.
-async fn pump(
+async fn copy_pausing_on_partition(
     mut from: impl AsyncReadExt + Unpin,
     to: &TcpStream,
     mut cut: watch::Receiver<UnorderedNodePairs>,

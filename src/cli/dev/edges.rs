@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::ports::DevClusterPorts;
 use crate::admin::view::{AddedEdgeView, EdgeRequest};
-use crate::cli::client::{NodeApiEndpoint, parse, unparse};
+use crate::cli::client::{NodeApiEndpoint, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::edges::EDGES_API_PATH;
 
@@ -23,12 +23,18 @@ filter = "farms/+/farm/#"
 "#;
 
 /// Adds an edge at the hub with these many nodes, and writes its token to a file. It blocks.
-pub(super) fn add(name: &str, ports: DevClusterPorts, nodes: u16, file: &Path) -> Result<(), CommandFailure> {
+pub(super) fn add_edge_and_write_token(
+    name: &str,
+    ports: DevClusterPorts,
+    nodes: u16,
+    file: &Path,
+) -> Result<(), CommandFailure> {
     let addresses = (0..nodes.min(3)).map(|node| format!("mqtt://{}", ports.mqtt(node))).collect();
     let request =
         EdgeRequest { name: name.to_owned(), grant: "farm".to_owned(), addresses, ..EdgeRequest::default() };
     let hub = NodeApiEndpoint { http: format!("http://{}", ports.http(0)), http_token_file: None };
-    let AddedEdgeView { token, .. } = parse(&hub.post(EDGES_API_PATH, &unparse(&request)?)?)?;
+    let AddedEdgeView { token, .. } =
+        parse_api_response(&hub.post(EDGES_API_PATH, &serialize_api_response(&request)?)?)?;
     std::fs::write(file, token)
         .map_err(|error| CommandFailure::System("cannot write the enrolment token of an edge", error))
 }

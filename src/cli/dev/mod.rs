@@ -139,19 +139,21 @@ impl DevArgs {
         for index in self.nodes..self.nodes + self.edges {
             let (name, hub) = (nodes.short_name(index), self.nodes);
             let file = nodes.data.file(&name);
-            let added = spawn_blocking(move || edges::add(&name, ports, hub, &file)).await;
+            let added =
+                spawn_blocking(move || edges::add_edge_and_write_token(&name, ports, hub, &file)).await;
             added.map_err(|error| CommandFailure::Children(error.to_string()))??;
             nodes.start(index, &cables).await?;
         }
-        let _traffic = self.traffic.then(|| traffic::start(ports, self.nodes + self.edges, self.network));
+        let _traffic =
+            self.traffic.then(|| traffic::start_demo_clients(ports, self.nodes + self.edges, self.network));
         let mut lines = console::lines();
         self.print_how_to_use(ports, lines.is_some());
         loop {
             tokio::select! {
                 Some((name, status)) = nodes.next_exit() => {
-                    say(&name, &format!("the node's process ended: {status}"));
+                    print_prefixed_line(&name, &format!("the node's process ended: {status}"));
                 }
-                Some(line) = next_line(&mut lines) => self.obey(&line, nodes, &cables).await,
+                Some(line) = next_stdin_line(&mut lines) => self.obey(&line, nodes, &cables).await,
                 // No node runs, and no console input can start one.
                 else => return Err(CommandFailure::Children("no node is left".to_owned())),
             }
@@ -315,7 +317,7 @@ impl NodeProcesses {
             cables.runs_as(index, child.id());
         }
         self.running.insert(index, RunningProcess { id: child.id(), _input: child.stdin.take() });
-        let ready = prefix_lines(&name, &mut child);
+        let ready = spawn_output_printers(&name, &mut child);
         let exit = spawn_in(&mut self.processes, async move { (index, child.wait().await) });
         match tokio::time::timeout(NODE_START_TIMEOUT, ready).await {
             Ok(Ok(())) => Ok(()),
@@ -432,7 +434,7 @@ fn start_process(
 }
 
 /// Returns the next line that the user types, or `None` if there is no more input.
-async fn next_line(lines: &mut Option<mpsc::Receiver<String>>) -> Option<String> {
+async fn next_stdin_line(lines: &mut Option<mpsc::Receiver<String>>) -> Option<String> {
     let line = lines.as_mut()?.recv().await;
     if line.is_none() {
         *lines = None;
@@ -442,21 +444,25 @@ async fn next_line(lines: &mut Option<mpsc::Receiver<String>>) -> Option<String>
 
 /// Prints the output of a node, with the node's name before each line. The receiver gets a value when the node reports
 /// that it is ready, and an error if its output ends before.
-fn prefix_lines(name: &str, child: &mut Child) -> oneshot::Receiver<()> {
+fn spawn_output_printers(name: &str, child: &mut Child) -> oneshot::Receiver<()> {
     let (ready, is_ready) = oneshot::channel();
     if let Some(output) = child.stderr.take() {
-        spawn(pass_on(name.to_owned(), output, None));
+        spawn(print_node_output(name.to_owned(), output, None));
     }
     if let Some(output) = child.stdout.take() {
-        spawn(pass_on(name.to_owned(), output, Some(ready)));
+        spawn(print_node_output(name.to_owned(), output, Some(ready)));
     }
     is_ready
 }
 
-async fn pass_on(name: String, output: impl AsyncRead + Unpin, mut ready: Option<oneshot::Sender<()>>) {
+async fn print_node_output(
+    name: String,
+    output: impl AsyncRead + Unpin,
+    mut ready: Option<oneshot::Sender<()>>,
+) {
     let mut lines = BufReader::new(output).lines();
     while let Ok(Some(line)) = lines.next_line().await {
-        say(&name, &line);
+        print_prefixed_line(&name, &line);
         if line.starts_with("ready ")
             && let Some(ready) = ready.take()
         {
@@ -465,7 +471,7 @@ async fn pass_on(name: String, output: impl AsyncRead + Unpin, mut ready: Option
     }
 }
 
-fn say(name: &str, line: &str) {
+fn print_prefixed_line(name: &str, line: &str) {
     print(&format!("{} | {line}\n", name.split('@').next().unwrap_or(name)));
 }
 

@@ -35,7 +35,11 @@ max_bytes = "16MiB"
 "#;
 
 /// Starts the clients. They end when the result is dropped.
-pub(super) fn start(ports: DevClusterPorts, nodes: u16, network: NetworkProfile) -> JoinSet<Infallible> {
+pub(super) fn start_demo_clients(
+    ports: DevClusterPorts,
+    nodes: u16,
+    network: NetworkProfile,
+) -> JoinSet<Infallible> {
     let pause = DEMO_CLIENT_PAUSE.max(
         network
             .time_for(BYTES_PER_SENSOR_READING * DEMO_SENSOR_ROOMS.len() * usize::from(nodes * (nodes - 1))),
@@ -49,22 +53,27 @@ pub(super) fn start(ports: DevClusterPorts, nodes: u16, network: NetworkProfile)
                 / (u32::from(nodes) * DEMO_SENSOR_ROOMS.len() as u32);
             spawn_in(&mut clients, async move {
                 tokio::time::sleep(phase).await;
-                again(move || sensor(address, node, room, pause)).await
+                reconnect_forever(move || run_demo_sensor(address, node, room, pause)).await
             });
         }
-        spawn_in(&mut clients, again(move || dashboard(address, node)));
+        spawn_in(&mut clients, reconnect_forever(move || run_demo_dashboard(address, node)));
     }
     clients
 }
 
-async fn again<F: Future<Output = io::Result<Infallible>>>(client: impl Fn() -> F) -> Infallible {
+async fn reconnect_forever<F: Future<Output = io::Result<Infallible>>>(client: impl Fn() -> F) -> Infallible {
     loop {
         let _ = client().await;
         tokio::time::sleep(DEMO_CLIENT_PAUSE).await;
     }
 }
 
-async fn sensor(address: SocketAddr, node: u16, room: &str, pause: Duration) -> io::Result<Infallible> {
+async fn run_demo_sensor(
+    address: SocketAddr,
+    node: u16,
+    room: &str,
+    pause: Duration,
+) -> io::Result<Infallible> {
     let mut stream = connect(address, &format!("sensor-{node}-{room}"), true).await?;
     let mut step = f64::from(node) * 40.0 + room.len() as f64 * 13.0;
     loop {
@@ -79,7 +88,7 @@ async fn sensor(address: SocketAddr, node: u16, room: &str, pause: Duration) -> 
             properties: Properties::NONE,
             payload: payload.as_bytes(),
         };
-        stream.ask(&codec::encoded(&Packet::Publish(publish), VERSION)).await?;
+        stream.ask(&codec::encode_or_empty(&Packet::Publish(publish), VERSION)).await?;
         tokio::time::sleep(pause).await;
     }
 }
@@ -91,7 +100,7 @@ fn reading(node: u16, room: &str, step: f64) -> (String, String) {
     (format!("farm/{room}{number}/air"), format!(r#"{{"t": {t:.1}, "humidity": {humidity:.0}}}"#))
 }
 
-async fn dashboard(address: SocketAddr, node: u16) -> io::Result<Infallible> {
+async fn run_demo_dashboard(address: SocketAddr, node: u16) -> io::Result<Infallible> {
     let mut stream = connect(address, &format!("dashboard-{node}"), false).await?;
     let options = SubscriptionOptions {
         qos: QoS::AtLeastOnce,
@@ -104,14 +113,14 @@ async fn dashboard(address: SocketAddr, node: u16) -> io::Result<Infallible> {
         filters: vec![("farm/+/air", options)],
         properties: Properties::NONE,
     };
-    let mut answer = codec::encoded(&Packet::Subscribe(subscribe), VERSION);
+    let mut answer = codec::encode_or_empty(&Packet::Subscribe(subscribe), VERSION);
     loop {
         let frame = stream.ask(&std::mem::take(&mut answer)).await?;
         if let Ok(Packet::Publish(Publish { packet_id: Some(packet_id), .. })) =
             codec::decode(&frame, VERSION)
         {
             let ack = Ack { packet_id, reason: ReasonCode::Success, properties: Properties::NONE };
-            answer = codec::encoded(&Packet::PubAck(ack), VERSION);
+            answer = codec::encode_or_empty(&Packet::PubAck(ack), VERSION);
         }
     }
 }
@@ -128,7 +137,7 @@ async fn connect(address: SocketAddr, client_id: &str, clean_start: bool) -> io:
         password: None,
         properties: Properties::NONE,
     };
-    stream.ask(&codec::encoded(&Packet::Connect(Box::new(connect)), VERSION)).await?;
+    stream.ask(&codec::encode_or_empty(&Packet::Connect(Box::new(connect)), VERSION)).await?;
     Ok(stream)
 }
 

@@ -226,7 +226,7 @@ impl ImportedContent {
         match &self.rules {
             Some((path, text)) => {
                 let path = path.display();
-                let translation = rules::translate(text, profile)
+                let translation = rules::translate_emqx_acl(text, profile)
                     .map_err(|error| CommandFailure::Usage(format!("{path}: {error}")))?;
                 for (line, note) in translation.notes.texts() {
                     let _ = writeln!(self.notes, "{path}: line {line}: {note}");
@@ -265,7 +265,7 @@ fn write_new(path: &Path, text: &str) -> io::Result<()> {
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
-    if let Ok(translation) = rules::translate(text, None) {
+    if let Ok(translation) = rules::translate_emqx_acl(text, None) {
         crate::access::acl::Acl::parse(&translation.acl).expect("an ACL file");
     }
     let _ = users::read_csv(text, |_| Ok(()));

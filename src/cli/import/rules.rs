@@ -11,10 +11,10 @@ mod tests;
 
 use std::fmt::Write;
 
-use super::terms::{ErlangTermError, parse};
-use crate::access::acl::is_well_worded;
+use super::terms::{ErlangTermError, parse_erlang_terms};
+use crate::access::acl::is_valid_acl_file_filter;
 use crate::access::emqx_topic::EmqxTopic;
-use crate::access::pattern::has_names;
+use crate::access::pattern::has_name_placeholders;
 use crate::access::rule_filter::AccessRuleFilter;
 use crate::topic::TopicFilter;
 use emqx::{ClientSelector, EmqxAccess, EmqxClientCondition, EmqxRule};
@@ -38,11 +38,11 @@ pub(super) struct EmqxAclTranslation {
 }
 
 /// Converts the rules. `profile` is the one that EMQX ran with, if it is known.
-pub(super) fn translate(
+pub(super) fn translate_emqx_acl(
     text: &str,
     profile: Option<EmqxSecurityProfile>,
 ) -> Result<EmqxAclTranslation, ErlangTermError> {
-    let terms = parse(text)?;
+    let terms = parse_erlang_terms(text)?;
     let mut writer = AclWriter::default();
     writer.result.acl.push_str("\norder first-match\n");
     let mut is_complete = false;
@@ -120,7 +120,8 @@ impl<'a> AclWriter<'a> {
         topic: EmqxTopic<'_>,
     ) {
         let is_eq = topic.is_exact && topic.text.contains(['+', '#']);
-        let filter = filter_for(clients.who, topic).filter(|filter| is_well_worded(!rule.allows, filter));
+        let filter =
+            filter_for(clients.who, topic).filter(|filter| is_valid_acl_file_filter(!rule.allows, filter));
         if !clients.is_exact || filter.is_none() {
             let (topic, for_clients) = (topic.text.to_owned(), !clients.is_exact);
             let loss = if rule.allows {
@@ -134,7 +135,7 @@ impl<'a> AclWriter<'a> {
             }
         }
         let eq = if is_eq && filter.is_some() { "eq " } else { "" };
-        let filter = filter.unwrap_or_else(|| widened(topic));
+        let filter = filter.unwrap_or_else(|| covering_topic_filter(topic));
         let from = clients.from.map(|network| format!("from {network} ")).unwrap_or_default();
         let accesses = rule.access.words(rule.allows, !is_eq);
         let kind = match &clients.who {
@@ -221,7 +222,10 @@ impl EmqxAccess {
 fn reach(topic: EmqxTopic<'_>) -> Option<TopicFilter> {
     // A name may have any number of levels.
     let before = topic.text.split_once("${").filter(|_| topic.has_placeholders());
-    TopicFilter::parse(&before.map_or_else(|| topic.text.to_owned(), |(before, _)| below(before))).ok()
+    TopicFilter::parse(
+        &before.map_or_else(|| topic.text.to_owned(), |(before, _)| wildcard_filter_for_prefix(before)),
+    )
+    .ok()
 }
 
 /// Returns the filter as it stands in the line for these clients. `None` if no line has the same meaning.
@@ -229,21 +233,21 @@ fn filter_for(who: ClientSelector<'_>, topic: EmqxTopic<'_>) -> Option<String> {
     let name = who.name().filter(|name| !name.contains(['+', '#']));
     let filter = match who {
         // In a `pattern` line and behind `eq`, a `%c` cannot be text.
-        ClientSelector::Everybody if has_names(topic.text) => None,
-        _ if topic.is_exact && topic.text.contains(['+', '#']) && has_names(topic.text) => None,
+        ClientSelector::Everybody if has_name_placeholders(topic.text) => None,
+        _ if topic.is_exact && topic.text.contains(['+', '#']) && has_name_placeholders(topic.text) => None,
         ClientSelector::Everybody => topic.fill(Some("%c"), Some("%u")),
         ClientSelector::User(_) => topic.fill(None, name),
         ClientSelector::Client(_) => topic.fill(name, None),
     };
-    filter.filter(|filter| is_writable(filter) && TopicFilter::parse(filter).is_ok())
+    filter.filter(|filter| is_safe_in_acl_line(filter) && TopicFilter::parse(filter).is_ok())
 }
 
 /// Returns a filter that a line can have, and that matches every topic that `topic` may match.
-fn widened(topic: EmqxTopic<'_>) -> String {
+fn covering_topic_filter(topic: EmqxTopic<'_>) -> String {
     let is_plain = |level: &&str| {
         !level.contains(|c: char| c.is_whitespace() || c.is_control() || c == '#')
             && !level.contains("${")
-            && !has_names(level)
+            && !has_name_placeholders(level)
     };
     let levels: Vec<&str> = topic.text.split('/').take_while(is_plain).chain(["#"]).collect();
     Some(levels.join("/"))
@@ -252,11 +256,11 @@ fn widened(topic: EmqxTopic<'_>) -> String {
 }
 
 /// Returns the filter for all topics that begin with the whole levels of this text.
-fn below(text: &str) -> String {
+fn wildcard_filter_for_prefix(text: &str) -> String {
     format!("{}#", &text[..text.rfind('/').map_or(0, |at| at + 1)])
 }
 
 /// Returns whether a name or a filter at the end of a line is read as it is written.
-fn is_writable(text: &str) -> bool {
+fn is_safe_in_acl_line(text: &str) -> bool {
     !text.is_empty() && text.trim() == text && !text.contains(char::is_control)
 }

@@ -34,7 +34,7 @@ impl ErlangTermError {
 const ERLANG_TERM_DEPTH_MAX: usize = 16;
 
 /// Parses terms that each end with a full stop.
-pub(super) fn parse(text: &str) -> Result<Vec<LocatedTerm>, ErlangTermError> {
+pub(super) fn parse_erlang_terms(text: &str) -> Result<Vec<LocatedTerm>, ErlangTermError> {
     let mut reader = ErlangTermReader { text, rest: text, counted: 0, line: 1 };
     let mut statements = Vec::new();
     while reader.peek().is_some() {
@@ -173,7 +173,7 @@ mod tests {
             (3, ErlangTerm::Tuple(vec![atom("allow"), who, topics])),
             (5, ErlangTerm::Tuple(vec![atom("deny"), atom("all")])),
         ];
-        assert_eq!(parse(text), Ok(rules));
+        assert_eq!(parse_erlang_terms(text), Ok(rules));
     }
 
     #[test]
@@ -187,7 +187,7 @@ mod tests {
             ("<<\"é\">>.", "line 1: a binary with characters beyond ASCII needs /utf8 behind its string"),
             (&"[".repeat(100_000), "line 1: brackets are nested too deeply"),
         ] {
-            assert_eq!(parse(text).expect_err(text).to_string(), expected);
+            assert_eq!(parse_erlang_terms(text).expect_err(text).to_string(), expected);
         }
     }
 }

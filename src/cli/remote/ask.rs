@@ -11,9 +11,9 @@ use crate::admin::view::NodeOverview;
 use crate::admin::view::SitesView;
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
 use crate::admin::view::{Finding, OverviewView};
-use crate::cli::client::{ApiClient, parse, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::table::for_stdout;
+use crate::cli::table::escape_controls_on_terminal;
 use crate::cli::table::{TextTable, terminal_width};
 
 const CLUSTER_API_PATH: &str = "/api/v1/cluster";
@@ -32,25 +32,28 @@ impl StatusArgs {
             return print(&body);
         }
         // A node of release a0e3e2a has no such paths.
-        let backlogs =
-            self.client.ask(BACKLOGS_API_PATH, &[("limit", "0")]).ok().and_then(|body| parse(&body).ok());
+        let backlogs = self
+            .client
+            .ask(BACKLOGS_API_PATH, &[("limit", "0")])
+            .ok()
+            .and_then(|body| parse_api_response(&body).ok());
         let overview: OverviewView = self
             .client
             .ask("/api/v1/overview", &[])
             .ok()
-            .and_then(|body| parse(&body).ok())
+            .and_then(|body| parse_api_response(&body).ok())
             .unwrap_or_default();
         let addresses = overview.nodes.into_iter().filter_map(|it| Some((it.name, it.address?)));
         let addresses = address_table(addresses, terminal_width());
         print(
             &(summary(
-                &parse(&body)?,
+                &parse_api_response(&body)?,
                 &sites::ask(&self.client),
                 backlogs
                     .as_ref()
                     .and_then(losses)
                     .into_iter()
-                    .chain(super::sinks::troubles(&self.client))
+                    .chain(super::sinks::sink_problem_rows(&self.client))
                     .chain(finding_rows(overview.findings))
                     .collect(),
                 terminal_width(),
@@ -84,13 +87,13 @@ impl NodesArgs {
         let body = self.client.ask(CLUSTER_API_PATH, &[])?;
         // The members are shown even if their links cannot be gathered.
         let mesh: Option<MeshView> =
-            self.client.ask("/api/v1/mesh", &[]).ok().and_then(|body| parse(&body).ok());
+            self.client.ask("/api/v1/mesh", &[]).ok().and_then(|body| parse_api_response(&body).ok());
         if self.client.json {
-            let mut all: serde_json::Map<_, _> = parse(&body)?;
+            let mut all: serde_json::Map<_, _> = parse_api_response(&body)?;
             all.insert("mesh".to_owned(), serde_json::json!(mesh));
-            return print(&unparse(&all)?);
+            return print(&serialize_api_response(&all)?);
         }
-        let (cluster, width): (ClusterView, _) = (parse(&body)?, terminal_width());
+        let (cluster, width): (ClusterView, _) = (parse_api_response(&body)?, terminal_width());
         let members = members(&cluster.members, &sites::ask(&self.client), mesh.as_ref()).within(width);
         let rest = mesh.map(|it| mesh::links(&it, width) + &address_table(it.addresses.into_iter(), width));
         print(&format!("{members}{}", rest.unwrap_or_default()))
@@ -98,7 +101,7 @@ impl NodesArgs {
 }
 
 pub(in crate::cli) fn print(text: &str) -> Result<(), CommandFailure> {
-    let text = for_stdout(text.strip_suffix('\n').unwrap_or(text));
+    let text = escape_controls_on_terminal(text.strip_suffix('\n').unwrap_or(text));
     match writeln!(io::stdout().lock(), "{text}") {
         // The reader has seen enough, as in `rumormq routes | head`.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
@@ -107,7 +110,7 @@ pub(in crate::cli) fn print(text: &str) -> Result<(), CommandFailure> {
 }
 
 /// Writes a line to standard error. Errors are ignored, because the line may have no reader.
-pub(in crate::cli) fn tell(line: &str) {
+pub(in crate::cli) fn print_to_stderr(line: &str) {
     let _ = writeln!(io::stderr(), "{line}");
 }
 
@@ -140,8 +143,9 @@ fn summary(
     let mut table = TextTable::new(&["node", &cluster.node]);
     table.push(vec!["members".to_owned(), states.join(", ")]);
     table.push(vec!["converged".to_owned(), converged]);
-    let is_alone = cluster.members.iter().all(|it| it.name == cluster.node || site_of(it, sites).is_some());
-    sites::rows(sites, is_alone).into_iter().chain(troubles).for_each(|row| table.push(row));
+    let is_alone =
+        cluster.members.iter().all(|it| it.name == cluster.node || remote_site_of(it, sites).is_some());
+    sites::site_status_rows(sites, is_alone).into_iter().chain(troubles).for_each(|row| table.push(row));
     let lines = if sites.sites.is_empty() {
         String::new()
     } else {
@@ -174,7 +178,7 @@ APPLIED  the last change of its routes that this node has; HEAD is the newest
 ";
 
 /// Returns the site of a member, if that is another one.
-fn site_of<'a>(member: &MemberView, sites: &'a SitesView) -> Option<&'a str> {
+fn remote_site_of<'a>(member: &MemberView, sites: &'a SitesView) -> Option<&'a str> {
     sites.sites.iter().find(|site| site.members.contains(&member.name)).map(|site| site.name.as_str())
 }
 
@@ -185,7 +189,7 @@ fn members(members: &[MemberView], sites: &SitesView, mesh: Option<&MeshView>) -
     let mut table = TextTable::new(&headings);
     for member in members {
         let link = match (&member.via, member.link) {
-            _ if let Some(site) = site_of(member, sites) => format!("site {site}"),
+            _ if let Some(site) = remote_site_of(member, sites) => format!("site {site}"),
             (Some(via), _) => format!("via {via}"),
             (None, LinkKind::Own) => "self".to_owned(),
             (None, LinkKind::Direct) => "direct".to_owned(),

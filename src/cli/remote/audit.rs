@@ -3,12 +3,12 @@
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 
-use super::ask::{print, tell};
+use super::ask::{print, print_to_stderr};
 use crate::admin::MAX_LIMIT;
 use crate::admin::view::{AuditEntry, AuditKind, AuditPage, Missing};
-use crate::cli::client::{ApiClient, parse, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::moment::{moment, utc};
+use crate::cli::moment::{format_utc_from_millis, moment};
 use crate::cli::table::TextTable;
 
 /// Arguments of `rumormq audit`.
@@ -47,14 +47,17 @@ impl AuditArgs {
             all.next = page.next;
         }
         if self.client.json {
-            return print(&unparse(&all)?);
+            return print(&serialize_api_response(&all)?);
         }
         print(&table(&all.entries).to_string())?;
         if all.next.is_some() {
-            tell(&format!("rumormq: these are the latest {} entries: --last N lists more", self.last));
+            print_to_stderr(&format!(
+                "rumormq: these are the latest {} entries: --last N lists more",
+                self.last
+            ));
         }
         for Missing { node, reason } in &all.missing {
-            tell(&format!("rumormq: the latest entries of {node} may be missing: {reason}"));
+            print_to_stderr(&format!("rumormq: the latest entries of {node} may be missing: {reason}"));
         }
         Ok(())
     }
@@ -72,7 +75,7 @@ impl AuditArgs {
         ];
         let given: Vec<_> =
             given.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))).collect();
-        parse(&self.client.ask("/api/v1/audit", &given)?)
+        parse_api_response(&self.client.ask("/api/v1/audit", &given)?)
     }
 }
 
@@ -84,7 +87,15 @@ fn table(entries: &[AuditEntry]) -> TextTable {
     {
         let result =
             if count > 1 { format!("{} {count} times", result.name()) } else { result.name().to_owned() };
-        table.push(vec![utc(at_ms - at_ms % 1000), operator, address, node, action, result, subject]);
+        table.push(vec![
+            format_utc_from_millis(at_ms - at_ms % 1000),
+            operator,
+            address,
+            node,
+            action,
+            result,
+            subject,
+        ]);
     }
     table
 }

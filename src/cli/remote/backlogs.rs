@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 use clap::Args;
 
 use super::ask::print;
-use super::slow::shown;
+use super::slow::format_duration_ms;
 use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ClearedLossesView, ReceiverKind};
-use crate::cli::client::{ApiClient, parse};
+use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
 
@@ -31,8 +31,8 @@ impl BacklogsArgs {
         if self.seen {
             let body =
                 self.client.target.delete(&format!("{BACKLOGS_API_PATH}/losses"), &[("scope", "cluster")])?;
-            let ClearedLossesView { seen_losses, missing } = parse(&body)?;
-            super::lists::name_missing(&missing);
+            let ClearedLossesView { seen_losses, missing } = parse_api_response(&body)?;
+            super::lists::print_unresponsive_nodes(&missing);
             return print(&if self.client.json {
                 body
             } else {
@@ -43,18 +43,19 @@ impl BacklogsArgs {
         if self.client.json {
             return print(&body);
         }
-        let before: BacklogsView = parse(&body)?;
+        let before: BacklogsView = parse_api_response(&body)?;
         if before.backlogs.is_empty() {
             return print(&budgets(&before).to_string());
         }
         std::thread::sleep(BACKLOG_RATE_SAMPLE_TIME);
-        let after = parse(&self.client.ask(BACKLOGS_API_PATH, &[])?)?;
+        let after = parse_api_response(&self.client.ask(BACKLOGS_API_PATH, &[])?)?;
         print(&format!("{}\n{}", budgets(&after), table(&before.backlogs, &after.backlogs, began.elapsed())))
     }
 }
 
 fn budgets(view: &BacklogsView) -> TextTable {
-    let used = |BudgetView { used, budget }| format!("{} of {}", size(used), size(budget));
+    let used =
+        |BudgetView { used, budget }| format!("{} of {}", format_byte_size(used), format_byte_size(budget));
     let mut table = TextTable::new(&["node", &view.node]);
     table.push(vec!["memory".to_owned(), used(view.memory)]);
     table.push(vec!["disk".to_owned(), view.disk.map_or_else(|| "no data directory".to_owned(), used)]);
@@ -84,8 +85,9 @@ fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> Te
     for it in after {
         let former = before.iter().find(|former| (former.kind, &former.receiver) == (it.kind, &it.receiver));
         let rate = former.map(|former| (it.messages as f64 - former.messages as f64) / between.as_secs_f64());
-        let left =
-            rate.filter(|rate| *rate < 0.0).map(|rate| shown((it.messages as f64 / -rate * 1000.0) as u64));
+        let left = rate
+            .filter(|rate| *rate < 0.0)
+            .map(|rate| format_duration_ms((it.messages as f64 / -rate * 1000.0) as u64));
         table.push(vec![
             it.receiver.clone(),
             match it.kind {
@@ -97,8 +99,8 @@ fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> Te
             .to_owned(),
             if it.connected { "connected" } else { "away" }.to_owned(),
             it.messages.to_string(),
-            size(it.bytes),
-            shown(it.oldest_ms),
+            format_byte_size(it.bytes),
+            format_duration_ms(it.oldest_ms),
             rate.map_or_else(|| "-".to_owned(), |rate| format!("{rate:+.0}/s")),
             left.unwrap_or_else(|| "-".to_owned()),
         ]);
@@ -107,7 +109,7 @@ fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> Te
 }
 
 /// Returns a size in a suitable unit.
-pub(super) fn size(bytes: u64) -> String {
+pub(super) fn format_byte_size(bytes: u64) -> String {
     let unit = [("GiB", 30), ("MiB", 20), ("KiB", 10)].into_iter().find(|(_, bits)| bytes >> bits > 0);
     unit.map_or_else(
         || format!("{bytes} B"),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Args;
 
 use crate::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
-use crate::cli::client::{ApiClient, unparse};
+use crate::cli::client::{ApiClient, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
 use crate::machine::clock;
@@ -32,7 +32,7 @@ pub(in crate::cli) struct BanArgs {
     #[command(flatten)]
     banned: BanTargetArgs,
     /// How long, such as 10m or 7d; by default until `rumormq unban`
-    #[arg(long = "for", value_name = "TIME", value_parser = some_time)]
+    #[arg(long = "for", value_name = "TIME", value_parser = parse_ban_duration)]
     lasts: Option<Duration>,
     /// The reason, for other operators
     #[arg(long, value_name = "TEXT")]
@@ -59,7 +59,7 @@ pub(in crate::cli) struct BansArgs {
 
 const BANS_API_PATH: &str = "/api/v1/bans";
 
-pub(super) fn some_time(text: &str) -> Result<Duration, String> {
+pub(super) fn parse_ban_duration(text: &str) -> Result<Duration, String> {
     let time = duration(text).filter(|time| *time >= Duration::from_secs(1));
     time.ok_or_else(|| "write a time of a second or more, such as 10m or 7d".to_owned())
 }
@@ -69,7 +69,7 @@ impl BanArgs {
         let BanTargetArgs { of, user, address } = self.banned;
         let seconds = self.lasts.map(|lasts| lasts.as_secs());
         let request = BanRequest { client: of, user, address, seconds, reason: self.reason };
-        let body = self.client.target.post(BANS_API_PATH, &unparse(&request)?)?;
+        let body = self.client.target.post(BANS_API_PATH, &serialize_api_response(&request)?)?;
         self.client.report(&body, |ban: BanView| {
             let (kind, name) = named(&ban);
             format!("{kind} {} is banned", name.escape_debug())
@@ -107,7 +107,9 @@ fn bans(bans: &[BanView], now_ms: u64) -> TextTable {
     let mut table = TextTable::new(&["KIND", "BANNED", "ENDS", "REASON"]);
     for ban in bans {
         let (kind, name) = named(ban);
-        let ends = ban.until_ms.map_or_else(|| "-".to_owned(), |until| rest(until.saturating_sub(now_ms)));
+        let ends = ban
+            .until_ms
+            .map_or_else(|| "-".to_owned(), |until| format_time_left(until.saturating_sub(now_ms)));
         let reason = ban.reason.clone().unwrap_or_else(|| "-".to_owned());
         table.push(vec![kind.to_owned(), name.to_owned(), ends, reason]);
     }
@@ -115,7 +117,7 @@ fn bans(bans: &[BanView], now_ms: u64) -> TextTable {
 }
 
 /// Returns how long something lasts yet.
-fn rest(ms: u64) -> String {
+fn format_time_left(ms: u64) -> String {
     match ms.div_ceil(1000) {
         seconds @ 0..=119 => format!("in {seconds} s"),
         seconds @ 120..=7199 => format!("in {} min", seconds / 60),
@@ -143,7 +145,7 @@ mod tests {
              client   gauge-7     in 10 min  stolen\n\
              address  10.0.0.0/8  -          -\n"
         );
-        let rests = [0, 1, 119_000, 7_200_000, 200_000_000].map(rest);
+        let rests = [0, 1, 119_000, 7_200_000, 200_000_000].map(format_time_left);
         assert_eq!(rests, ["in 0 s", "in 1 s", "in 119 s", "in 2 h", "in 2 d"]);
     }
 }

@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use clap::Args;
 
-use super::ask::{print, tell};
+use super::ask::{print, print_to_stderr};
 use super::revisions::REVISIONS_API_PATH;
-use super::slow::shown;
+use super::slow::format_duration_ms;
 use crate::admin::view::{
     AppliedView, ApplyRequest, ComparedRevisionView, ConfigView, Missing, RevisionView,
 };
-use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::printable;
 use crate::config::CommonConfig;
@@ -71,7 +71,7 @@ impl ApplyConfigArgs {
             return Err(CommandFailure::Usage(mistakes.join("\n")));
         }
         self.flags.change(CONFIG_API_PATH, |by, dry_run, base| {
-            unparse(&ApplyRequest { text: text.clone(), merge: self.merge, by, dry_run, base })
+            serialize_api_response(&ApplyRequest { text: text.clone(), merge: self.merge, by, dry_run, base })
         })
     }
 }
@@ -90,17 +90,17 @@ impl ConfigChangeFlags {
             self.client.target.post_for(path, &body(by.clone(), dry_run, base)?, Duration::from_secs(20))
         };
         let mut answer = send(true, None)?;
-        let AppliedView { revision, removes, deletes, .. } = parse(&answer)?;
+        let AppliedView { revision, removes, deletes, .. } = parse_api_response(&answer)?;
         if !removes.is_empty() {
-            tell(&printable(&format!("rumormq: this removes {}", removes.join(", "))));
+            print_to_stderr(&printable(&format!("rumormq: this removes {}", removes.join(", "))));
         }
-        deletes.iter().for_each(|data| tell(&printable(&format!("rumormq: this deletes {data}"))));
+        deletes.iter().for_each(|data| print_to_stderr(&printable(&format!("rumormq: this deletes {data}"))));
         if !self.dry_run {
             let asks = removes.len() + deletes.len() > 0
                 && !self.yes
                 && io::stdin().is_terminal()
                 && io::stderr().is_terminal();
-            if asks && !is_confirmed()? {
+            if asks && !is_confirmed_at_prompt()? {
                 return Err(CommandFailure::Answer(
                     "nothing has changed; `apply --merge` keeps what its file does not name".to_owned(),
                 ));
@@ -115,7 +115,7 @@ impl ConfigChangeFlags {
         if self.client.json {
             return print(answer);
         }
-        let AppliedView { revision, difference, missing, .. } = parse(answer)?;
+        let AppliedView { revision, difference, missing, .. } = parse_api_response(answer)?;
         print_difference(&difference)?;
         let names: Vec<&str> = missing.iter().map(|missing| missing.node.as_str()).collect();
         let but = if names.is_empty() { String::new() } else { format!(" but {}", names.join(", ")) };
@@ -125,7 +125,7 @@ impl ConfigChangeFlags {
             None => print(&format!("{same}all nodes{but} would accept this; nothing has changed"))?,
         }
         for Missing { node, reason } in &missing {
-            tell(&format!(
+            print_to_stderr(&format!(
                 "rumormq: {node} has not checked it, and gets what is applied as soon as it can: {reason}"
             ));
         }
@@ -139,9 +139,9 @@ impl GetConfigArgs {
         if self.client.json {
             return print(&body);
         }
-        let ConfigView { revision, lost, overridden } = parse(&body)?;
+        let ConfigView { revision, lost, overridden } = parse_api_response(&body)?;
         let about = |it: &RevisionView| {
-            let age = shown(clock::cluster_ms().saturating_sub(it.at_ms));
+            let age = format_duration_ms(clock::cluster_ms().saturating_sub(it.at_ms));
             printable(&format!("revision {} by {} on {}, {age} ago", it.id, author_of(it), it.node))
         };
         let current =
@@ -149,19 +149,21 @@ impl GetConfigArgs {
         let wanted = match (current, &self.revision) {
             (None, Some(id)) => {
                 let body = self.client.ask(&format!("{REVISIONS_API_PATH}/{}", percent_encoded(id)), &[])?;
-                Some(parse::<ComparedRevisionView>(&body)?.revision)
+                Some(parse_api_response::<ComparedRevisionView>(&body)?.revision)
             }
             (current, _) => current.cloned(),
         };
         match wanted {
             Some(wanted) => {
-                tell(&about(&wanted));
+                print_to_stderr(&about(&wanted));
                 print(&wanted.text)?;
             }
-            None => tell("nothing has been applied: each node has only its own configuration"),
+            None => print_to_stderr("nothing has been applied: each node has only its own configuration"),
         }
-        lost.iter().for_each(|it| tell(&format!("{} has lost against a later change", about(it))));
-        overridden.iter().for_each(|setting| tell(&format!("this beats the node's own {setting}")));
+        lost.iter().for_each(|it| print_to_stderr(&format!("{} has lost against a later change", about(it))));
+        overridden
+            .iter()
+            .for_each(|setting| print_to_stderr(&format!("this beats the node's own {setting}")));
         Ok(())
     }
 }
@@ -179,7 +181,7 @@ pub(super) fn print_difference(difference: &str) -> Result<(), CommandFailure> {
 }
 
 /// Asks on the terminal whether to go on.
-fn is_confirmed() -> Result<bool, CommandFailure> {
+fn is_confirmed_at_prompt() -> Result<bool, CommandFailure> {
     eprint!("Go on? [y/N] ");
     // A terminal limits its lines. The reader of files would wait for more than an empty line, to tell the encoding.
     let mut answer = String::new();

@@ -2,9 +2,9 @@
 
 use serde::de::DeserializeOwned;
 
-use super::ask::{print, tell};
+use super::ask::{print, print_to_stderr};
 use crate::admin::view::{Confirmed, Missing};
-use crate::cli::client::{ApiClient, parse};
+use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 
 impl ApiClient {
@@ -17,19 +17,19 @@ impl ApiClient {
         if self.json {
             return print(body);
         }
-        let Confirmed { change, missing } = parse(body)?;
+        let Confirmed { change, missing } = parse_api_response(body)?;
         let names: Vec<&str> = missing.iter().map(|missing| missing.node.as_str()).collect();
         let but = if names.is_empty() { String::new() } else { format!(" but {}", names.join(", ")) };
         print(&format!("{} on all nodes{but}", describe(change)))?;
-        name_unconfirmed(&missing);
+        print_unconfirmed_nodes(&missing);
         Ok(())
     }
 }
 
 /// Names the nodes that do not have a change yet.
-pub(super) fn name_unconfirmed(missing: &[Missing]) {
+pub(super) fn print_unconfirmed_nodes(missing: &[Missing]) {
     for Missing { node, reason } in missing {
-        tell(&format!(
+        print_to_stderr(&format!(
             "rumormq: {node} has not confirmed the change, and gets it as soon as it can: {reason}"
         ));
     }

@@ -5,13 +5,13 @@ use std::path::PathBuf;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use clap::{Args, Subcommand};
 
-use super::ask::{print, tell};
-use super::lists::name_missing;
-use super::slow::shown;
+use super::ask::{print, print_to_stderr};
+use super::lists::print_unresponsive_nodes;
+use super::slow::format_duration_ms;
 use crate::admin::view::{
     AddedEdgeView, Confirmed, EdgeRequest, EdgeState, EdgeView, EdgesView, RevokedEdgeView,
 };
-use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 use crate::machine::clock;
@@ -84,12 +84,12 @@ impl EdgesArgs {
     }
 
     fn list(&self) -> Result<(), CommandFailure> {
-        let mut view: EdgesView = parse(&self.client.ask(EDGES_API_PATH, &[])?)?;
+        let mut view: EdgesView = parse_api_response(&self.client.ask(EDGES_API_PATH, &[])?)?;
         let (all, connected) =
             (view.edges.len(), view.edges.iter().filter(|it| it.state == EdgeState::Connected).count());
         view.edges.retain(|edge| !self.away || edge.state != EdgeState::Connected || edge.fault.is_some());
         if self.client.json {
-            return print(&unparse(&view)?);
+            return print(&serialize_api_response(&view)?);
         }
         match all {
             0 => print("there is no edge")?,
@@ -98,7 +98,7 @@ impl EdgesArgs {
                 table(view.edges).within(terminal_width())
             ))?,
         }
-        name_missing(&view.missing);
+        print_unresponsive_nodes(&view.missing);
         Ok(())
     }
 }
@@ -109,16 +109,19 @@ impl AddEdgeArgs {
         let authorities = authorities.map_err(|error| CommandFailure::Usage(error.to_string()))?;
         let authorities = authorities.iter().flatten().map(|it| BASE64_STANDARD.encode(it)).collect();
         let AddEdgeArgs { name, grant, address: addresses, replace, client, .. } = self;
-        let body = client
-            .target
-            .post(EDGES_API_PATH, &unparse(&EdgeRequest { name, grant, addresses, authorities, replace })?)?;
+        let body = client.target.post(
+            EDGES_API_PATH,
+            &serialize_api_response(&EdgeRequest { name, grant, addresses, authorities, replace })?,
+        )?;
         if client.json {
             return print(&body);
         }
-        let Confirmed { change: AddedEdgeView { name, token }, missing } = parse(&body)?;
+        let Confirmed { change: AddedEdgeView { name, token }, missing } = parse_api_response(&body)?;
         print(&token)?;
-        tell(&format!("{name} is added: start its edge node with this enrolment token as --edge-token-file"));
-        name_missing(&missing);
+        print_to_stderr(&format!(
+            "{name} is added: start its edge node with this enrolment token as --edge-token-file"
+        ));
+        print_unresponsive_nodes(&missing);
         Ok(())
     }
 }
@@ -145,7 +148,7 @@ fn table(edges: Vec<EdgeView>) -> TextTable {
             Some(edge.name),
             Some(edge.grant),
             Some(state.to_owned()),
-            edge.since_ms.map(|since| shown(clock::cluster_ms().saturating_sub(since))),
+            edge.since_ms.map(|since| format_duration_ms(clock::cluster_ms().saturating_sub(since))),
             edge.node,
             edge.version,
             edge.waiting_up.map(|count| count.to_string()),

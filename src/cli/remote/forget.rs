@@ -8,7 +8,7 @@ use super::ask::print;
 use super::sites::SITES_API_PATH;
 use crate::admin::ForgetRefused;
 use crate::admin::view::{ClusterView, ForgetRequest, ForgottenView, MemberState, SitesView};
-use crate::cli::client::{ApiClient, parse};
+use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 
 /// The longest time for `--wait`.
@@ -36,7 +36,7 @@ impl ForgetNodeArgs {
             return self.forget_when_gone(member);
         }
         let Some(name) = &self.site else { return self.member.iter().try_for_each(|it| self.forget(it)) };
-        let SitesView { sites, .. } = parse(&self.client.ask(SITES_API_PATH, &[])?)?;
+        let SitesView { sites, .. } = parse_api_response(&self.client.ask(SITES_API_PATH, &[])?)?;
         match sites.iter().find(|site| site.name == *name) {
             Some(site) if site.line.is_none() => site.members.iter().try_for_each(|it| self.forget(it)),
             Some(_) => Err(CommandFailure::Answer(format!("the site {name} is there: have its nodes leave"))),
@@ -48,7 +48,7 @@ impl ForgetNodeArgs {
 
     fn forget_when_gone(&self, member: &str) -> Result<(), CommandFailure> {
         for _ in 0..FORGET_WAIT_SECS_MAX {
-            let ClusterView { members, .. } = parse(&self.client.ask("/api/v1/cluster", &[])?)?;
+            let ClusterView { members, .. } = parse_api_response(&self.client.ask("/api/v1/cluster", &[])?)?;
             let states: Vec<_> = members.iter().filter(|it| it.name == member).map(|it| it.state).collect();
             if states.iter().all(|state| *state == MemberState::Left) {
                 return print(&format!("{member} is no member"));
@@ -73,7 +73,7 @@ impl ForgetNodeArgs {
         if self.client.json {
             return print(&body);
         }
-        let ForgottenView { node, done } = parse(&body)?;
+        let ForgottenView { node, done } = parse_api_response(&body)?;
         let when = if done {
             ""
         } else {

@@ -5,14 +5,14 @@ use std::io::{self, BufWriter, Write};
 
 use clap::Args;
 
-use super::ask::{print, tell};
+use super::ask::{print, print_to_stderr};
 use crate::admin::MAX_LIMIT;
 use crate::admin::view::{GapView, PurgedHistoryView};
 use crate::admin::view::{HistoriesView, Missing, RecordView, RecordsPage};
-use crate::cli::client::{ApiClient, parse, percent_encoded};
+use crate::cli::client::{ApiClient, parse_api_response, percent_encoded};
 use crate::cli::failure::CommandFailure;
-use crate::cli::moment::{moment, utc, utc_exactly};
-use crate::cli::table::for_stdout;
+use crate::cli::moment::{format_utc_from_micros, format_utc_from_millis, moment};
+use crate::cli::table::escape_controls_on_terminal;
 use crate::cli::table::{TextTable, printable};
 
 const HISTORIES_API_PATH: &str = "/api/v1/histories";
@@ -67,7 +67,9 @@ impl HistoryArgs {
             }
         }
         for (node, reason) in missing {
-            tell(&format!("rumormq: the messages that {node} has recorded may be missing: {reason}"));
+            print_to_stderr(&format!(
+                "rumormq: the messages that {node} has recorded may be missing: {reason}"
+            ));
         }
         let is_any_lost = gaps.iter().any(|gap| gap.lost);
         for GapView { after_us, until_us, lost, possible } in GapView::joined(gaps) {
@@ -78,10 +80,10 @@ impl HistoryArgs {
             } else {
                 "were deleted early: by max_bytes, for lack of room, or by a purge"
             };
-            tell(&format!(
+            print_to_stderr(&format!(
                 "rumormq: gap: records between {} and {} {cause}",
-                utc_exactly(after_us),
-                utc_exactly(until_us)
+                format_utc_from_micros(after_us),
+                format_utc_from_micros(until_us)
             ));
         }
         if is_any_lost {
@@ -94,9 +96,9 @@ impl HistoryArgs {
     fn purge(&self, name: &str) -> Result<(), CommandFailure> {
         let body =
             self.client.target.delete(&format!("{HISTORIES_API_PATH}/{}", percent_encoded(name)), &[])?;
-        let PurgedHistoryView { count, missing } = parse(&body)?;
+        let PurgedHistoryView { count, missing } = parse_api_response(&body)?;
         print(&if self.client.json { body } else { format!("{count} records are deleted") })?;
-        super::lists::name_missing(&missing);
+        super::lists::print_unresponsive_nodes(&missing);
         if missing.is_empty() {
             Ok(())
         } else {
@@ -116,7 +118,7 @@ impl HistoryArgs {
         ];
         let given: Vec<_> =
             given.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))).collect();
-        parse(&self.client.ask(path, &given)?)
+        parse_api_response(&self.client.ask(path, &given)?)
     }
 
     /// Prints a line for each message.
@@ -127,9 +129,9 @@ impl HistoryArgs {
         }
         for message in messages {
             let RecordView { at_us, topic, client, payload, payload_base64, sparkplug, .. } = message;
-            let (time, shown) = (utc_exactly(*at_us), sparkplug.as_ref().unwrap_or(payload));
+            let (time, shown) = (format_utc_from_micros(*at_us), sparkplug.as_ref().unwrap_or(payload));
             if self.client.json {
-                writeln!(out, "{}", for_stdout(&serde_json::json!(message).to_string()))?;
+                writeln!(out, "{}", escape_controls_on_terminal(&serde_json::json!(message).to_string()))?;
             } else if self.csv {
                 let shown = if payload_base64.is_some() && sparkplug.is_none() { "" } else { shown };
                 out.write_all(&csv_line([
@@ -151,9 +153,9 @@ impl HistoryArgs {
         if self.client.json {
             return print(&body);
         }
-        let HistoriesView { histories, missing } = parse(&body)?;
+        let HistoriesView { histories, missing } = parse_api_response(&body)?;
         let mut table = TextTable::new(&["HISTORY", "FILTER", "BYTES", "OLDEST", "NEWEST", "READERS"]);
-        let time = |ms: Option<u64>| ms.map_or("-".to_owned(), |ms| utc(ms - ms % 1000));
+        let time = |ms: Option<u64>| ms.map_or("-".to_owned(), |ms| format_utc_from_millis(ms - ms % 1000));
         for it in &histories {
             let filter = if it.declared { it.filter.clone() } else { "(not declared)".to_owned() };
             let (bytes, readers) = (it.bytes.to_string(), it.readers.to_string());
@@ -161,12 +163,12 @@ impl HistoryArgs {
         }
         print(&table.to_string())?;
         for name in histories.iter().filter(|it| it.cut_by_budget).map(|it| &it.name) {
-            tell(&format!(
+            print_to_stderr(&format!(
                 "rumormq: records of {name} end early, because a node is short of room: free disk space, raise backlog_disk, or set max_bytes"
             ));
         }
         for Missing { node, reason } in missing {
-            tell(&format!("rumormq: the numbers of {node} are missing: {reason}"));
+            print_to_stderr(&format!("rumormq: the numbers of {node} are missing: {reason}"));
         }
         Ok(())
     }
@@ -175,14 +177,14 @@ impl HistoryArgs {
 /// Returns a line of CSV. Each text is in quotation marks, because a spreadsheet may split cells at a semicolon.
 fn csv_line(cells: [&str; 5]) -> Vec<u8> {
     let mut line = csv::WriterBuilder::new().quote_style(csv::QuoteStyle::NonNumeric).from_writer(Vec::new());
-    line.write_record(cells.map(|cell| harmless(&for_stdout(cell))))
+    line.write_record(cells.map(|cell| escape_spreadsheet_formula(&escape_controls_on_terminal(cell))))
         .expect("a line can be written to memory");
     line.into_inner().unwrap_or_default()
 }
 
 /// Returns a cell that no spreadsheet takes for a formula: an apostrophe stands before each character with which one could
 /// begin, at the start or after a character at which a spreadsheet may split the cell. A negative number stays a number.
-fn harmless(cell: &str) -> String {
+fn escape_spreadsheet_formula(cell: &str) -> String {
     if cell.parse::<f64>().is_ok_and(f64::is_finite) {
         return cell.to_owned();
     }

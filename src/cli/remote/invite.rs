@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 
-use super::ask::{print, tell};
-use super::ban::some_time;
-use super::slow::shown;
+use super::ask::{print, print_to_stderr};
+use super::ban::parse_ban_duration;
+use super::slow::format_duration_ms;
 use crate::admin::view::{
     Confirmed, InvitationRequest, InvitationState, InvitationsView, Missing, NewInvitationView,
     RevokedInvitationView, RotateCookieRequest, RotatedCookieView,
 };
-use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 use crate::config::HostPort;
@@ -29,7 +29,7 @@ pub(in crate::cli) struct InviteArgs {
     #[command(subcommand)]
     action: Option<InviteSubcommand>,
     /// How long the invitation is valid
-    #[arg(long = "for", value_name = "TIME", default_value = "1h", value_parser = some_time)]
+    #[arg(long = "for", value_name = "TIME", default_value = "1h", value_parser = parse_ban_duration)]
     lifetime: Duration,
     /// The number of nodes that may join with it
     #[arg(long, value_name = "N", default_value_t = 1)]
@@ -80,18 +80,19 @@ impl InviteArgs {
     fn invite(&self) -> Result<(), CommandFailure> {
         let (seconds, nodes) = (self.lifetime.as_secs(), self.nodes);
         let addresses = self.address.iter().map(ToString::to_string).collect();
-        let body = self
-            .client
-            .target
-            .post(INVITATIONS_API_PATH, &unparse(&InvitationRequest { seconds, nodes, addresses })?)?;
+        let body = self.client.target.post(
+            INVITATIONS_API_PATH,
+            &serialize_api_response(&InvitationRequest { seconds, nodes, addresses })?,
+        )?;
         if self.client.json {
             return print(&body);
         }
-        let Confirmed { change: NewInvitationView { id, invitation, addresses }, .. } = parse(&body)?;
+        let Confirmed { change: NewInvitationView { id, invitation, addresses }, .. } =
+            parse_api_response(&body)?;
         print(&invitation)?;
-        tell(&format!(
+        print_to_stderr(&format!(
             "invitation {id} lets {} join within {}, at {}\non a new machine: rumormq run --data-dir DIR --invite-file FILE",
-            count_nodes(nodes),
+            format_node_count(nodes),
             Unit::Millis.show(seconds * 1000),
             addresses.join(", ")
         ));
@@ -104,7 +105,7 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
     if client.json {
         return print(&body);
     }
-    let InvitationsView { invitations } = parse(&body)?;
+    let InvitationsView { invitations } = parse_api_response(&body)?;
     if invitations.is_empty() {
         return print("there is no invitation");
     }
@@ -115,7 +116,7 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
         table.push(vec![
             it.id,
             format!("{:?}", it.state).to_lowercase(),
-            left.map_or("-".to_owned(), shown),
+            left.map_or("-".to_owned(), format_duration_ms),
             format!("{} of {}", it.used_by.len(), it.nodes),
             it.used_by.join(", "),
         ]);
@@ -125,26 +126,28 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
 
 impl RotateCookieArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let request = unparse(&RotateCookieRequest { force: self.force })?;
+        let request = serialize_api_response(&RotateCookieRequest { force: self.force })?;
         let body = self.client.target.post_for("/api/v1/rotate-cookie", &request, COOKIE_ROTATION_TIMEOUT)?;
         if self.client.json {
             return print(&body);
         }
-        let RotatedCookieView { nodes, missing } = parse(&body)?;
+        let RotatedCookieView { nodes, missing } = parse_api_response(&body)?;
         print(&format!(
             "the cookie is changed on {}, and all invitations are revoked",
-            count_nodes(nodes.len())
+            format_node_count(nodes.len())
         ))?;
         for Missing { node, reason } in &missing {
             print(&format!("{node} is locked out: {reason}"))?;
         }
         if !missing.is_empty() {
-            tell("to bring a node back with its data, restart it with a new invitation as --invite-file");
+            print_to_stderr(
+                "to bring a node back with its data, restart it with a new invitation as --invite-file",
+            );
         }
         Ok(())
     }
 }
 
-fn count_nodes(count: usize) -> String {
+fn format_node_count(count: usize) -> String {
     format!("{count} node{}", if count == 1 { "" } else { "s" })
 }

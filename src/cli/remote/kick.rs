@@ -3,9 +3,9 @@
 use clap::Args;
 
 use super::ask::print;
-use super::lists::name_missing;
+use super::lists::print_unresponsive_nodes;
 use crate::admin::view::KickedView;
-use crate::cli::client::{ApiClient, RequestNodeScope, parse, percent_encoded};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response, percent_encoded};
 use crate::cli::failure::CommandFailure;
 
 /// Arguments of `rumormq kick`.
@@ -33,10 +33,10 @@ impl KickArgs {
         if self.client.json {
             return print(&body);
         }
-        let KickedView { nodes, missing, .. } = parse(&body)?;
+        let KickedView { nodes, missing, .. } = parse_api_response(&body)?;
         let what = if self.keep_session { "is disconnected from" } else { "and its session are gone from" };
         print(&format!("{} {what} {}", self.id.escape_debug(), nodes.join(", ")))?;
-        name_missing(&missing);
+        print_unresponsive_nodes(&missing);
         Ok(())
     }
 }

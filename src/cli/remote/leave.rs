@@ -5,12 +5,12 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 
-use super::ask::{print, tell};
+use super::ask::{print, print_to_stderr};
 use crate::admin::view::{EventsView, LeavingView};
 use crate::admin::{DrainStage, DrainView, LeaveRequest};
-use crate::cli::client::{ApiClient, parse};
+use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cluster::observe::seconds_for_rest;
+use crate::cluster::observe::estimate_seconds_left;
 
 /// Arguments of `rumormq leave`.
 #[derive(Debug, Args)]
@@ -40,7 +40,7 @@ impl LeaveArgs {
         let request =
             serde_json::to_string(&request).map_err(|error| CommandFailure::Answer(error.to_string()))?;
         let body = self.client.target.post("/api/v1/leave", &request)?;
-        let LeavingView { node, drain } = parse(&body)?;
+        let LeavingView { node, drain } = parse_api_response(&body)?;
         if let Some(begun) = drain.filter(|_| self.drain) {
             self.await_drained(&node, begun)?;
         }
@@ -56,7 +56,9 @@ impl LeaveArgs {
         let (asked, mut after) = (Instant::now(), 0);
         while self.client.target.is_answered() {
             let body = self.client.ask("/api/v1/events", &[("after", &after.to_string())]);
-            for event in body.and_then(|body| parse::<EventsView>(&body)).unwrap_or_default().events {
+            for event in
+                body.and_then(|body| parse_api_response::<EventsView>(&body)).unwrap_or_default().events
+            {
                 if event.text.starts_with(LeaveRequest::UNMET) {
                     let advice = "keep its data directory, and see its log";
                     return Err(CommandFailure::Answer(format!("{node} {}: {advice}", event.text)));
@@ -85,7 +87,7 @@ impl LeaveArgs {
                     .then(|| seconds_left(first_moving.get_or_insert_with(|| last.clone()), &last));
                 let left =
                     left.flatten().map(|seconds| format!("; about {seconds:.0} s left")).unwrap_or_default();
-                tell(&format!("{node}: {line}{left}"));
+                print_to_stderr(&format!("{node}: {line}{left}"));
                 last_line = line;
             }
             if last.stage == DrainStage::Leaving {
@@ -93,7 +95,7 @@ impl LeaveArgs {
             }
             std::thread::sleep(4 * LEAVE_PROGRESS_CHECK_EVERY);
             last = match self.client.ask("/api/v1/leave", &[]) {
-                Ok(body) => match parse::<LeavingView>(&body)?.drain {
+                Ok(body) => match parse_api_response::<LeavingView>(&body)?.drain {
                     Some(drain) => drain,
                     None => {
                         return Err(CommandFailure::Answer(format!(
@@ -141,7 +143,7 @@ fn progress(drain: &DrainView) -> String {
 fn seconds_left(first: &DrainView, last: &DrainView) -> Option<f64> {
     let (left, seconds) = (last.clients + last.sessions, last.seconds - first.seconds);
     let done = (first.clients + first.sessions).saturating_sub(left);
-    seconds_for_rest(done, left, seconds).filter(|_| seconds >= 2.0)
+    estimate_seconds_left(done, left, seconds).filter(|_| seconds >= 2.0)
 }
 
 #[cfg(test)]

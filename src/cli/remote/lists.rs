@@ -6,13 +6,13 @@ use clap::Args;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::ask::{print, tell};
+use super::ask::{print, print_to_stderr};
 use crate::admin::ListPage;
 use crate::admin::view::{
     ClientView, ClientsPage, ConsumersView, MatchView, Missing, RouteView, RoutesPage, SubscriptionView,
     SubscriptionsPage,
 };
-use crate::cli::client::{ApiClient, RequestNodeScope, parse, unparse};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 
@@ -33,7 +33,7 @@ impl RoutesArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let page = self.all(false)?;
         if self.client.json {
-            return print(&unparse(&page)?);
+            return print(&serialize_api_response(&page)?);
         }
         let away = self.all(true)?;
         print(&routes(page.routes, away.routes).within(terminal_width()).to_string())
@@ -66,7 +66,7 @@ impl MatchArgs {
             return print(&body);
         }
         let ConsumersView { subscribers: MatchView { matches, away, .. }, queues, rules, histories } =
-            parse(&body)?;
+            parse_api_response(&body)?;
         print(&routes(matches, away).within(terminal_width()).to_string())?;
         let queues = queues.iter().map(|it| format!("the queue {} takes it, by {}", it.name, it.filter));
         let rules = rules.iter().map(|it| {
@@ -147,19 +147,19 @@ impl ApiClient {
     ) -> Result<(), CommandFailure> {
         let page: P = self.all(path, parameters)?;
         if self.json {
-            return print(&unparse(&page)?);
+            return print(&serialize_api_response(&page)?);
         }
         let (entries, _, missing) = page.into_parts();
         print(&table(&entries).within(terminal_width()).to_string())?;
-        name_missing(&missing);
+        print_unresponsive_nodes(&missing);
         Ok(())
     }
 }
 
 /// Reports nodes that have not answered. This goes to standard error, because a program may read the results.
-pub(in crate::cli) fn name_missing(missing: &[Missing]) {
+pub(in crate::cli) fn print_unresponsive_nodes(missing: &[Missing]) {
     for Missing { node, reason } in missing {
-        tell(&format!("rumormq: no answer from {node}: {reason}"));
+        print_to_stderr(&format!("rumormq: no answer from {node}: {reason}"));
     }
 }
 

@@ -3,13 +3,13 @@
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
 
-use super::ask::{print, tell};
-use super::slow::shown;
+use super::ask::{print, print_to_stderr};
+use super::slow::format_duration_ms;
 use crate::admin::view::{
     AddedOperatorView, Confirmed, LoginView, OperatorRequest, OperatorsView, PasswordRequest,
     RemovedOperatorView, Role,
 };
-use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::passwd::{ask_password, verifiers_of};
 use crate::cli::table::{TextTable, terminal_width};
@@ -75,7 +75,7 @@ impl OperatorsArgs {
             OperatorsSubcommand::List(client) => list(&client),
             OperatorsSubcommand::Password(client) => {
                 let request = PasswordRequest { password: ask_password()?.to_string(), current: None };
-                let body = client.target.post("/api/v1/password", &unparse(&request)?)?;
+                let body = client.target.post("/api/v1/password", &serialize_api_response(&request)?)?;
                 client.report(&body, |it: LoginView| format!("{} has the new password", it.name))
             }
         }
@@ -100,17 +100,17 @@ impl AddOperatorArgs {
             verifier: password.then(hash).transpose()?,
             replace,
         };
-        let body = client.target.post(OPERATORS_API_PATH, &unparse(&request)?)?;
+        let body = client.target.post(OPERATORS_API_PATH, &serialize_api_response(&request)?)?;
         if client.json {
             return print(&body);
         }
-        let Confirmed { change: AddedOperatorView { name, token }, missing } = parse(&body)?;
+        let Confirmed { change: AddedOperatorView { name, token }, missing } = parse_api_response(&body)?;
         print(&token)?;
-        tell(&format!(
+        print_to_stderr(&format!(
             "{name} has the role {}. This API token is shown only once: use it in the console, or in a file with --http-token-file",
             role.name()
         ));
-        super::confirmed::name_unconfirmed(&missing);
+        super::confirmed::print_unconfirmed_nodes(&missing);
         Ok(())
     }
 }
@@ -122,8 +122,8 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
     }
     let mut table = TextTable::new(&["OPERATOR", "ROLE", "PAYLOADS", "PASSWORD", "ADDED"]);
     let word = |is: bool| if is { "yes" } else { "-" }.to_owned();
-    for it in parse::<OperatorsView>(&body)?.operators {
-        let added = format!("{} ago", shown(clock::cluster_ms().saturating_sub(it.added_ms)));
+    for it in parse_api_response::<OperatorsView>(&body)?.operators {
+        let added = format!("{} ago", format_duration_ms(clock::cluster_ms().saturating_sub(it.added_ms)));
         table.push(vec![it.name, it.role.name().to_owned(), word(it.payloads), word(it.password), added]);
     }
     print(&table.within(terminal_width()).to_string())

@@ -2,14 +2,14 @@
 
 use clap::Args;
 
-use super::ask::{print, tell};
-use super::backlogs::size;
-use super::lists::name_missing;
-use super::slow::shown;
+use super::ask::{print, print_to_stderr};
+use super::backlogs::format_byte_size;
+use super::lists::print_unresponsive_nodes;
+use super::slow::format_duration_ms;
 use crate::admin::view::{
     PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
 };
-use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};
 
@@ -54,31 +54,32 @@ impl QueuesArgs {
             return print(&body);
         }
         let (text, missing) = match self.purge {
-            Some(_) => parse(&body).map(|PurgedQueueView { count, missing }| {
+            Some(_) => parse_api_response(&body).map(|PurgedQueueView { count, missing }| {
                 (format!("{count} messages are dropped"), missing)
             })?,
-            None => parse(&body).map(|QueueStatesView { queues, missing }| (table(queues), missing))?,
+            None => parse_api_response(&body)
+                .map(|QueueStatesView { queues, missing }| (table(queues), missing))?,
         };
         print(&text)?;
-        name_missing(&missing);
+        print_unresponsive_nodes(&missing);
         Ok(())
     }
 
     fn act(&self, name: &str, action: QueueAction) -> Result<(), CommandFailure> {
         let path = format!("{QUEUES_API_PATH}/{}", percent_encoded(name));
-        let body = self.client.target.post(&path, &unparse(&QueueRequest { action })?)?;
+        let body = self.client.target.post(&path, &serialize_api_response(&QueueRequest { action })?)?;
         if self.client.json {
             return print(&body);
         }
-        let QueueActedView { count, jobs, missing } = parse(&body)?;
-        jobs.iter().try_for_each(|job| print(&printable(&unparse(job)?)))?;
+        let QueueActedView { count, jobs, missing } = parse_api_response(&body)?;
+        jobs.iter().try_for_each(|job| print(&printable(&serialize_api_response(job)?)))?;
         match action {
-            QueueAction::Peek => tell(&format!("{} of {count} jobs that wait", jobs.len())),
-            QueueAction::Show => tell(&format!("{} of {count} dead letters", jobs.len())),
+            QueueAction::Peek => print_to_stderr(&format!("{} of {count} jobs that wait", jobs.len())),
+            QueueAction::Show => print_to_stderr(&format!("{} of {count} dead letters", jobs.len())),
             QueueAction::Retry => print(&format!("{count} dead letters are tried again"))?,
             QueueAction::Discard => print(&format!("{count} dead letters are dropped"))?,
         }
-        name_missing(&missing);
+        print_unresponsive_nodes(&missing);
         Ok(())
     }
 }
@@ -106,11 +107,11 @@ fn table(queues: Vec<QueueStateView>) -> String {
             if queue.declared { "yes" } else { "no" }.to_owned(),
             queue.workers.to_string(),
             queue.waiting.to_string(),
-            size(queue.waiting_bytes),
-            if queue.waiting > 0 { shown(queue.oldest_ms) } else { "-".to_owned() },
+            format_byte_size(queue.waiting_bytes),
+            if queue.waiting > 0 { format_duration_ms(queue.oldest_ms) } else { "-".to_owned() },
             in_flight.to_string(),
             dead_letters.to_string(),
-            stuck_ms.map_or_else(|| "-".to_owned(), shown),
+            stuck_ms.map_or_else(|| "-".to_owned(), format_duration_ms),
         ]);
     }
     table.within(terminal_width()).to_string()

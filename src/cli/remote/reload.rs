@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::ask::print;
 use crate::admin::view::ReloadedView;
-use crate::cli::client::{ApiClient, parse};
+use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 
 /// The longest wait for the answer. A file with millions of users takes many seconds.
@@ -25,7 +25,7 @@ impl ReloadArgs {
         if self.client.json {
             return print(&body);
         }
-        let ReloadedView { mut changes, .. } = parse(&body)?;
+        let ReloadedView { mut changes, .. } = parse_api_response(&body)?;
         changes.push("The node has read its settings and files again".to_owned());
         print(&changes.join("\n"))
     }

@@ -2,12 +2,12 @@
 
 use clap::Args;
 
-use super::ask::{print, tell};
+use super::ask::{print, print_to_stderr};
 use super::configuration::{ConfigChangeFlags, author_of, print_difference};
 use crate::admin::view::{ComparedRevisionView, RevisionsView, RollbackRequest};
-use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::moment::utc;
+use crate::cli::moment::format_utc_from_millis;
 use crate::cli::table::TextTable;
 
 pub(super) const REVISIONS_API_PATH: &str = "/api/v1/config/revisions";
@@ -40,9 +40,13 @@ impl RevisionsArgs {
         if self.client.json {
             return print(&body);
         }
-        let ComparedRevisionView { revision, from, difference } = parse(&body)?;
+        let ComparedRevisionView { revision, from, difference } = parse_api_response(&body)?;
         let same = if difference.is_empty() { ": no line differs" } else { "" };
-        tell(&format!("from {} to {}{same}", from.as_deref().unwrap_or("an empty text"), revision.id));
+        print_to_stderr(&format!(
+            "from {} to {}{same}",
+            from.as_deref().unwrap_or("an empty text"),
+            revision.id
+        ));
         print_difference(&difference)
     }
 
@@ -51,7 +55,7 @@ impl RevisionsArgs {
         if self.client.json {
             return print(&body);
         }
-        let RevisionsView { revisions, in_force } = parse(&body)?;
+        let RevisionsView { revisions, in_force } = parse_api_response(&body)?;
         if revisions.is_empty() {
             return print("nothing has been applied");
         }
@@ -59,7 +63,7 @@ impl RevisionsArgs {
         for it in revisions.iter().rev() {
             let state = if in_force.as_ref() == Some(&it.id) { "in force" } else { "" };
             let restores = it.restores.as_ref().map(|id| format!("restores {id}: ")).unwrap_or_default();
-            let time = utc(it.at_ms - it.at_ms % 1000);
+            let time = format_utc_from_millis(it.at_ms - it.at_ms % 1000);
             table.push(vec![it.id.clone(), state.to_owned(), time, author_of(it), restores + &it.changes]);
         }
         print(&table.to_string())
@@ -69,7 +73,7 @@ impl RevisionsArgs {
 impl RollbackArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         self.flags.change("/api/v1/config/rollback", |by, dry_run, base| {
-            unparse(&RollbackRequest { revision: self.revision.clone(), by, dry_run, base })
+            serialize_api_response(&RollbackRequest { revision: self.revision.clone(), by, dry_run, base })
         })
     }
 }

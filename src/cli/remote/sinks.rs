@@ -2,11 +2,13 @@
 
 use clap::Args;
 
-use super::ask::{print, tell};
-use super::lists::name_missing;
-use super::slow::shown;
+use super::ask::{print, print_to_stderr};
+use super::lists::print_unresponsive_nodes;
+use super::slow::format_duration_ms;
 use crate::admin::view::{RuleView, SinkActedView, SinkAction, SinkRequest, SinkView, SinksView};
-use crate::cli::client::{ApiClient, RequestNodeScope, parse, percent_encoded, unparse};
+use crate::cli::client::{
+    ApiClient, RequestNodeScope, parse_api_response, percent_encoded, serialize_api_response,
+};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};
 use crate::machine::clock;
@@ -48,39 +50,42 @@ impl SinksArgs {
         if self.client.json {
             return print(&body);
         }
-        let view: SinksView = parse(&body)?;
+        let view: SinksView = parse_api_response(&body)?;
         match view.sinks.is_empty() {
             true => print("there is no sink")?,
             false => {
                 print(&format!("{}\n{}{}", sinks(&view.sinks), rules(&view.rules), errors(&view.sinks)))?
             }
         }
-        name_missing(&view.missing);
+        print_unresponsive_nodes(&view.missing);
         Ok(())
     }
 
     fn act(&self, sink: &str, action: SinkAction) -> Result<(), CommandFailure> {
         let path = format!("{SINKS_API_PATH}/{}", percent_encoded(sink));
-        let body = self.client.target.post(&path, &unparse(&SinkRequest { action })?)?;
+        let body = self.client.target.post(&path, &serialize_api_response(&SinkRequest { action })?)?;
         if self.client.json {
             return print(&body);
         }
-        let SinkActedView { count, letters, missing } = parse(&body)?;
+        let SinkActedView { count, letters, missing } = parse_api_response(&body)?;
         letters.iter().try_for_each(|letter| print(&printable(&letter.to_string())))?;
         match action {
-            SinkAction::Show => tell(&format!("{} of {count} dead letters", letters.len())),
+            SinkAction::Show => print_to_stderr(&format!("{} of {count} dead letters", letters.len())),
             SinkAction::Retry => print(&format!("{count} dead letters are tried again"))?,
             SinkAction::Discard => print(&format!("{count} dead letters and rows are dropped"))?,
         }
-        name_missing(&missing);
+        print_unresponsive_nodes(&missing);
         Ok(())
     }
 }
 
 /// Returns the rows that `status` has for the sinks of a node that are in trouble. A node of release a0e3e2a has none.
-pub(super) fn troubles(client: &ApiClient) -> Vec<Vec<String>> {
-    let view: SinksView =
-        client.ask(SINKS_API_PATH, &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default();
+pub(super) fn sink_problem_rows(client: &ApiClient) -> Vec<Vec<String>> {
+    let view: SinksView = client
+        .ask(SINKS_API_PATH, &[])
+        .ok()
+        .and_then(|body| parse_api_response(&body).ok())
+        .unwrap_or_default();
     let row = |it: &SinkView| {
         let text = format!(
             "{}: {} rows and {} dead letters wait; see `rumormq sinks`",
@@ -116,7 +121,7 @@ fn sinks(sinks: &[SinkView]) -> TextTable {
             .to_owned(),
             sink.written.to_string(),
             sink.waiting.to_string(),
-            if sink.waiting > 0 { shown(sink.oldest_ms) } else { "-".to_owned() },
+            if sink.waiting > 0 { format_duration_ms(sink.oldest_ms) } else { "-".to_owned() },
             sink.errors.to_string(),
             sink.refused.to_string(),
             sink.dead_letters.to_string(),
@@ -138,7 +143,7 @@ fn rules(rules: &[RuleView]) -> TextTable {
 fn errors(sinks: &[SinkView]) -> String {
     let line = |sink: &SinkView| {
         let error = sink.last_error.as_ref()?;
-        let ago = shown(clock::cluster_ms().saturating_sub(error.at_ms));
+        let ago = format_duration_ms(clock::cluster_ms().saturating_sub(error.at_ms));
         Some(format!(
             "\nlast error of {}, {ago} ago on {}: {}",
             sink.name,

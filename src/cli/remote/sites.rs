@@ -3,10 +3,10 @@
 use clap::Args;
 
 use super::ask::print;
-use super::backlogs::size;
-use super::slow::shown;
+use super::backlogs::format_byte_size;
+use super::slow::format_duration_ms;
 use crate::admin::view::{SiteView, SitesView};
-use crate::cli::client::{ApiClient, parse};
+use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 
@@ -26,8 +26,8 @@ impl SitesArgs {
         if self.client.json {
             return print(&body);
         }
-        let view: SitesView = parse(&body)?;
-        super::lists::name_missing(&view.missing);
+        let view: SitesView = parse_api_response(&body)?;
+        super::lists::print_unresponsive_nodes(&view.missing);
         match view.sites.is_empty() {
             true => print(&format!("this node is in the site {}, and knows no other", view.site)),
             false => print(&table(&view).within(terminal_width()).to_string()),
@@ -37,11 +37,11 @@ impl SitesArgs {
 
 /// Returns the sites of a node. A node of release a0e3e2a has none.
 pub(super) fn ask(client: &ApiClient) -> SitesView {
-    client.ask(SITES_API_PATH, &[]).ok().and_then(|body| parse(&body).ok()).unwrap_or_default()
+    client.ask(SITES_API_PATH, &[]).ok().and_then(|body| parse_api_response(&body).ok()).unwrap_or_default()
 }
 
 /// Returns the rows that `status` has about sites. `is_alone` says whether the node is the only one of its site.
-pub(super) fn rows(view: &SitesView, is_alone: bool) -> Vec<Vec<String>> {
+pub(super) fn site_status_rows(view: &SitesView, is_alone: bool) -> Vec<Vec<String>> {
     let copy = match (is_alone, view.copies_across) {
         (false, _) => "",
         (true, false) => "; its only node, so its sessions are on this machine alone",
@@ -78,18 +78,18 @@ fn row(site: &SiteView) -> Vec<String> {
         Some(third) => format!("through {third}"),
         None => format!("{} to {}", line.holder, line.far_end),
     });
-    let waiting = format!("{}, {}", site.backlog_messages, shown(site.backlog_oldest_ms));
+    let waiting = format!("{}, {}", site.backlog_messages, format_duration_ms(site.backlog_oldest_ms));
     let cells = [
         Some(site.name.clone()),
         Some(format!("{} of {}", site.live, site.members.len())),
         Some(line),
         site.line.as_ref().map(|line| line.round_trip_ms.to_string()),
         percent(site.lost_packets, site.packets),
-        Some(size(site.sent_bytes)),
-        Some(size(site.received_bytes)),
+        Some(format_byte_size(site.sent_bytes)),
+        Some(format_byte_size(site.received_bytes)),
         percent(site.plain_bytes.saturating_sub(site.sent_bytes), site.plain_bytes),
         (site.backlog_messages > 0).then_some(waiting),
-        site.catch_up_ms.filter(|_| site.backlog_messages > 0).map(shown),
+        site.catch_up_ms.filter(|_| site.backlog_messages > 0).map(format_duration_ms),
     ];
     cells.map(|cell| cell.unwrap_or_else(|| "-".to_owned())).into()
 }

@@ -15,7 +15,7 @@ use crate::unit::duration;
 pub(in crate::cli) struct SlowClientsArgs {
     /// Only clients that take at least this long, such as 200ms; by default slow_subscriber_threshold of each node, or
     /// 1s
-    #[arg(long, value_name = "DURATION", value_parser = some_time)]
+    #[arg(long, value_name = "DURATION", value_parser = parse_slow_client_threshold)]
     threshold: Option<Duration>,
     /// The nodes whose clients are listed
     #[arg(long, value_enum, default_value = "cluster")]
@@ -24,7 +24,7 @@ pub(in crate::cli) struct SlowClientsArgs {
     client: ApiClient,
 }
 
-fn some_time(text: &str) -> Result<Duration, String> {
+fn parse_slow_client_threshold(text: &str) -> Result<Duration, String> {
     duration(text).ok_or_else(|| "write a time, such as 200ms or 5s".to_owned())
 }
 
@@ -48,9 +48,9 @@ fn table(all: &[SlowSubscriberView], now: Duration) -> TextTable {
         table.push(vec![
             it.client.clone(),
             it.node.clone(),
-            shown(it.worst_ms),
-            or_dash(it.waiting_ms.map(shown)),
-            format!("{} ago", shown(since.as_millis() as u64)),
+            format_duration_ms(it.worst_ms),
+            or_dash(it.waiting_ms.map(format_duration_ms)),
+            format!("{} ago", format_duration_ms(since.as_millis() as u64)),
             it.queued.to_string(),
             it.inflight.to_string(),
             format!("{} B", it.outbox_bytes),
@@ -61,7 +61,7 @@ fn table(all: &[SlowSubscriberView], now: Duration) -> TextTable {
 }
 
 /// Returns a time in a suitable unit.
-pub(super) fn shown(ms: u64) -> String {
+pub(super) fn format_duration_ms(ms: u64) -> String {
     match ms {
         0..1000 => format!("{ms} ms"),
         1000..120_000 => format!("{}.{} s", ms / 1000, ms % 1000 / 100),

@@ -5,9 +5,9 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 
 use super::ask::print;
-use super::lists::name_missing;
+use super::lists::print_unresponsive_nodes;
 use crate::admin::view::{RankingView, TopTopicsView};
-use crate::cli::client::{ApiClient, RequestNodeScope, parse};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
 use crate::unit::duration;
@@ -16,7 +16,7 @@ use crate::unit::duration;
 #[derive(Debug, Args)]
 pub(in crate::cli) struct TopicsArgs {
     /// How long to count, from 1s to 60s
-    #[arg(long = "for", value_name = "DURATION", default_value = "5s", value_parser = some_seconds)]
+    #[arg(long = "for", value_name = "DURATION", default_value = "5s", value_parser = parse_sampling_duration)]
     time: Duration,
     /// The unit in which topics are compared
     #[arg(long, value_enum, default_value = "messages")]
@@ -40,7 +40,7 @@ enum TopicOrder {
     Bytes,
 }
 
-fn some_seconds(text: &str) -> Result<Duration, String> {
+fn parse_sampling_duration(text: &str) -> Result<Duration, String> {
     let time = duration(text).filter(|time| (1..=60).contains(&time.as_secs()) && time.subsec_nanos() == 0);
     time.ok_or_else(|| "write whole seconds, from 1s to 60s".to_owned())
 }
@@ -53,10 +53,10 @@ impl TopicsArgs {
         if self.client.json {
             return print(&body);
         }
-        let view: TopTopicsView = parse(&body)?;
+        let view: TopTopicsView = parse_api_response(&body)?;
         let ranking = if self.by == TopicOrder::Messages { &view.by_messages } else { &view.by_bytes };
         print(&table(ranking, view.seconds, self.by).within(terminal_width()).to_string())?;
-        name_missing(&view.missing);
+        print_unresponsive_nodes(&view.missing);
         Ok(())
     }
 }

@@ -8,12 +8,12 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 
-use super::ask::tell;
-use super::lists::name_missing;
+use super::ask::print_to_stderr;
+use super::lists::print_unresponsive_nodes;
 use crate::admin::view::{Happening, Missing, MissingView, TraceRequest, TraceView, TracedView};
-use crate::cli::client::{ApiClient, RequestNodeScope, parse};
+use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::table::for_stdout;
+use crate::cli::table::escape_controls_on_terminal;
 use crate::cli::table::printable;
 use crate::unit::duration;
 
@@ -31,7 +31,7 @@ pub(in crate::cli) struct TraceArgs {
     #[arg(long, value_name = "FILE")]
     output: Option<PathBuf>,
     /// End after this time, such as 30s or 2h; Ctrl-C ends it sooner
-    #[arg(long = "for", value_name = "DURATION", default_value = "10m", value_parser = some_time)]
+    #[arg(long = "for", value_name = "DURATION", default_value = "10m", value_parser = parse_trace_duration)]
     time: Duration,
     /// Show this many bytes of each payload, and the values of user properties
     #[arg(long, value_name = "BYTES", num_args = 0..=1, default_value = "0", default_missing_value = "256")]
@@ -107,7 +107,7 @@ impl TraceArgs {
     }
 }
 
-fn some_time(text: &str) -> Result<Duration, String> {
+fn parse_trace_duration(text: &str) -> Result<Duration, String> {
     let time = duration(text).filter(|time| (1..=86_400).contains(&time.as_secs()));
     time.ok_or_else(|| "write a time from 1s to 1d, such as 30s or 2h".to_owned())
 }
@@ -141,9 +141,9 @@ impl TracePrinter {
                 event = name.to_owned();
             } else if let Some(data) = line.strip_prefix("data: ") {
                 match event.as_str() {
-                    "trace" => self.begin(parse(data)?),
-                    "event" => self.tell(parse(data)?, data)?,
-                    "missing" => self.miss(parse::<MissingView>(data)?.missing),
+                    "trace" => self.begin(parse_api_response(data)?),
+                    "event" => self.tell(parse_api_response(data)?, data)?,
+                    "missing" => self.miss(parse_api_response::<MissingView>(data)?.missing),
                     "end" => return Ok(TraceEnd::Over),
                     _ => {}
                 }
@@ -154,7 +154,10 @@ impl TracePrinter {
 
     fn begin(&mut self, view: TraceView) {
         if self.trace.is_none() {
-            tell(&format!("rumormq: tracing for {} s, from {} on; Ctrl-C ends it", view.seconds, view.node));
+            print_to_stderr(&format!(
+                "rumormq: tracing for {} s, from {} on; Ctrl-C ends it",
+                view.seconds, view.node
+            ));
         }
         self.trace = Some(view.trace);
     }
@@ -165,7 +168,11 @@ impl TracePrinter {
             return Ok(());
         }
         *last = view.event.number;
-        let line = if self.json { for_stdout(data).into_owned() } else { line(&view, self.shows_node) };
+        let line = if self.json {
+            escape_controls_on_terminal(data).into_owned()
+        } else {
+            line(&view, self.shows_node)
+        };
         let written = writeln!(self.out, "{line}").and_then(|()| self.out.flush());
         written.map_err(|error| CommandFailure::System("cannot write", error))
     }
@@ -173,10 +180,10 @@ impl TracePrinter {
     /// Reports nodes whose events are missing, once each time that happens.
     fn miss(&mut self, missing: Vec<Missing>) {
         let news: Vec<Missing> = missing.iter().filter(|it| !self.missing.contains(it)).cloned().collect();
-        name_missing(&news);
+        print_unresponsive_nodes(&news);
         for Missing { node, .. } in &self.missing {
             if !missing.iter().any(|other| other.node == *node) {
-                tell(&format!("rumormq: {node} answers again"));
+                print_to_stderr(&format!("rumormq: {node} answers again"));
             }
         }
         self.missing = missing;
@@ -191,10 +198,10 @@ fn line(view: &TracedView, shows_node: bool) -> String {
         words.push(view.node.clone());
     }
     words.extend(event.client.clone());
-    words.push(what(event.event, event.packet.as_deref()));
+    words.push(trace_event_label(event.event, event.packet.as_deref()));
     words.extend(event.topic.clone());
     let mut value = |name: &str, value: Option<String>| {
-        words.extend(value.map(|value| format!("{name}={}", quoted(&value))));
+        words.extend(value.map(|value| format!("{name}={}", quote_if_ambiguous(&value))));
     };
     value("id", event.packet_id.map(|id| id.to_string()));
     value("qos", event.qos.map(|qos| qos.to_string()));
@@ -208,7 +215,7 @@ fn line(view: &TracedView, shows_node: bool) -> String {
     printable(&words.join(" "))
 }
 
-fn what(event: Happening, packet: Option<&str>) -> String {
+fn trace_event_label(event: Happening, packet: Option<&str>) -> String {
     let packet = packet.unwrap_or("packet");
     match event {
         Happening::Received => return format!("-> {packet}"),
@@ -242,7 +249,7 @@ fn time(at_ms: u64) -> String {
 }
 
 /// Returns a value with quotes if its end would not be clear.
-fn quoted(value: &str) -> String {
+fn quote_if_ambiguous(value: &str) -> String {
     match value.is_empty() || value.contains([' ', '"', '=']) {
         true => format!("{value:?}"),
         false => value.to_owned(),

@@ -15,7 +15,7 @@ use clap::Args;
 use ratatui::DefaultTerminal;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 
-use super::client::{NodeApiEndpoint, parse};
+use super::client::{NodeApiEndpoint, parse_api_response};
 use super::failure::CommandFailure;
 use super::run::{StopSignals, runtime_with};
 use crate::admin::view::{OverviewView, StatsView};
@@ -53,7 +53,7 @@ impl TopCommandArgs {
         }
         let model = TopScreenModel::new(self.target.base());
         let answers = ask(self.target, Duration::from_secs_f64(self.interval));
-        let end = signals()?;
+        let end = watch_stop_signals()?;
         let terminal =
             ratatui::try_init().map_err(|error| CommandFailure::System("cannot use the terminal", error))?;
         let result = run(terminal, model, &answers, &end);
@@ -69,8 +69,11 @@ fn ask(target: NodeApiEndpoint, interval: Duration) -> Receiver<RefreshResult> {
     thread::spawn(move || {
         loop {
             let begun = Instant::now();
-            let answer = target.ask("/api/v1/stats", &[("scope", "cluster")]).and_then(|body| parse(&body));
-            let overview = || parse(&target.ask("/api/v1/overview", &[("wait_ms", "300")]).ok()?).ok();
+            let answer = target
+                .ask("/api/v1/stats", &[("scope", "cluster")])
+                .and_then(|body| parse_api_response(&body));
+            let overview =
+                || parse_api_response(&target.ask("/api/v1/overview", &[("wait_ms", "300")]).ok()?).ok();
             if answers.send(answer.map(|stats| (stats, overview()))).is_err() {
                 return;
             }
@@ -81,7 +84,7 @@ fn ask(target: NodeApiEndpoint, interval: Duration) -> Receiver<RefreshResult> {
 }
 
 /// Returns a receiver that gets a value on SIGTERM or SIGINT, so that the terminal can be restored first.
-fn signals() -> Result<Receiver<()>, CommandFailure> {
+fn watch_stop_signals() -> Result<Receiver<()>, CommandFailure> {
     let runtime = runtime_with(Some(1))?;
     let mut stop = runtime.block_on(async { StopSignals::new(false) })?;
     let (came, end) = mpsc::channel();

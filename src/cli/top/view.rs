@@ -50,8 +50,8 @@ pub(super) fn draw(frame: &mut Frame<'_>, model: &mut TopScreenModel, now: Insta
     }
     match model.pane {
         Pane::Overview => overview(frame, model, body),
-        Pane::Links => matrix(frame, model, body, 7, LINKS_LEGEND, link),
-        Pane::Convergence => matrix(frame, model, body, 9, CONVERGENCE_LEGEND, lag),
+        Pane::Links => draw_node_matrix(frame, model, body, 7, LINKS_LEGEND, link),
+        Pane::Convergence => draw_node_matrix(frame, model, body, 9, CONVERGENCE_LEGEND, lag),
         Pane::Buffers => buffers(frame, model, body),
     }
 }
@@ -121,17 +121,17 @@ fn overview(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
     ])
     .areas(area);
     let names: Vec<String> = model.names().into_iter().map(str::to_owned).collect();
-    scroll(model, names.len(), list);
+    clamp_scroll_position(model, names.len(), list);
     const NUMBERS: [u16; 8] = [10, 7, 7, 7, 6, 7, 7, 4];
     let left =
         usize::from(list.width).saturating_sub(NUMBERS.iter().map(|width| usize::from(width + 1)).sum());
-    let titles = fitting(&names, left);
+    let titles = fit_node_names_to_width(&names, left);
     let shown = names.iter().zip(titles).skip(model.row);
     let rows = shown.map(|(name, title)| node_row(model, name, title));
     let widths = std::iter::once(Constraint::Fill(1)).chain(NUMBERS.map(Constraint::Length));
     let header = ["NODE", "STATE", "CLIENTS", "IN/S", "OUT/S", "DROP/S", "BUFFER", "LAG", "CONV"];
     frame.render_widget(Table::new(rows, widths).header(Row::new(header).style(HEADING)), list);
-    frame.render_widget(all_together(model, &names), totals);
+    frame.render_widget(cluster_totals_line(model, &names), totals);
     let width = usize::from(curve.width);
     let recent: Vec<u64> =
         model.history.iter().skip(model.history.len().saturating_sub(width)).copied().collect();
@@ -145,7 +145,7 @@ fn overview(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
 
 /// Returns the names of nodes so that they fit into this number of columns: complete, or without their hosts if they
 /// still differ.
-fn fitting(names: &[String], width: usize) -> Vec<&str> {
+fn fit_node_names_to_width(names: &[String], width: usize) -> Vec<&str> {
     let whole = || names.iter().map(String::as_str);
     let without_host = || whole().map(|name| name.split_once('@').map_or(name, |(name, _)| name));
     let distinct = without_host().collect_set().len() == names.len();
@@ -171,7 +171,7 @@ fn node_row(model: &TopScreenModel, name: &str, title: &str) -> Row<'static> {
         return Row::new(vec![Cell::from(title.to_owned()), state, Cell::from("silent").style(FAINT)]);
     };
     let rate = |of: fn(super::model::NodeRatesPerSecond) -> f64| {
-        model.rates(name).map_or("-".to_owned(), |rates| short(of(rates)))
+        model.rates(name).map_or("-".to_owned(), |rates| format_compact_number(of(rates)))
     };
     let buffered: u64 = node.peers.iter().map(|peer| peer.unacked_bytes).sum();
     let lag = node.peers.iter().map(|peer| peer.lag_seconds).fold(0.0, f64::max);
@@ -179,7 +179,7 @@ fn node_row(model: &TopScreenModel, name: &str, title: &str) -> Row<'static> {
     Row::new(vec![
         Cell::from(title.to_owned()),
         state,
-        Cell::from(short(node.connections as f64)),
+        Cell::from(format_compact_number(node.connections as f64)),
         Cell::from(rate(|rates| rates.received)),
         Cell::from(rate(|rates| rates.delivered)),
         Cell::from(rate(|rates| rates.dropped)).style(if dropped { DOUBTFUL } else { Style::new() }),
@@ -189,10 +189,11 @@ fn node_row(model: &TopScreenModel, name: &str, title: &str) -> Row<'static> {
     ])
 }
 
-fn all_together(model: &TopScreenModel, names: &[String]) -> Line<'static> {
+fn cluster_totals_line(model: &TopScreenModel, names: &[String]) -> Line<'static> {
     let nodes = || names.iter().filter_map(|name| model.node(name));
     let rates = || names.iter().filter_map(|name| model.rates(name));
-    let sum = |of: fn(super::model::NodeRatesPerSecond) -> f64| short(rates().map(of).sum::<f64>());
+    let sum =
+        |of: fn(super::model::NodeRatesPerSecond) -> f64| format_compact_number(rates().map(of).sum::<f64>());
     let connections: u64 = nodes().map(|node| node.connections).sum();
     let sessions: u64 = nodes().map(|node| node.sessions).sum();
     let queued: u64 = nodes().map(|node| node.queued).sum();
@@ -202,9 +203,9 @@ fn all_together(model: &TopScreenModel, names: &[String]) -> Line<'static> {
         sum(|rates| rates.bytes_in),
         sum(|rates| rates.delivered),
         sum(|rates| rates.bytes_out),
-        short(connections as f64),
-        short(sessions as f64),
-        short(queued as f64),
+        format_compact_number(connections as f64),
+        format_compact_number(sessions as f64),
+        format_compact_number(queued as f64),
     );
     Line::styled(text, HEADING)
 }
@@ -219,7 +220,7 @@ const CONVERGENCE_LEGEND: [&str; 2] = [
 ];
 
 /// Draws a matrix with the data that each node has of each other.
-fn matrix(
+fn draw_node_matrix(
     frame: &mut Frame<'_>,
     model: &mut TopScreenModel,
     area: Rect,
@@ -229,7 +230,7 @@ fn matrix(
 ) {
     let [grid, below] = Layout::vertical([Constraint::Fill(1), Constraint::Length(3)]).areas(area);
     let names: Vec<String> = model.names().into_iter().map(str::to_owned).collect();
-    scroll(model, names.len(), grid);
+    clamp_scroll_position(model, names.len(), grid);
     let longest = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
     let named = u16::try_from(longest + 5).unwrap_or(u16::MAX).min(area.width / 2);
     let columns = usize::from(area.width.saturating_sub(named) / (width + 1)).max(1);
@@ -275,7 +276,10 @@ fn lag(model: &TopScreenModel, _: &[String], from: &str, to: &str) -> (String, S
         None => ("?".to_owned(), FAINT),
         Some(peer) if peer.state >= MemberState::Dead => (state_name(peer.state).to_owned(), FAINT),
         Some(peer) if peer.lag_ops == 0 && peer.lag_seconds == 0.0 => ("ok".to_owned(), GOOD),
-        Some(peer) => (format!("{} {}", short(peer.lag_ops as f64), seconds(peer.lag_seconds)), DOUBTFUL),
+        Some(peer) => (
+            format!("{} {}", format_compact_number(peer.lag_ops as f64), seconds(peer.lag_seconds)),
+            DOUBTFUL,
+        ),
     }
 }
 
@@ -284,16 +288,17 @@ fn buffers(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
     let mut pairs: Vec<_> =
         stats.flat_map(|node| node.peers.iter().map(move |peer| (node.node.clone(), peer.clone()))).collect();
     pairs.thin_sort_by_key(|(_, peer)| std::cmp::Reverse((peer.unacked_bytes, peer.unacked)));
-    scroll(model, pairs.len(), area);
+    clamp_scroll_position(model, pairs.len(), area);
     let rows = pairs.iter().skip(model.row).map(|(from, peer)| {
         let rates = model.peer_rates(from, &peer.node);
-        let rate =
-            |of: fn(super::model::PeerRates) -> f64| rates.map_or("-".to_owned(), |rates| short(of(rates)));
+        let rate = |of: fn(super::model::PeerRates) -> f64| {
+            rates.map_or("-".to_owned(), |rates| format_compact_number(of(rates)))
+        };
         let style = if peer.oldest_seconds > 1.0 { DOUBTFUL } else { Style::new() };
         Row::new([
             from.clone(),
             peer.node.clone(),
-            short(peer.unacked as f64),
+            format_compact_number(peer.unacked as f64),
             bytes(peer.unacked_bytes),
             seconds(peer.oldest_seconds),
             rate(|rates| rates.sent),
@@ -309,7 +314,7 @@ fn buffers(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
 }
 
 /// Corrects the position so that the last rows stay visible.
-fn scroll(model: &mut TopScreenModel, rows: usize, area: Rect) {
+fn clamp_scroll_position(model: &mut TopScreenModel, rows: usize, area: Rect) {
     let visible = usize::from(area.height.saturating_sub(1)).max(1);
     model.row = model.row.min(rows.saturating_sub(visible));
 }
@@ -323,7 +328,7 @@ fn state_style(state: MemberState) -> Style {
 }
 
 /// Returns a number in a few characters.
-fn short(number: f64) -> String {
+fn format_compact_number(number: f64) -> String {
     let (scaled, unit) = match number {
         n if n >= 999.5e6 => (n / 1e9, "G"),
         n if n >= 999.5e3 => (n / 1e6, "M"),
@@ -340,7 +345,7 @@ fn short(number: f64) -> String {
 }
 
 fn bytes(number: u64) -> String {
-    if number == 0 { "-".to_owned() } else { format!("{}B", short(number as f64)) }
+    if number == 0 { "-".to_owned() } else { format!("{}B", format_compact_number(number as f64)) }
 }
 
 fn seconds(secs: f64) -> String {

@@ -62,7 +62,7 @@ impl MdnsNodeBeacon {
         let mut members = BTreeMap::<_, Vec<_>>::new();
         for (name, service) in services.filter_map(|it| Some((self.member_of(it)?, it))) {
             let addresses = members.entry(name).or_default();
-            let usable = service.addresses.iter().filter(|ip| is_of_one_host(**ip));
+            let usable = service.addresses.iter().filter(|ip| is_dialable_unicast(**ip));
             addresses.extend(usable.map(|ip| SocketAddr::new(*ip, service.port)));
             addresses.truncate(NODE_ADDRESSES_PER_SOURCE_MAX);
         }
@@ -103,7 +103,7 @@ fn service(kind: &str, instance: String, at: &[SocketAddr]) -> Option<MdnsServic
     })
 }
 
-fn is_of_one_host(ip: IpAddr) -> bool {
+fn is_dialable_unicast(ip: IpAddr) -> bool {
     let needs_interface = matches!(ip, IpAddr::V6(ip) if ip.is_unicast_link_local());
     !(ip.is_unspecified() || ip.is_multicast() || needs_interface)
 }
@@ -121,7 +121,7 @@ pub fn fuzz(data: &[u8]) {
     }
     for (name, addresses) in beacon("a@pi").members([&service].into_iter()) {
         assert!(name.as_str() != "a@pi" && addresses.len() <= NODE_ADDRESSES_PER_SOURCE_MAX);
-        assert!(addresses.iter().all(|it| is_of_one_host(it.ip())));
+        assert!(addresses.iter().all(|it| is_dialable_unicast(it.ip())));
     }
 }
 

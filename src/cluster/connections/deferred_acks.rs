@@ -10,7 +10,7 @@ use rumormq_gossip::IncarnationId;
 use crate::cluster::host::{Receipt, WaitingPublisher};
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::Received;
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::StreamRetentionPins;
 
 /// Acknowledges forwarded publishes to one origin once they are safe on this node. Each receipt stands for publishes
@@ -31,7 +31,7 @@ impl WaitingPublisher for DeferredAcks {
         let mut has_news = false;
         receipts.iter().for_each(|receipt| has_news |= received.unsettled.handle_settled(receipt.slot));
         if has_news && !self.is_held.load(Ordering::Relaxed) {
-            let acknowledgement = received.acknowledgement(&self.floors.lock(), origin_of(&self.origin));
+            let acknowledgement = received.acknowledgement(&self.floors.lock(), origin_id_of(&self.origin));
             drop(received);
             self.peer.send(&self.origin, |out| acknowledgement.append(out));
         }

@@ -70,7 +70,7 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
                 is_metered: dialling.context.has_sites(),
             };
             let opened = dialling.transport.connect(address, dial).await;
-            run_opened(&dialling, address, opened, dial, &|_| true).await
+            run_dialed_connection(&dialling, address, opened, dial, &|_| true).await
         });
         if let Ok(Some(ended)) = timeout(DIAL_NEXT_ADDRESS_AFTER, attempts.join_next()).await {
             note(ended);
@@ -117,7 +117,7 @@ pub async fn dial_node(
             attempts.push(async move {
                 match cluster.transport.connect(address, dial).await {
                     Ok(_) if !is_open() => DialOutcome::Linked,
-                    opened => run_opened(cluster, address, opened, dial, accepts).await,
+                    opened => run_dialed_connection(cluster, address, opened, dial, accepts).await,
                 }
             });
         }
@@ -143,7 +143,7 @@ pub async fn dial_missing(cluster: Arc<Cluster>, name: NodeName, host: String) {
     if let Ok((address, opened)) = socket::connect_to_any(found, |it| transport.connect(it, dial)).await
         && transport.seeks(&name)
     {
-        run_opened(&cluster, address, Ok(opened), dial, &accepts).await;
+        run_dialed_connection(&cluster, address, Ok(opened), dial, &accepts).await;
     }
 }
 
@@ -184,7 +184,7 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
         socket::connect_to_any(found, |it| cluster.transport.connect(it, dial)).await
         && !has_wan_link()
     {
-        run_opened(cluster, address, Ok(opened), dial, &|_| true).await;
+        run_dialed_connection(cluster, address, Ok(opened), dial, &|_| true).await;
     }
 }
 
@@ -208,7 +208,7 @@ pub fn change_transport(
         match cluster.transport.connect(address, dial).await {
             _ if !is_wanted() => {}
             Err(_) if to == LinkTransport::Quic => cluster.transport.warn_of_quic(&end.name, address),
-            opened => drop(run_opened(&cluster, address, opened, dial, &accepts).await),
+            opened => drop(run_dialed_connection(&cluster, address, opened, dial, &accepts).await),
         }
     })
 }
@@ -221,7 +221,7 @@ async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
     found.inspect_err(|error| tracing::debug!(%host, %error, "cannot resolve"))
 }
 
-async fn run_opened(
+async fn run_dialed_connection(
     cluster: &Arc<Cluster>,
     address: SocketAddr,
     opened: std::io::Result<UnauthenticatedConnection>,

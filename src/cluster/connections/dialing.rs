@@ -61,7 +61,7 @@ impl DialTimers {
         self.seek(cluster, now);
         wakeups::earliest([
             transport.dialer().poll_timeout(now),
-            is_waiting.then(|| wakeups::next_slow_round(now)),
+            is_waiting.then(|| wakeups::next_waiting_tick(now)),
             self.next_search,
         ])
     }

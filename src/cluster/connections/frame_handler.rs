@@ -9,14 +9,14 @@ use rumormq_gossip::IncarnationId;
 use super::deferred_acks::DeferredAcks;
 use crate::cluster::Cluster;
 use crate::cluster::host::{InboundForwardHandler, Receipt};
-use crate::cluster::link::{ForwardAckThrottle, LinkError, read_body};
+use crate::cluster::link::{ForwardAckThrottle, LinkError, decode_frame_body};
 use crate::cluster::membership::{Peer, SharedMessageOrigin};
 use crate::cluster::stream::{ForwardSequenceVerdict, InboundPathId, Received};
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
-use crate::cluster::wire::forward::{self, ForwardAck, ForwardRecipients, ForwardSkip, append_small};
+use crate::cluster::wire::forward::{self, ForwardAck, ForwardRecipients, ForwardSkip, append_small_frame};
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::relay::{self, StreamPositionReply, StreamPositionRequest};
-use crate::cluster::wire::{SharedDeliveryReport, kind, origin_of};
+use crate::cluster::wire::{SharedDeliveryReport, kind, origin_id_of};
 use crate::message::PublishId;
 
 /// Handles the frames that one incarnation of a peer sends over one link or relayed path. For each batch of frames,
@@ -59,12 +59,12 @@ impl FrameHandler {
         received: Received,
         relayed: bool,
     ) -> FrameHandler {
-        cluster.readers.meet_origins([origin_of(&incarnation_id)]);
+        cluster.readers.meet_origins([origin_id_of(&incarnation_id)]);
         let origin = SharedMessageOrigin { peer: peer.clone(), incarnation_id: incarnation_id.clone() };
         let mut inbound = cluster.context.host.open_inbound(Arc::new(origin));
         inbound.defer_receipts();
         FrameHandler {
-            origin: origin_of(&incarnation_id),
+            origin: origin_id_of(&incarnation_id),
             inbound,
             deferred: Arc::new(DeferredAcks {
                 peer: peer.clone(),
@@ -112,58 +112,60 @@ impl FrameHandler {
                 }
             }
             kind::FORWARD_SKIP => {
-                let skip: ForwardSkip = read_body(frame)?;
+                let skip: ForwardSkip = decode_frame_body(frame)?;
                 self.received.lock().handle_skip(skip, self.relayed);
                 self.turn.acknowledge = true;
             }
             kind::SHARE_REPORT => {
-                let report: SharedDeliveryReport = read_body(frame)?;
-                append_small(&mut self.turn.answers, kind::SHARE_REPORT_ACK, &report.ack());
+                let report: SharedDeliveryReport = decode_frame_body(frame)?;
+                append_small_frame(&mut self.turn.answers, kind::SHARE_REPORT_ACK, &report.ack());
                 cluster.shared.handle_share_report(&self.incarnation_id, &report, now);
             }
-            kind::SHARE_REPORT_ACK => self.peer.handle_share_report_ack(read_body(frame)?, now),
+            kind::SHARE_REPORT_ACK => self.peer.handle_share_report_ack(decode_frame_body(frame)?, now),
             kind::REBALANCE => {
-                cluster.context.host.handle_rebalance(&self.incarnation_id, read_body(frame)?, now)
+                cluster.context.host.handle_rebalance(&self.incarnation_id, decode_frame_body(frame)?, now)
             }
             kind::ASK_POSITION => {
-                let StreamPositionRequest { token } = read_body(frame)?;
+                let StreamPositionRequest { token } = decode_frame_body(frame)?;
                 let received = self.received.lock().sequence_for_origin();
                 // Repeat the last acknowledgement, which a relay may have dropped.
                 self.turn.acknowledge |= self.relayed;
                 // The peer asks only when it uses a relay. If this node still uses the direct link, check that the link
                 // works.
                 self.peer.link().filter(|_| self.peer.first_hop().is_none()).inspect(|link| link.test(now));
-                append_small(
+                append_small_frame(
                     &mut self.turn.answers,
                     kind::POSITION,
                     &StreamPositionReply { token, received },
                 );
             }
-            kind::POSITION => self.peer.handle_position(&self.incarnation_id, read_body(frame)?, now),
+            kind::POSITION => self.peer.handle_position(&self.incarnation_id, decode_frame_body(frame)?, now),
             kind::HANDOVER => match ReplicaMessage::read(frame.body) {
                 Some(message) => cluster.replicas.handle_message(&self.incarnation_id, message),
                 None if let Some(message) = CustodyMessage::read(frame.body) => {
                     cluster.replicas.handle_custody(&self.incarnation_id, message);
                     cluster.context.custody_news.notify();
                 }
-                None => cluster.handovers.handle_handover(&self.incarnation_id, read_body(frame)?),
+                None => cluster.handovers.handle_handover(&self.incarnation_id, decode_frame_body(frame)?),
             },
             kind::QUESTION | kind::CALL => cluster.requests.handle_request(
                 &self.peer,
                 &self.incarnation_id,
                 frame.kind,
-                read_body(frame)?,
+                decode_frame_body(frame)?,
             ),
-            kind::ANSWER => cluster.requests.handle_response(&self.incarnation_id, read_body(frame)?),
+            kind::ANSWER => cluster.requests.handle_response(&self.incarnation_id, decode_frame_body(frame)?),
             kind::FAR_GOSSIP => {
-                let message = read_body(frame)?;
+                let message = decode_frame_body(frame)?;
                 cluster.sets.with_replication(now, |it| {
                     it.node.handle_far_message(&self.incarnation_id, message, now)
                 });
             }
             kind::MEMBERSHIP => cluster.transport.handle_membership(&self.incarnation_id, frame.body),
             kind::LETTER => return self.handle_letter(cluster, frame.body, now),
-            kind::LETTER_ACK => self.peer.handle_letter_ack(&self.incarnation_id, read_body(frame)?, now),
+            kind::LETTER_ACK => {
+                self.peer.handle_letter_ack(&self.incarnation_id, decode_frame_body(frame)?, now)
+            }
             kind::GOODBYE => cluster.handle_goodbye(&self.incarnation_id, now),
             _ => return Ok(false),
         }
@@ -177,7 +179,7 @@ impl FrameHandler {
         self.peer.progress.notify();
         let FrameBatchResult { received, duplicate, acknowledge, late, letters, mut answers } =
             std::mem::take(&mut self.turn);
-        letters.inspect(|next| append_small(&mut answers, kind::LETTER_ACK, next));
+        letters.inspect(|next| append_small_frame(&mut answers, kind::LETTER_ACK, next));
         self.peer.counters.received.inc_by(received);
         self.peer.counters.duplicate.inc_by(duplicate);
         self.peer.counters.dropped_overtaken.inc_by(late);

@@ -16,7 +16,7 @@ use super::link_writer::LinkWriter;
 use crate::cluster::Cluster;
 use crate::cluster::link::{
     Accepts, EstablishedStream, LinkError, LinkSecurityPreamble, UnauthenticatedConnection,
-    exchange_preambles, shake_hands_with,
+    exchange_preambles, handshake_after_preambles,
 };
 use crate::cluster::link_state::LinkTransport;
 use crate::cluster::membership::{Link, Peer};
@@ -56,7 +56,7 @@ pub async fn run(
             return Ok(None);
         }
         let hello = || greeted_as.insert(cluster.hello()).clone();
-        shake_hands_with(stream, theirs, accepts, &credentials, hello).await.map(Some)
+        handshake_after_preambles(stream, theirs, accepts, &credentials, hello).await.map(Some)
     };
     let shake = cluster.transport.within(LINK_HANDSHAKE_TIMEOUT, HANDSHAKE_TIMEOUT_ROUND_TRIPS, delay, shake);
     let established = if dialled {
@@ -144,7 +144,7 @@ pub async fn run(
     }
     if let (RemoteEnd::Site(wan_link), Err(LinkError::Io(_))) = (&end, &result) {
         drop(writing);
-        super::wan_link::await_successor(&cluster, wan_link).await;
+        super::wan_link::await_replacement_wan_link(&cluster, wan_link).await;
     }
     result
 }

@@ -19,7 +19,7 @@ use crate::cluster::link::{
 use crate::cluster::link_state::{LinkLivenessProof, LinkTransport};
 use crate::cluster::membership::{Link, Peer, RelayedPeers};
 use crate::cluster::stream::Received;
-use crate::cluster::wire::{kind, origin_of};
+use crate::cluster::wire::{kind, origin_id_of};
 use crate::machine::clock;
 
 impl Cluster {
@@ -82,7 +82,7 @@ impl Cluster {
             id: self.transport.next_link(),
             incarnation_id: theirs.clone(),
             remote,
-            origin: origin_of(theirs),
+            origin: origin_id_of(theirs),
             protocol: *protocol,
             transport: carrier.transport(),
             forced: self.context.config.transport.forced_with(hello.transport),
@@ -127,7 +127,7 @@ impl Cluster {
             }
             let present = self.context.peers.link_to(&theirs.name);
             if let Some(present) = &present
-                && !is_preferred(present, link, lower, now)
+                && !is_new_link_preferred(present, link, lower, now)
             {
                 present.test(now);
                 if present.incarnation_id != *theirs {
@@ -245,7 +245,7 @@ const SILENT_LINK_SUSPECT_AFTER: Duration = Duration::from_millis(1500);
 
 /// Returns whether a new link replaces the present one. Both ends decide the same, whichever link came up first for
 /// them.
-fn is_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> bool {
+fn is_new_link_preferred(present: &Link, new: &Link, lower: &NodeName, now: Instant) -> bool {
     // Allow for the handshakes, so that two links dialled at once count as simultaneous even on a slow network.
     let doubtful =
         now > present.heard() + SILENT_LINK_SUSPECT_AFTER + 2 * new.handshake.max(present.handshake);

@@ -17,11 +17,13 @@ use super::link::RemoteEnd;
 use super::routed::RoutedFrameHandlers;
 use crate::cluster::Cluster;
 use crate::cluster::hop::{HopDecoderOutput, HopRecordDecoder, SlowHopReader};
-use crate::cluster::link::{GossipDecoder, LinkError, ReadHalf, RecordOpener, open_into, read_body};
+use crate::cluster::link::{
+    GossipDecoder, LinkError, ReadHalf, RecordOpener, decode_frame_body, decrypt_received_into,
+};
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::stream::Received;
 use crate::cluster::wan_link::WanLink;
-use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 use crate::machine::clock;
@@ -75,7 +77,7 @@ impl<'a> LinkReader<'a> {
         let LinkInput { mut read, mut opener, mut sealed, mut plain } = input;
         let (mut handled, mut is_partial, mut count) = (clock::now(), false, 0);
         loop {
-            open_into(&mut opener, &mut sealed, &mut plain)?;
+            decrypt_received_into(&mut opener, &mut sealed, &mut plain)?;
             let (now, mut rest) = (clock::now(), &plain[..]);
             match end {
                 RemoteEnd::Peer(_) => self.handle_frames(&mut rest, is_partial, now)?,
@@ -219,15 +221,17 @@ impl<'a> LinkReader<'a> {
                 now,
             )?,
             kind::PING => {
-                let sent_micros: u64 = read_body(frame)?;
-                peer.send_on_link(&link.incarnation_id, |out| append_small(out, kind::PONG, &sent_micros));
+                let sent_micros: u64 = decode_frame_body(frame)?;
+                peer.send_on_link(&link.incarnation_id, |out| {
+                    append_small_frame(out, kind::PONG, &sent_micros)
+                });
             }
-            kind::PONG => cluster.handle_pong(link, link.handle_pong(read_body(frame)?, now), now),
+            kind::PONG => cluster.handle_pong(link, link.handle_pong(decode_frame_body(frame)?, now), now),
             kind::WANT_QUIC => {
                 peer.gauge.lock().handle_quic_request(now);
                 cluster.transport.review_topology();
             }
-            kind::INTRODUCTIONS => cluster.sets.handle_introductions(read_body(frame)?),
+            kind::INTRODUCTIONS => cluster.sets.handle_introductions(decode_frame_body(frame)?),
             _ if frame.skip_if_unknown => {}
             unknown => return Err(LinkError::UnknownFrame(unknown)),
         }

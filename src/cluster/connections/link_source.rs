@@ -10,7 +10,7 @@ use crate::cluster::hop::{HopFrameSource, LinkWriteBatch};
 use crate::cluster::link::TailLossProbes;
 use crate::cluster::membership::Link;
 use crate::cluster::sets::{LINK_STATE_SET, ReplicatedSets};
-use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
@@ -113,7 +113,11 @@ impl OutgoingFrameSource {
         }
         drop(pings);
         if is_due {
-            append_small(own, kind::PING, &(now.saturating_duration_since(link.started).as_micros() as u64));
+            append_small_frame(
+                own,
+                kind::PING,
+                &(now.saturating_duration_since(link.started).as_micros() as u64),
+            );
         }
         if is_due || content > WriteReplyExpectation::Probes {
             self.probes.handle_written(

@@ -9,7 +9,7 @@ use crate::cluster::Cluster;
 use crate::cluster::link::{LinkError, PingVerdict};
 use crate::cluster::link_state::{FAST, LinkTransport, is_slow};
 use crate::cluster::membership::{Link, Peer};
-use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::kind;
 use crate::machine::clock;
 
@@ -69,9 +69,9 @@ pub async fn watch(
     loop {
         let (network, now) = (cluster.transport.conditions(), clock::now());
         let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
-        let interval = match interval_in_use(peer, link, network) {
+        let interval = match busy_ping_interval(peer, link, network) {
             Some(interval) => interval,
-            None => idle_interval(cluster, link, network, is_peer_behind_nat),
+            None => idle_ping_interval(cluster, link, network, is_peer_behind_nat),
         };
         let is_only_slow = network.is_thin && link.transport == LinkTransport::Tcp
             || network.loss > 0.0
@@ -116,7 +116,7 @@ pub async fn watch(
             && cannot_dial()
             && changes.poll(link, present.1, now) == Some(LinkTransport::Quic)
         {
-            peer.send_on_link(&link.incarnation_id, |out| append_small(out, kind::WANT_QUIC, &()));
+            peer.send_on_link(&link.incarnation_id, |out| append_small_frame(out, kind::WANT_QUIC, &()));
         }
         if link.is_full(now) {
             cluster.sets.with_replication(now, |it| it.node.handle_full_link(&link.incarnation_id, now));
@@ -127,7 +127,7 @@ pub async fn watch(
 }
 
 /// Returns the time between two pings, if anything depends on their answers.
-fn interval_in_use(peer: &Peer, link: &Link, network: NetworkConditions) -> Option<Duration> {
+fn busy_ping_interval(peer: &Peer, link: &Link, network: NetworkConditions) -> Option<Duration> {
     if !link.is_quiet() {
         return Some(BUSY_LINK_PING_EVERY);
     }
@@ -135,7 +135,7 @@ fn interval_in_use(peer: &Peer, link: &Link, network: NetworkConditions) -> Opti
     peer.gauge.lock().needs_samples(is_avoided).then(|| BUSY_LINK_PING_EVERY + 16 * network.pause())
 }
 
-fn idle_interval(
+fn idle_ping_interval(
     cluster: &Cluster,
     link: &Link,
     network: NetworkConditions,

@@ -215,7 +215,7 @@ impl LinkWriter {
             let whole = piece.len()
                 + PACKET_HEADER_AND_PAYLOAD_BYTES.0 * piece.len().div_ceil(PACKET_HEADER_AND_PAYLOAD_BYTES.1);
             let next = rate.map(|rate| clock::now() + Duration::from_secs_f64(whole as f64 / rate as f64));
-            write_within(write, link, piece).await?;
+            write_with_timeout(write, link, piece).await?;
             link.sent.add_write(content, piece.len());
             wan_link.inspect(|wan_link| {
                 _ = wan_link.counters.sent.fetch_add(piece.len() as u64, Ordering::Relaxed)
@@ -275,7 +275,7 @@ fn has_long_frame(mut frames: &[u8]) -> bool {
 }
 
 /// Writes and flushes the bytes. A peer that does not read for too long counts as silent.
-async fn write_within(write: &mut WriteHalf, link: &Link, bytes: &[u8]) -> Result<(), LinkError> {
+async fn write_with_timeout(write: &mut WriteHalf, link: &Link, bytes: &[u8]) -> Result<(), LinkError> {
     let (mut rest, patience) = (bytes, link.pings.lock().write_patience());
     while !rest.is_empty() {
         let count = timeout(patience, write.write(rest)).await.map_err(|_| LinkError::Silent)??;

@@ -10,7 +10,9 @@ use super::membership_links::MembershipLinks;
 use crate::cluster::Cluster;
 use crate::cluster::membership::{Observations, status};
 use crate::cluster::sets::REPLICATED_SET_SPECS;
-use crate::cluster::wire::{LAST_FOUND_INCARNATION_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, head_key};
+use crate::cluster::wire::{
+    LAST_FOUND_INCARNATION_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, latest_change_gossip_key,
+};
 use crate::machine::clock;
 
 /// Passes on the events of the membership protocol. Restarts the protocol when the node has a new incarnation.
@@ -73,7 +75,7 @@ impl Cluster {
         }
         // Members of other sites, and those of release 0.1.2, announce their latest change of each set as a gossip key.
         let heads = REPLICATED_SET_SPECS.iter().enumerate().filter_map(|(at, set)| {
-            let head: Head = observation.keys.get(&head_key(set.name))?.parse().ok()?;
+            let head: Head = observation.keys.get(&latest_change_gossip_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))
         });
         let keys = &observation.keys;

@@ -15,7 +15,7 @@ use crate::cluster::link::LinkError;
 use crate::cluster::membership::Link;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{kind, origin_of};
+use crate::cluster::wire::{kind, origin_id_of};
 
 /// A frame handler for each node whose routed frames arrive over one link or WAN link. Only members get one.
 #[derive(Default)]
@@ -37,7 +37,7 @@ impl RoutedFrameHandlers {
         if head.to.name != *cluster.context.name_of_node() {
             return cluster.context.pass_routed(link, head, frames, now);
         }
-        if origin_of(&head.to) != cluster.streams.number() {
+        if origin_id_of(&head.to) != cluster.streams.number() {
             return cluster.context.counters.relay_unroutable.inc();
         }
         let answers = self.handle_frames(cluster, &head.from, frames, now);

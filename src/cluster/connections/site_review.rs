@@ -18,7 +18,7 @@ use crate::cluster::sites::{
     SiteDirectoryNodeEntry, SiteMemberState, SiteName, SiteStreamPacer, topology,
 };
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{NODE_STATUS_KEY, head_key, identity_of};
+use crate::cluster::wire::{NODE_STATUS_KEY, latest_change_gossip_key, node_name_hash};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::store::KnownPeer;
@@ -57,7 +57,10 @@ impl Cluster {
             .chain(review.replaced.values().copied())
             .chain(review.began.map(|at| at + OWN_SITE_WAIT_BEFORE_WAN_DIAL));
         // A review is also due at each periodic measurement of backlogs and round trips.
-        deadlines.filter(|due| *due > now).chain([wakeups::next(now, SITE_BACKLOG_MEASURE_EVERY)]).min()
+        deadlines
+            .filter(|due| *due > now)
+            .chain([wakeups::next_aligned_tick(now, SITE_BACKLOG_MEASURE_EVERY)])
+            .min()
     }
 
     /// Updates the members of other sites, the paths to them and their status, and dials or closes WAN links.
@@ -69,8 +72,11 @@ impl Cluster {
         let (changed, is_changed) =
             self.sets.with_replication(now, |it| self.read_and_write(review, it, now));
         if is_changed {
-            let far =
-                topology::far_members(&review.directory, self.context.site().name(), review.near.iter());
+            let far = topology::remote_site_members(
+                &review.directory,
+                self.context.site().name(),
+                review.near.iter(),
+            );
             let former = std::mem::replace(&mut review.far, far);
             self.apply_topology(review, now);
             for (incarnation_id, member) in &review.far {
@@ -182,11 +188,11 @@ impl Cluster {
         let (mut unpushed, mut replaced) = (Vec::new(), BTreeMap::new());
         for wan_link in context.sites.wan_links() {
             let end = &wan_link.link.incarnation_id;
-            if topology::is_replaced(directory, near.iter(), end, wan_link.id) {
+            if topology::is_wan_link_redundant(directory, near.iter(), end, wan_link.id) {
                 let ends = now + REPLACED_WAN_LINK_LINGER + 2 * longest;
                 replaced.insert(wan_link.id, review.replaced.get(&wan_link.id).copied().unwrap_or(ends));
             }
-            unpushed.push((end.clone(), topology::reached_otherwise(directory, &me, end)));
+            unpushed.push((end.clone(), topology::origins_bypassing_wan_link(directory, &me, end)));
         }
         let holders =
             near.iter().filter(|it| directory.get(*it).is_some_and(|entry| !entry.wan_links.is_empty()));
@@ -263,7 +269,7 @@ impl Cluster {
         let mut keys = announced.clone();
         let empty_sets =
             placement.empty_sets.iter().filter_map(|set| REPLICATED_SET_SPECS.get(usize::from(*set)));
-        keys.extend(empty_sets.map(|set| (head_key(set.name), Head::default().to_string())));
+        keys.extend(empty_sets.map(|set| (latest_change_gossip_key(set.name), Head::default().to_string())));
         // Treat "left" as "stopped" here. A departure must count only after the routes of the nodes that took the
         // sessions.
         if has_stopped || keys.get(NODE_STATUS_KEY).is_some_and(|status| status == "left") {
@@ -347,7 +353,7 @@ impl Cluster {
         let ordered = |(site, nodes): (SiteName, BTreeMap<NodeName, (bool, String)>)| {
             let mut nodes: Vec<_> = nodes.into_iter().collect();
             nodes.thin_sort_by_key(|(name, (is_doubtful, _))| {
-                (*is_doubtful, turn(self.context.site().name(), name))
+                (*is_doubtful, wan_link_candidate_rank(self.context.site().name(), name))
             });
             (site, nodes.into_iter().map(|(_, (_, address))| address).collect())
         };
@@ -371,8 +377,12 @@ impl Cluster {
             far.values().filter(|it| it.route.is_some()).map(|it| &it.site).collect_set();
         dialers.retain(|site, _| addresses.contains_key(site));
         for (site, addresses) in addresses.iter() {
-            let (has_wan_link, own) = (lined.contains(site), turn(site, self.context.name_of_node()));
-            let rank = near.iter().filter(|it| !has_wan_link && turn(site, &it.name) < own).count() as u32;
+            let (has_wan_link, own) =
+                (lined.contains(site), wan_link_candidate_rank(site, self.context.name_of_node()));
+            let rank = near
+                .iter()
+                .filter(|it| !has_wan_link && wan_link_candidate_rank(site, &it.name) < own)
+                .count() as u32;
             let (is_reached, is_second) = (reached.contains(site), self.context.site().name() > site);
             let target = SiteDialTarget { addresses, has_wan_link, is_reached, rank, is_second };
             if let Some(address) = dialers.entry(site.clone()).or_default().poll(target, now).cloned() {
@@ -394,6 +404,6 @@ impl Cluster {
 }
 
 /// Returns a hash that ranks the nodes of one site for the WAN link to `site`. The lowest is tried first.
-fn turn(site: &str, node: &NodeName) -> u64 {
-    identity_of(&format!("{site}/{node}")).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+fn wan_link_candidate_rank(site: &str, node: &NodeName) -> u64 {
+    node_name_hash(&format!("{site}/{node}")).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

@@ -39,8 +39,10 @@ impl Cluster {
     pub(super) fn note_statuses(&self, review: &mut LastSeenSiteTopology, is_changed: bool, now: Instant) {
         let since =
             review.drains.measured.map_or(SITE_BACKLOG_MEASURE_EVERY, |at| now.saturating_duration_since(at));
-        let is_due =
-            review.drains.measured.is_none_or(|at| now >= wakeups::next(at, SITE_BACKLOG_MEASURE_EVERY));
+        let is_due = review
+            .drains
+            .measured
+            .is_none_or(|at| now >= wakeups::next_aligned_tick(at, SITE_BACKLOG_MEASURE_EVERY));
         if !is_due && !is_changed {
             return;
         }

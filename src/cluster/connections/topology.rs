@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::dialing::DialTimers;
 use crate::cluster::sets::SentMemberIntroductions;
-use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_round, next_slow_round};
+use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
 
@@ -36,13 +36,13 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
         let due = earliest([
             next_publication,
             next_dial,
-            (!transport.is_ready()).then(|| wakeups::next(now, BUSY_JOB_TICK_EVERY / 4)),
-            (!transport.was_synced() && context.has_links()).then(|| next_round(now)),
-            context.peers.links().any(|link| link.is_silent()).then(|| next_round(now)),
+            (!transport.is_ready()).then(|| wakeups::next_aligned_tick(now, BUSY_JOB_TICK_EVERY / 4)),
+            (!transport.was_synced() && context.has_links()).then(|| next_busy_tick(now)),
+            context.peers.links().any(|link| link.is_silent()).then(|| next_busy_tick(now)),
             // In a large cluster, links come and go with the traffic.
-            (has_former_release || !sets.node().is_full_mesh()).then(|| next_slow_round(now)),
+            (has_former_release || !sets.node().is_full_mesh()).then(|| next_waiting_tick(now)),
         ]);
-        let due = due.into_iter().fold(wakeups::next(now, note_every), Ord::min);
+        let due = due.into_iter().fold(wakeups::next_aligned_tick(now, note_every), Ord::min);
         let rested = clock::now()
             + (TOPOLOGY_REVIEW_PAUSE_PER_PEER * context.peers.count().max(1) as u32).min(BUSY_JOB_TICK_EVERY);
         tokio::select! {

@@ -18,7 +18,7 @@ use crate::cluster::link_state::{LinkLivenessProof, LinkMeasurements, LinkTransp
 use crate::cluster::membership::Link;
 use crate::cluster::sites::MULTI_SITE_MEMBERS_MAX;
 use crate::cluster::wan_link::{WAN_LINK_PING_EVERY, WanLink};
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 
@@ -70,14 +70,14 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
             Some(LinkTransport::Quic) => wan_link.send_control(WanControl::WantQuic),
             _ => {}
         }
-        let due = next_ping.min(silent_at).min(wakeups::next(now, SITE_BACKLOG_MEASURE_EVERY));
+        let due = next_ping.min(silent_at).min(wakeups::next_aligned_tick(now, SITE_BACKLOG_MEASURE_EVERY));
         let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;
     }
 }
 
 /// Waits briefly for a replacement of a WAN link that the other end has closed. That end has the new link first, and
 /// without any link its whole site would count as dead here.
-pub async fn await_successor(cluster: &Cluster, wan_link: &WanLink) {
+pub async fn await_replacement_wan_link(cluster: &Cluster, wan_link: &WanLink) {
     let (link, best) = (&wan_link.link, wan_link.gauge.lock().best_transport());
     if link.forced.unwrap_or(best) != link.transport || !cluster.transport.handshakes().is_empty() {
         let patience = (2 * WAN_SILENCE_TIMEOUT_ROUND_TRIPS * link.round_trip())
@@ -122,7 +122,7 @@ impl Cluster {
     ) -> Result<Arc<WanLink>, LinkError> {
         let (now, sites, me, theirs) =
             (clock::now(), &self.context.sites, &own.incarnation_id, &hello.incarnation_id);
-        let ends = origin_of(me) ^ origin_of(theirs) ^ own.time_ms.min(hello.time_ms);
+        let ends = origin_id_of(me) ^ origin_id_of(theirs) ^ own.time_ms.min(hello.time_ms);
         let id = own.time_ms.max(hello.time_ms) << 16 | ends & 0xffff;
         let rate = [own.site.line_rate, hello.site.line_rate].into_iter().filter(|rate| *rate > 0).min();
         let site = &hello.site.name;

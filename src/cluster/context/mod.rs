@@ -26,7 +26,7 @@ use crate::cluster::observe::{ClusterCounters, ClusterEventLog, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::time::ClusterClock;
 use crate::cluster::wakeups::{AsyncCondvar, ChangeSignal};
-use crate::cluster::wire::identity_of;
+use crate::cluster::wire::node_name_hash;
 use crate::custody::{NodePhase, ProcessSuspension};
 use crate::machine::clock;
 use crate::router::PeerSet;
@@ -111,7 +111,7 @@ impl ClusterContext {
             custody_news: AsyncCondvar::default(),
             changes: ChangeSignal::default(),
             sites: SiteRoutes::default(),
-            identity: identity_of(config.incarnation_id.name.as_str()),
+            identity: node_name_hash(config.incarnation_id.name.as_str()),
             counters: ClusterCounters::default(),
             events: ClusterEventLog::default(),
             work: LongWork::default(),

@@ -9,14 +9,14 @@ use super::ClusterContext;
 use crate::cluster::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::membership::Peer;
 use crate::cluster::observe::BottleneckLink;
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::router::PeerIndex;
 
 impl ClusterContext {
     /// Returns the origin numbers of this node and all reachable nodes. Such a number stands for an incarnation in
     /// publish IDs.
     pub fn live_origins(&self) -> Vec<u64> {
-        self.reachable().iter().chain([&self.config.incarnation_id]).map(origin_of).collect()
+        self.reachable().iter().chain([&self.config.incarnation_id]).map(origin_id_of).collect()
     }
 
     /// Returns the peers that count as alive and can be reached.

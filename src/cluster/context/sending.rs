@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::ClusterContext;
 use crate::cluster::wire::custody::{CUSTODY_MESSAGE_TAG, CustodyMessage};
-use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
 use crate::cluster::wire::kind;
 use crate::machine::clock;
@@ -19,7 +19,7 @@ pub(in crate::cluster) const MOVING_SESSION_BYTES_MAX: usize = 256 << 20;
 const TRANSFER_SEND_QUEUE_BYTES_MAX: usize = 1 << 20;
 
 impl ClusterContext {
-    /// Sends bytes in [pieces](pieces_of), no faster than the link can send them. `message` creates the message for a
+    /// Sends bytes in [pieces](transfer_piece_count), no faster than the link can send them. `message` creates the message for a
     /// piece from its number, its bytes, and whether it is the last. Returns `false` if the link is gone.
     pub(in crate::cluster) async fn send_pieces<'a>(
         &self,
@@ -27,7 +27,7 @@ impl ClusterContext {
         bytes: &'a [u8],
         message: impl Fn(u32, &'a [u8], bool) -> HandoverMessage,
     ) -> bool {
-        let last = pieces_of(bytes) - 1;
+        let last = transfer_piece_count(bytes) - 1;
         for number in 0..=last {
             self.wait_for_room(to).await;
             if !self.has_way_to(to) {
@@ -41,7 +41,7 @@ impl ClusterContext {
 
     /// Sends a message of the protocol that moves sessions. Does nothing if no link or path leads to `to`.
     pub(in crate::cluster) fn send(&self, to: &IncarnationId, message: &HandoverMessage) {
-        self.send_letter(to, |out| append_small(out, kind::HANDOVER, message));
+        self.send_letter(to, |out| append_small_frame(out, kind::HANDOVER, message));
     }
 
     /// Sends one frame, if a link or path leads to `to`. Within the site, the frame is repeated on each new path until
@@ -60,7 +60,7 @@ impl ClusterContext {
     /// messages.
     pub(in crate::cluster) fn send_once(&self, to: &IncarnationId, message: &impl Serialize) {
         if let Some(peer) = self.peers.find(&to.name) {
-            peer.send(to, |out| append_small(out, kind::HANDOVER, message));
+            peer.send(to, |out| append_small_frame(out, kind::HANDOVER, message));
         }
     }
 
@@ -84,7 +84,7 @@ impl ClusterContext {
 }
 
 /// Returns the number of pieces in which these bytes are sent. At least one is sent.
-fn pieces_of(bytes: &[u8]) -> u32 {
+fn transfer_piece_count(bytes: &[u8]) -> u32 {
     u32::try_from(bytes.len().div_ceil(SESSION_PIECE_BYTES_MAX)).unwrap_or(u32::MAX).max(1)
 }
 

@@ -11,7 +11,7 @@ use super::inherited::ForwardStreamId;
 use super::loss_alarms::DroppedForwards;
 use super::streams::ForwardStreams;
 use crate::backlog::Overflow;
-use crate::backlog::{CountedPublishIds, LossReason, trace_name};
+use crate::backlog::{CountedPublishIds, LossReason, trace_publish_identity};
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::membership::{Destinations, Peer};
 use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumberAndStamp};
@@ -70,7 +70,7 @@ impl ForwardStreams {
     ) {
         let shares = Box::new(ForwardTargetGroups { only: true, list: [share].into() });
         let publication = self.next_publication(None);
-        trace_name(self.publish_id(publication), message.topic(), message.payload());
+        trace_publish_identity(self.publish_id(publication), message.topic(), message.payload());
         self.forward(Destinations::from_iter([(peer, Some(shares))]), publication, message, receipt, now);
     }
 

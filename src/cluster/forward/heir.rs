@@ -15,7 +15,7 @@ use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::{ForwardStreamSnapshot, SavedForward};
 use crate::cluster::wire::custody::HeirMessage;
-use crate::cluster::wire::{HEIR_OF_ORIGINS_KEY, origin_of, write_origins};
+use crate::cluster::wire::{HEIR_OF_ORIGINS_KEY, origin_id_of, write_origins};
 use crate::machine::clock;
 use crate::message::PortableMessage;
 use crate::thin::CollectBTree;
@@ -142,8 +142,10 @@ impl ForwardStreams {
             .filter(|_| origin == self.number())
             .map(|it| it.stream().forwards_after(position));
         let inherited = self.inherited.lock();
-        let streams =
-            inherited.streams.iter().filter(|(name, _)| name.to == *to && origin_of(&name.origin) == origin);
+        let streams = inherited
+            .streams
+            .iter()
+            .filter(|(name, _)| name.to == *to && origin_id_of(&name.origin) == origin);
         streams.map(|(_, stream)| stream.log.after(position)).chain(own).collect()
     }
 
@@ -153,8 +155,10 @@ impl ForwardStreams {
             return self.context.peers.find(to).map_or(0, |peer| peer.stream().last_to_send());
         }
         let inherited = self.inherited.lock();
-        let streams =
-            inherited.streams.iter().filter(|(name, _)| name.to == *to && origin_of(&name.origin) == origin);
+        let streams = inherited
+            .streams
+            .iter()
+            .filter(|(name, _)| name.to == *to && origin_id_of(&name.origin) == origin);
         streams.map(|(_, stream)| stream.log.last_number()).max().unwrap_or_default()
     }
 
@@ -175,14 +179,14 @@ impl ForwardStreams {
         };
         let mut leftovers = BTreeMap::<_, BTreeSet<u64>>::new();
         for name in names {
-            let is_leftover = origin_of(&name.origin) == self.number() || has_left(&name.to);
+            let is_leftover = origin_id_of(&name.origin) == self.number() || has_left(&name.to);
             self.inherited
                 .lock()
                 .streams
                 .entry(name.clone())
                 .and_modify(|stream| stream.is_leftover = is_leftover);
             if is_leftover {
-                leftovers.entry(name.to).or_default().insert(origin_of(&name.origin));
+                leftovers.entry(name.to).or_default().insert(origin_id_of(&name.origin));
             }
         }
         leftovers
@@ -194,7 +198,7 @@ impl ForwardStreams {
         let streams = inherited
             .streams
             .iter_mut()
-            .filter(|(name, _)| name.to == *to && origins.contains(&origin_of(&name.origin)));
+            .filter(|(name, _)| name.to == *to && origins.contains(&origin_id_of(&name.origin)));
         streams.for_each(|(_, stream)| stream.remove_through(u64::MAX));
         self.context.activity.note_if(|| !origins.is_empty());
     }

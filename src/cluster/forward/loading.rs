@@ -16,7 +16,7 @@ use crate::cluster::stream::Forward;
 use crate::machine::clock::{self, InstantWallConverter};
 use crate::machine::spawn;
 
-async fn load_own(blocks: Arc<BlockStore>, peer: Arc<Peer>, run: MessageRun) {
+async fn load_paged_out_forwards(blocks: Arc<BlockStore>, peer: Arc<Peer>, run: MessageRun) {
     let (forwards, lost) = blocks.load(run.clone()).await.entries(InstantWallConverter::read());
     if peer.handle_loaded(&run, forwards, clock::now()) {
         blocks.note_exit(
@@ -52,8 +52,9 @@ impl ForwardStreams {
             self.context.peers.budget().load_wanted().await;
             for peer in self.context.peers.all().into_iter().filter(|peer| peer.destination().is_some()) {
                 let run = peer.stream().poll_load();
-                run.into_iter()
-                    .for_each(|run| drop(spawn(load_own(self.context.blocks().clone(), peer.clone(), run))));
+                run.into_iter().for_each(|run| {
+                    drop(spawn(load_paged_out_forwards(self.context.blocks().clone(), peer.clone(), run)))
+                });
             }
         }
     }

@@ -10,7 +10,7 @@ use super::inherited::ForwardStreamId;
 use super::streams::ForwardStreams;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::stream::{MissedPublishScan, grace_period};
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::{CatchUpStreamSelection, SessionStreamPosition};
 use crate::machine::{clock, spawn};
 use crate::topic::SubscriptionFilter;
@@ -27,7 +27,7 @@ impl ForwardStreams {
     /// Gives a group the matching publishes that this node's earlier incarnations have kept in their streams to
     /// themselves. With `has_served`, the stream of the current incarnation is searched, too.
     async fn share_kept(self: Arc<Self>, group: Arc<SubscriptionFilter>, has_served: bool) {
-        grace_period::wait().await;
+        grace_period::wait_for_publishes_being_routed().await;
         let me = self.context.me();
         let wanted = CatchUpStreamSelection {
             to: me.name.to_string(),
@@ -37,7 +37,7 @@ impl ForwardStreams {
         let earlier = self.inherited_origins().into_iter().filter(|it| it.name == me.name && *it != me);
         let starts = earlier.chain(has_served.then(|| me.clone()));
         for kept in
-            starts.map(|start| self.forwards_after(origin_of(&start), &me.name, 0)).collect::<Vec<_>>()
+            starts.map(|start| self.forwards_after(origin_id_of(&start), &me.name, 0)).collect::<Vec<_>>()
         {
             let mut scan = MissedPublishScan::new(me.name.clone(), &[]);
             scan.add(&wanted, kept);
@@ -59,7 +59,7 @@ impl ForwardStreams {
         for to in unserved {
             for origin in self.inherited_origins().into_iter().filter(|it| it.name == me.name && *it != me) {
                 let (kept, name) = (
-                    self.forwards_after(origin_of(&origin), &me.name, 0),
+                    self.forwards_after(origin_id_of(&origin), &me.name, 0),
                     ForwardStreamId { origin, to: to.clone() },
                 );
                 kept.into_iter().for_each(|forwards| self.inherit_all(&name, forwards));

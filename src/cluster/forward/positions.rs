@@ -6,7 +6,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::streams::ForwardStreams;
 use crate::cluster::membership::Peer;
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::SessionStreamPosition;
 use crate::thin::CollectBTree;
 
@@ -57,7 +57,7 @@ impl ForwardStreams {
     /// Returns whether any origin has yet to be told that it may delete more of its forwards.
     pub(super) fn has_untold_releases(&self) -> bool {
         self.inbound.all().iter().any(|(origin, stream)| {
-            let pinned = self.floors().of(origin_of(origin));
+            let pinned = self.floors().of(origin_id_of(origin));
             let has_news = stream.lock().has_news(pinned);
             has_news && self.context.peers.find(&origin.name).is_some()
         })
@@ -66,11 +66,11 @@ impl ForwardStreams {
     /// Tells other nodes which forwards they may forget, unless an acknowledgement has told them already.
     pub(crate) fn tell_released(&self) {
         for (origin, stream) in self.inbound.all() {
-            let pinned = self.floors().of(origin_of(&origin));
+            let pinned = self.floors().of(origin_id_of(&origin));
             if stream.lock().has_news(pinned)
                 && let Some(peer) = self.context.peers.find(&origin.name)
             {
-                let acknowledgement = stream.lock().acknowledgement(&self.floors(), origin_of(&origin));
+                let acknowledgement = stream.lock().acknowledgement(&self.floors(), origin_id_of(&origin));
                 peer.send(&origin, |out| acknowledgement.append(out));
             }
         }

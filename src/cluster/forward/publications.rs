@@ -7,21 +7,21 @@ use rumormq_gossip::IncarnationId;
 use super::streams::ForwardStreams;
 use crate::cluster::host::RetainedWrite;
 use crate::cluster::wire::forward::PublishNumberAndStamp;
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::message::PublishId;
 
 /// The numbers of this node's publishes.
 #[derive(Debug)]
 pub(super) struct PublishNumbering {
     next: AtomicU64,
-    /// The number of this incarnation, see [`origin_of`].
+    /// The number of this incarnation, see [`origin_id_of`].
     origin: AtomicU64,
 }
 
 impl PublishNumbering {
     /// Begins with the first publish of `me`.
     pub fn new(me: &IncarnationId) -> PublishNumbering {
-        PublishNumbering { next: AtomicU64::new(0), origin: AtomicU64::new(origin_of(me)) }
+        PublishNumbering { next: AtomicU64::new(0), origin: AtomicU64::new(origin_id_of(me)) }
     }
 }
 
@@ -37,7 +37,7 @@ impl ForwardStreams {
         PublishId { origin: self.publications.origin.load(Ordering::Relaxed), number: publication.number }
     }
 
-    /// Returns the number that stands for this incarnation in publish IDs, see [`origin_of`].
+    /// Returns the number that stands for this incarnation in publish IDs, see [`origin_id_of`].
     pub fn number(&self) -> u64 {
         self.publications.origin.load(Ordering::Relaxed)
     }
@@ -49,6 +49,6 @@ impl ForwardStreams {
 
     /// Makes `me`, this node's new incarnation, the origin in the IDs of further publishes.
     pub(crate) fn begin_incarnation(&self, me: &IncarnationId) {
-        self.publications.origin.store(origin_of(me), Ordering::Relaxed);
+        self.publications.origin.store(origin_id_of(me), Ordering::Relaxed);
     }
 }

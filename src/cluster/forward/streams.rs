@@ -14,7 +14,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::host::RetainedWrite;
 use crate::cluster::membership::{Destinations, Peer};
 use crate::cluster::stream::InboundStreams;
-use crate::cluster::wakeups::{earliest, next_round, next_slow_round};
+use crate::cluster::wakeups::{earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery};
 use crate::custody::StreamRetentionPins;
 use crate::message::ApplicationMessage;
@@ -97,8 +97,8 @@ impl ForwardStreams {
         let waits = !self.sieves.is_empty() || peers.find(self.context.name_of_node()).is_some();
         earliest([
             peers.all().iter().filter_map(|peer| peer.poll_timeout(now)).min(),
-            self.has_untold_releases().then(|| next_round(now)),
-            waits.then(|| next_slow_round(now)),
+            self.has_untold_releases().then(|| next_busy_tick(now)),
+            waits.then(|| next_waiting_tick(now)),
         ])
     }
 

@@ -60,7 +60,7 @@ pub(super) async fn run(handovers: Arc<Handovers>, beginning: SessionFetchInput)
 }
 
 /// Waits until another node has the newest claim on the session.
-async fn superseded(handovers: &Handovers, id: &str) {
+async fn await_claim_superseded(handovers: &Handovers, id: &str) {
     while handovers.sets.owner_elsewhere(id).is_none() {
         sleep(FENCE_LIVENESS_CHECK_EVERY).await;
     }
@@ -105,14 +105,14 @@ impl<'a> SessionFetchDriver<'a> {
                 answered = self.ask_former() => {
                     answered.map_or(SessionFetchStepOutcome::Interrupted, SessionFetchStepOutcome::Answered)
                 }
-                () = superseded(handovers, id) => SessionFetchStepOutcome::Interrupted,
+                () = await_claim_superseded(handovers, id) => SessionFetchStepOutcome::Interrupted,
             },
             SessionFetchStep::AwaitAll => {
                 // Without a former owner there is most likely no session to wait for.
                 let awaited = if self.former.is_some() { handovers.context.reachable() } else { Vec::new() };
                 tokio::select! {
                     _ = deadline.bound(handovers, &awaited, self.hear_all_holders()) => SessionFetchStepOutcome::Done,
-                    () = superseded(handovers, id) => SessionFetchStepOutcome::Interrupted,
+                    () = await_claim_superseded(handovers, id) => SessionFetchStepOutcome::Interrupted,
                 }
             }
             SessionFetchStep::ListHolders => SessionFetchStepOutcome::Listed(self.take_newer_holders()),
@@ -181,7 +181,7 @@ impl<'a> SessionFetchDriver<'a> {
         };
         let done = tokio::select! {
             biased;
-            () = superseded(handovers, id) => Err(SessionFetchFailure::Unwanted),
+            () = await_claim_superseded(handovers, id) => Err(SessionFetchFailure::Unwanted),
             done = work => done,
         };
         done.map_or_else(SessionFetchStepOutcome::Failed, |()| SessionFetchStepOutcome::Done)
@@ -357,7 +357,7 @@ impl IncomingSessionTransfer<'_> {
             true => {
                 handovers.sets.possible_origins().into_keys().chain([handovers.streams.number()]).collect()
             }
-            false => await_sent(handovers).await,
+            false => await_inbound_publishes(handovers).await,
         };
         let SessionAwaitingMessages { arriving, claim, .. } =
             self.subscribed.take().ok_or(SessionFetchFailure::Gone)?;
@@ -385,7 +385,7 @@ impl IncomingSessionTransfer<'_> {
 
 /// Waits until everything has arrived that other nodes have sent here by now. Returns the origins that could not be
 /// reached.
-async fn await_sent(handovers: &Arc<Handovers>) -> Vec<u64> {
+async fn await_inbound_publishes(handovers: &Arc<Handovers>) -> Vec<u64> {
     handovers
         .fences
         .fence(None, None, handovers.context.move_timeout() / 4, false)
@@ -398,7 +398,7 @@ async fn await_sent(handovers: &Arc<Handovers>) -> Vec<u64> {
 /// Waits for the publishes in flight to this node, and then lets a moved session forget the IDs that it kept to drop
 /// duplicates.
 async fn end_deduplication(handovers: Arc<Handovers>, id: Box<str>, finish: FinishArrival) {
-    finish(&await_sent(&handovers).await);
+    finish(&await_inbound_publishes(&handovers).await);
     handovers.readers.watch(&id);
 }
 
@@ -416,7 +416,7 @@ async fn subscribe(
         return Err(SessionFetchFailure::Unknown);
     }
     handovers.await_routed(arriving.routed_by()).await;
-    grace_period::wait().await;
+    grace_period::wait_for_publishes_being_routed().await;
     Ok(SessionAwaitingMessages { arriving, claim, next_from })
 }
 

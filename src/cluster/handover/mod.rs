@@ -209,7 +209,7 @@ impl Handovers {
         let claim = Claim::of(winner);
         self.tell_late_will(id, &claim);
         let here = self.context.host.session_claim(id).max(self.arrivals.claim(id));
-        let Some(own) = here.or_else(|| claim_of_replica(id, &claim, &self.context)) else { return };
+        let Some(own) = here.or_else(|| claim_of_replica_to_offer(id, &claim, &self.context)) else { return };
         // The session stays only if the claim here is strictly newer. Equal stamps are decided by node name, and the
         // other node has won.
         if own > claim.stamp {
@@ -385,7 +385,7 @@ impl Handovers {
 /// Returns the claim of a session of which this node has only a replica, if the replica must be offered to the claiming
 /// node. This is so if the replica's node cannot be reached. A node that has restarted with the session has the same
 /// claim, and [asks for the replica](super::replicas) itself.
-fn claim_of_replica(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
+fn claim_of_replica_to_offer(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
     let replicated = context.replica_of_lost(id)?;
     (claim.stamp > replicated.claim && !claim.discards(replicated.claim)).then_some(replicated.claim)
 }

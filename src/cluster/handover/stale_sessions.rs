@@ -12,7 +12,7 @@ use super::arrival_driver::SessionOffer;
 use super::{Handovers, PUBLISH_WAIT_BEFORE_MERGE, SessionOfferingNode};
 use crate::cluster::host::{ClientSessionAwareness, MergedSessionPart};
 use crate::cluster::observe::SessionMoveResult;
-use crate::cluster::wakeups::{next_round, next_slow_round};
+use crate::cluster::wakeups::{next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::handover::SessionOfferMessage;
 use crate::custody::NodePhase;
 use crate::expiring_map::{ExpiringMap, WhenFull};
@@ -70,8 +70,8 @@ impl ExpectedStaleSessions {
     pub(super) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         let table = self.0.lock();
         match table.together {
-            None => Some(next_slow_round(now)),
-            Some(_) => (table.all_until.is_some() || table.clients.count() > 0).then(|| next_round(now)),
+            None => Some(next_waiting_tick(now)),
+            Some(_) => (table.all_until.is_some() || table.clients.count() > 0).then(|| next_busy_tick(now)),
         }
     }
 
@@ -124,13 +124,13 @@ impl Handovers {
 /// Merges a stale session into the session here: the messages that the client may not have, and subscriptions
 /// that it assumes to have.
 pub(super) async fn merge(handovers: Arc<Handovers>, id: Box<str>, holder: SessionOfferingNode) {
-    try_merge(&handovers, &id, &holder).await;
+    try_merge_stale_session(&handovers, &id, &holder).await;
     // Ends only this merge. Further nodes, which had no link when the session was claimed, may still offer older
     // sessions.
     handovers.merging.remove(&id);
 }
 
-async fn try_merge(handovers: &Arc<Handovers>, id: &str, holder: &SessionOfferingNode) {
+async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &SessionOfferingNode) {
     let mut offer = SessionOffer::new(handovers, id, holder.clone());
     let is_here = handovers.context.host.session_claim(id).is_some();
     // A starting node may own a session that it does not have: it may have claimed the session again while handing it

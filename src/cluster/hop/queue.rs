@@ -10,7 +10,7 @@ use bytes::Bytes;
 use super::records::WanControl;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{kind, origin_of};
+use crate::cluster::wire::{kind, origin_id_of};
 
 /// The most bytes in the queue of a hop; the next constant limits QoS 0 within that. Origins keep far fewer QoS 1 and 2
 /// messages in flight, and resend dropped ones.
@@ -93,7 +93,7 @@ impl HopQueue {
     /// never dropped, so its writer must limit their [bytes](HopQueue::direct_bytes).
     pub fn push(&mut self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
         let (origin, head, mut rest, mut dropped) =
-            (origin_of(&head.from), Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
+            (origin_id_of(&head.from), Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
         let is_direct = head.is_direct();
         while let Ok(Some((class, length))) = LinkFrame::parse(&rest)
             .map(|it| it.map(|(frame, length)| (FrameSchedulingClass::of(frame, is_direct), length)))

@@ -127,12 +127,12 @@ impl RecentMessageCache {
 }
 
 /// Returns the delta from `last` to `number`, and stores `number` in `last`.
-fn step_to(last: &mut u64, number: u64) -> i64 {
+fn delta_encode(last: &mut u64, number: u64) -> i64 {
     number.wrapping_sub(std::mem::replace(last, number)).cast_signed()
 }
 
 /// Adds the delta `step` to `last`, and returns the result.
-fn take_step(last: &mut u64, step: i64) -> u64 {
+fn delta_decode(last: &mut u64, step: i64) -> u64 {
     *last = last.wrapping_add_signed(step);
     *last
 }
@@ -188,15 +188,17 @@ impl HopRecordEncoder {
         };
         let (flags, position) = match position {
             0 => (flags | QOS0_RECORD_FLAG, 0),
-            _ => (flags & !QOS0_RECORD_FLAG, step_to(&mut steps.position, position)),
+            _ => (flags & !QOS0_RECORD_FLAG, delta_encode(&mut steps.position, position)),
         };
         let record = match self.indexes.get(message) {
-            Some(index) => HopRecord::Repeat(*channel, flags, position, step_to(&mut steps.index, *index)),
+            Some(index) => {
+                HopRecord::Repeat(*channel, flags, position, delta_encode(&mut steps.index, *index))
+            }
             None => {
                 let message = Bytes::from([&encoded(&publish), rest].concat());
                 steps.index = self.recent.push(message.clone(), |old| _ = self.indexes.remove(&old));
                 self.indexes.insert(message, steps.index);
-                HopRecord::Forward(*channel, flags, position, step_to(&mut steps.publish, publish), rest)
+                HopRecord::Forward(*channel, flags, position, delta_encode(&mut steps.publish, publish), rest)
             }
         };
         self.append(&record, purpose);
@@ -278,7 +280,7 @@ impl HopRecordDecoder {
             }
             HopRecord::Forward(channel, flags, position, publish, rest) => {
                 let steps = &mut self.channels.get_mut(channel as usize)?.1;
-                let publish = encoded(&take_step(&mut steps.publish, publish));
+                let publish = encoded(&delta_decode(&mut steps.publish, publish));
                 steps.index = self.recent.push([&publish, rest].concat().into(), drop);
                 (channel, flags, position, 0)
             }
@@ -288,9 +290,9 @@ impl HopRecordDecoder {
         let message = self
             .recent
             .messages
-            .get(take_step(&mut steps.index, index).checked_sub(self.recent.first)? as usize)?;
+            .get(delta_decode(&mut steps.index, index).checked_sub(self.recent.first)? as usize)?;
         let position =
-            if flags & QOS0_RECORD_FLAG == 0 { take_step(&mut steps.position, position) } else { 0 };
+            if flags & QOS0_RECORD_FLAG == 0 { delta_decode(&mut steps.position, position) } else { 0 };
         append_frame(frames, kind::FORWARD, flags & !QOS0_RECORD_FLAG, [&encoded(&position), message])?;
         Some(HopRecordOutcome::Frame(head.clone()))
     }

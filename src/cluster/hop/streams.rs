@@ -133,7 +133,7 @@ impl SlowHopWriter {
         while self.others.out.len() < self.part
             && let Some(queued) = { queue.lock().pop_other() }
         {
-            part.plain += encode(&mut self.others, &queued);
+            part.plain += append_queued_frame(&mut self.others, &queued);
         }
         // Urgent records are encoded last but written first, so that route changes arrive before the publishes that
         // followed them.
@@ -187,7 +187,7 @@ impl SlowHopWriter {
             match next {
                 Some(queued) => {
                     self.frames_owed = self.frames_owed.saturating_sub(queued.frame.len());
-                    part.plain += encode(&mut self.forwards, &queued);
+                    part.plain += append_queued_frame(&mut self.forwards, &queued);
                 }
                 None if source.refill(now) || self.encode_sets(source, part, now) => {}
                 None => break,
@@ -224,12 +224,13 @@ impl SlowHopWriter {
             }
             part.plain += self.urgent.encode_control(control);
         }
-        part.plain += frames.iter().map(|queued| encode(&mut self.urgent, queued)).sum::<usize>();
+        part.plain +=
+            frames.iter().map(|queued| append_queued_frame(&mut self.urgent, queued)).sum::<usize>();
     }
 }
 
 /// Appends a frame to a stream, and returns its length.
-fn encode(stream: &mut HopRecordEncoder, queued: &QueuedFrame) -> usize {
+fn append_queued_frame(stream: &mut HopRecordEncoder, queued: &QueuedFrame) -> usize {
     stream.encode_frame(&queued.head, &queued.frame);
     queued.frame.len()
 }

@@ -97,7 +97,7 @@ impl LinkError {
 }
 
 /// Decodes the body of a small frame.
-pub fn read_body<T: serde::de::DeserializeOwned>(frame: LinkFrame<'_>) -> Result<T, LinkError> {
+pub fn decode_frame_body<T: serde::de::DeserializeOwned>(frame: LinkFrame<'_>) -> Result<T, LinkError> {
     postcard::from_bytes(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))
 }
 

@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use rumormq_gossip::{Digest, Message};
 
-use super::error::{LinkError, read_body};
-use crate::cluster::wire::forward::append_small;
+use super::error::{LinkError, decode_frame_body};
+use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 
@@ -40,11 +40,11 @@ pub struct GossipDecoder {
 impl GossipEncoder {
     /// Appends the frame of a message.
     pub fn append(&mut self, message: &Message, out: &mut Vec<u8>) {
-        let Message::Digest(digest) = message else { return append_small(out, kind::GOSSIP, message) };
+        let Message::Digest(digest) = message else { return append_small_frame(out, kind::GOSSIP, message) };
         self.last.take_if(|last| !Arc::ptr_eq(&last.digest, digest));
         let known = self.last.get_or_insert_with(|| {
             let mut bytes = Vec::new();
-            append_small(&mut bytes, kind::GOSSIP, message);
+            append_small_frame(&mut bytes, kind::GOSSIP, message);
             EncodedDigest { digest: digest.clone(), bytes }
         });
         out.extend_from_slice(&known.bytes);
@@ -57,7 +57,7 @@ impl GossipDecoder {
         if let Some(last) = self.last.as_ref().filter(|last| last.bytes == frame.body) {
             return Ok(Message::Digest(last.digest.clone()));
         }
-        let message = read_body(frame)?;
+        let message = decode_frame_body(frame)?;
         if let Message::Digest(digest) = &message
             && digest.applied.len() == 1
             && frame.body.len() <= CACHED_DIGEST_BYTES_MAX

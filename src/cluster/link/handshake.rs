@@ -14,7 +14,7 @@ use super::identity::CertifiedNodeNames;
 use super::preamble::{LinkSecurityPreamble, PreambleError};
 use super::secure::{
     self, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel,
-    SecureChannelError, respond,
+    SecureChannelError, respond_to_noise_handshake,
 };
 use super::tls::{LinkStream, LinkTls};
 use crate::cluster::wire::frame::{self, FrameError, LinkFrame};
@@ -56,7 +56,7 @@ pub enum HandshakeError {
     #[error(transparent)]
     Secure(#[from] SecureChannelError),
     /// The peer shows no valid certificate, or refuses the certificate of this node.
-    #[error("TLS with the peer fails: {}", crate::pki::explain(.0))]
+    #[error("TLS with the peer fails: {}", crate::pki::explain_tls_error(.0))]
     Tls(rustls::Error),
     /// The peer's certificate belongs to another node.
     #[error("the peer calls itself {name}, and its certificate is for {identity}")]
@@ -140,7 +140,7 @@ pub async fn shake_hands<S: AsyncRead + AsyncWrite + Unpin>(
     hello: impl FnOnce() -> LinkHello,
 ) -> Result<EstablishedStream<S>, HandshakeError> {
     let theirs = exchange_preambles(&mut stream, credentials).await?;
-    shake_hands_with(stream, theirs, dialled.then_some(&|_| true), credentials, hello).await
+    handshake_after_preambles(stream, theirs, dialled.then_some(&|_| true), credentials, hello).await
 }
 
 /// Sends this node's preamble, and returns that of the peer.
@@ -161,7 +161,7 @@ pub type Accepts<'a> = &'a (dyn Fn(&LinkHello) -> bool + Sync);
 ///
 /// `accepts` is given if this node has dialled. It sends its own HELLO only to a node that it accepts,
 /// because that node would replace a working link with the new one.
-pub async fn shake_hands_with<S: AsyncRead + AsyncWrite + Unpin>(
+pub async fn handshake_after_preambles<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
     theirs: [u8; LinkSecurityPreamble::LEN],
     accepts: Option<Accepts<'_>>,
@@ -171,13 +171,15 @@ pub async fn shake_hands_with<S: AsyncRead + AsyncWrite + Unpin>(
     let (mut established, mine) = match accepts {
         None => {
             let mut mine = None;
-            let established =
-                await_hello(stream, theirs, false, credentials, || Some(mine.insert(hello()).clone()))
-                    .await?;
+            let established = handshake_until_peer_hello(stream, theirs, false, credentials, || {
+                Some(mine.insert(hello()).clone())
+            })
+            .await?;
             (established, mine)
         }
         Some(accepts) => {
-            let mut established = await_hello(stream, theirs, true, credentials, || None).await?;
+            let mut established =
+                handshake_until_peer_hello(stream, theirs, true, credentials, || None).await?;
             if !accepts(&established.hello) {
                 return Err(HandshakeError::Unwanted(established.hello.incarnation_id.name));
             }
@@ -187,7 +189,7 @@ pub async fn shake_hands_with<S: AsyncRead + AsyncWrite + Unpin>(
         }
     };
     if let Some(mine) = &mine {
-        established.protocol = hello::negotiate(mine, &established.hello)?;
+        established.protocol = hello::negotiate_protocol_version(mine, &established.hello)?;
     }
     Ok(established)
 }
@@ -208,12 +210,12 @@ async fn send_hello(
 }
 
 /// Returns the HELLO of a node that this one has dialled, and closes the stream. That node learns nothing of this one.
-pub async fn read_hello<S: AsyncRead + AsyncWrite + Unpin>(
+pub async fn probe_peer_hello<S: AsyncRead + AsyncWrite + Unpin>(
     mut stream: S,
     credentials: &LinkCredentials,
 ) -> Result<LinkHello, HandshakeError> {
     let theirs = exchange_preambles(&mut stream, credentials).await?;
-    let hello = await_hello(stream, theirs, true, credentials, || None).await?.hello;
+    let hello = handshake_until_peer_hello(stream, theirs, true, credentials, || None).await?.hello;
     match hello.cluster == credentials.cluster {
         true => Ok(hello),
         false => {
@@ -223,7 +225,7 @@ pub async fn read_hello<S: AsyncRead + AsyncWrite + Unpin>(
 }
 
 /// Runs the handshake until the peer's HELLO has arrived. If `hello` returns this node's HELLO, that is sent first.
-async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
+async fn handshake_until_peer_hello<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
     theirs: [u8; LinkSecurityPreamble::LEN],
     dialled: bool,
@@ -258,7 +260,7 @@ async fn await_hello<S: AsyncRead + AsyncWrite + Unpin>(
         if stream.read_buf(&mut input).await? == 0 {
             return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
         }
-        open_into(&mut opener, &mut input, &mut plain)?;
+        decrypt_received_into(&mut opener, &mut input, &mut plain)?;
         if let Some((frame, length)) = LinkFrame::parse(&plain)? {
             if frame.kind != kind::HELLO {
                 return Err(HandshakeError::NotHello(frame.kind));
@@ -292,7 +294,7 @@ async fn prove_cookie<S: AsyncRead + AsyncWrite + Unpin>(
     let mut message = [0; NOISE_HANDSHAKE_MESSAGE_LEN];
     if !dialled {
         stream.read_exact(&mut message).await?;
-        let (reply, channel) = respond(prologue, psks, &message)?;
+        let (reply, channel) = respond_to_noise_handshake(prologue, psks, &message)?;
         stream.write_all(&reply).await?;
         stream.flush().await?;
         return Ok(Some(channel));
@@ -309,7 +311,7 @@ async fn prove_cookie<S: AsyncRead + AsyncWrite + Unpin>(
 }
 
 /// Moves the received bytes into `plain`, and decrypts them if the link is encrypted.
-pub fn open_into(
+pub fn decrypt_received_into(
     opener: &mut Option<RecordOpener>,
     input: &mut BytesMut,
     plain: &mut Vec<u8>,

@@ -140,7 +140,7 @@ impl LinkHello {
         entry(out, HELLO_TAG_PROTOCOL, &self.protocol);
         entry(out, HELLO_TAG_INCARNATION, &self.incarnation_id);
         entry(out, HELLO_TAG_ADDRESSES, &self.addresses);
-        raw_entry(out, HELLO_TAG_GOSSIP, &self.gossip);
+        append_tagged_entry(out, HELLO_TAG_GOSSIP, &self.gossip);
         entry(out, HELLO_TAG_FORWARDS_RECEIVED, &self.forwards_received);
         entry(out, HELLO_TAG_TIME_MS, &self.time_ms);
         if self.site != SiteHandshakeSettings::default() {
@@ -166,17 +166,18 @@ impl LinkHello {
     pub fn decode(body: &[u8]) -> Result<LinkHello, HelloError> {
         let entries = entries(body)?;
         let hello = LinkHello {
-            cluster: required(&entries, HELLO_TAG_CLUSTER)?,
-            protocol: required(&entries, HELLO_TAG_PROTOCOL)?,
-            incarnation_id: required(&entries, HELLO_TAG_INCARNATION)?,
-            addresses: required(&entries, HELLO_TAG_ADDRESSES)?,
+            cluster: decode_required_entry(&entries, HELLO_TAG_CLUSTER)?,
+            protocol: decode_required_entry(&entries, HELLO_TAG_PROTOCOL)?,
+            incarnation_id: decode_required_entry(&entries, HELLO_TAG_INCARNATION)?,
+            addresses: decode_required_entry(&entries, HELLO_TAG_ADDRESSES)?,
             gossip: entries.get(&HELLO_TAG_GOSSIP).map_or_else(Vec::new, |value| value.to_vec()),
-            forwards_received: optional(&entries, HELLO_TAG_FORWARDS_RECEIVED)?,
-            time_ms: optional(&entries, HELLO_TAG_TIME_MS)?,
-            clock: optional(&entries, HELLO_TAG_CLOCK)?,
-            site: optional(&entries, HELLO_TAG_SITE)?,
-            transport: optional::<Option<_>>(&entries, HELLO_TAG_TRANSPORT)?.unwrap_or(TransportChoice::Tcp),
-            listens_at: optional(&entries, HELLO_TAG_LISTENS_AT)?,
+            forwards_received: decode_optional_entry(&entries, HELLO_TAG_FORWARDS_RECEIVED)?,
+            time_ms: decode_optional_entry(&entries, HELLO_TAG_TIME_MS)?,
+            clock: decode_optional_entry(&entries, HELLO_TAG_CLOCK)?,
+            site: decode_optional_entry(&entries, HELLO_TAG_SITE)?,
+            transport: decode_optional_entry::<Option<_>>(&entries, HELLO_TAG_TRANSPORT)?
+                .unwrap_or(TransportChoice::Tcp),
+            listens_at: decode_optional_entry(&entries, HELLO_TAG_LISTENS_AT)?,
         };
         let bounds = [
             (HELLO_TAG_CLUSTER, hello.cluster.len() <= CLUSTER_NAME_LEN_MAX),
@@ -194,7 +195,7 @@ impl LinkHello {
 }
 
 /// Returns the highest protocol version that both nodes speak, or the reason why they cannot have a link.
-pub fn negotiate(mine: &LinkHello, theirs: &LinkHello) -> Result<u16, HelloError> {
+pub fn negotiate_protocol_version(mine: &LinkHello, theirs: &LinkHello) -> Result<u16, HelloError> {
     if mine.cluster != theirs.cluster {
         return Err(HelloError::OtherCluster { mine: mine.cluster.clone(), theirs: theirs.cluster.clone() });
     }
@@ -237,27 +238,30 @@ fn entries(body: &[u8]) -> Result<BTreeMap<u16, &[u8]>, HelloError> {
     Ok(entries)
 }
 
-fn required<'a, T: Deserialize<'a>>(entries: &BTreeMap<u16, &'a [u8]>, tag: u16) -> Result<T, HelloError> {
+fn decode_required_entry<'a, T: Deserialize<'a>>(
+    entries: &BTreeMap<u16, &'a [u8]>,
+    tag: u16,
+) -> Result<T, HelloError> {
     let value = entries.get(&tag).ok_or(HelloError::Missing(tag))?;
     // A newer version may append fields to a value. They are ignored.
     postcard::take_from_bytes(value).map(|(value, _)| value).map_err(|_| HelloError::Malformed(tag))
 }
 
-fn optional<'a, T: Deserialize<'a> + Default>(
+fn decode_optional_entry<'a, T: Deserialize<'a> + Default>(
     entries: &BTreeMap<u16, &'a [u8]>,
     tag: u16,
 ) -> Result<T, HelloError> {
-    if entries.contains_key(&tag) { required(entries, tag) } else { Ok(T::default()) }
+    if entries.contains_key(&tag) { decode_required_entry(entries, tag) } else { Ok(T::default()) }
 }
 
 #[allow(clippy::expect_used, reason = "the value is this node's own")]
 fn entry(out: &mut Vec<u8>, tag: u16, value: &impl Serialize) {
     let value =
         postcard::to_stdvec(value).expect("the fields of a hello are all of kinds that postcard writes");
-    raw_entry(out, tag, &value);
+    append_tagged_entry(out, tag, &value);
 }
 
-fn raw_entry(out: &mut Vec<u8>, tag: u16, value: &[u8]) {
+fn append_tagged_entry(out: &mut Vec<u8>, tag: u16, value: &[u8]) {
     out.extend_from_slice(&tag.to_le_bytes());
     out.extend_from_slice(&(value.len() as u32).to_le_bytes());
     out.extend_from_slice(value);
@@ -304,7 +308,7 @@ mod tests {
     #[test]
     fn unknown_tags_and_appended_fields_are_passed_over() {
         let mut body = encoded(&hello());
-        raw_entry(&mut body, 900, b"of a later version");
+        append_tagged_entry(&mut body, 900, b"of a later version");
         assert_eq!(LinkHello::decode(&body), Ok(hello()));
 
         let mut longer = Vec::new();
@@ -312,7 +316,7 @@ mod tests {
         entry(&mut longer, HELLO_TAG_CLUSTER, &"blue");
         entry(&mut longer, HELLO_TAG_PROTOCOL, &hello().protocol);
         entry(&mut longer, HELLO_TAG_INCARNATION, &hello().incarnation_id);
-        raw_entry(&mut longer, HELLO_TAG_ADDRESSES, &addresses);
+        append_tagged_entry(&mut longer, HELLO_TAG_ADDRESSES, &addresses);
         let read = LinkHello::decode(&longer).unwrap();
         assert_eq!(read.addresses, hello().addresses);
         assert_eq!((read.time_ms, read.gossip.len(), read.forwards_received.len()), (0, 0, 0));
@@ -355,11 +359,14 @@ mod tests {
     #[test]
     fn the_highest_common_protocol_is_spoken_within_one_cluster() {
         let with = |min, max| LinkHello { protocol: ProtocolRange { min, max }, ..hello() };
-        assert_eq!(negotiate(&with(1, 3), &with(2, 5)), Ok(3));
-        assert_eq!(negotiate(&with(2, 5), &with(1, 3)), Ok(3));
-        assert!(matches!(negotiate(&with(1, 2), &with(3, 4)), Err(HelloError::NoCommonProtocol { .. })));
+        assert_eq!(negotiate_protocol_version(&with(1, 3), &with(2, 5)), Ok(3));
+        assert_eq!(negotiate_protocol_version(&with(2, 5), &with(1, 3)), Ok(3));
+        assert!(matches!(
+            negotiate_protocol_version(&with(1, 2), &with(3, 4)),
+            Err(HelloError::NoCommonProtocol { .. })
+        ));
         let green = LinkHello { cluster: "green".into(), ..hello() };
-        assert!(matches!(negotiate(&hello(), &green), Err(HelloError::OtherCluster { .. })));
+        assert!(matches!(negotiate_protocol_version(&hello(), &green), Err(HelloError::OtherCluster { .. })));
     }
 
     proptest! {

@@ -32,7 +32,7 @@ impl CertifiedNodeNames {
             return exact.any(|name| name == node.as_str());
         }
         self.0.iter().any(|name| match name {
-            AlternativeName::Dns(pattern) => is_host(pattern, node.host()),
+            AlternativeName::Dns(pattern) => host_matches_pattern(pattern, node.host()),
             AlternativeName::Ip(address) => node.host().parse::<IpAddr>().is_ok_and(|host| host == *address),
             AlternativeName::Uri(_) => false,
         })
@@ -65,7 +65,7 @@ fn uri_of_node(name: &AlternativeName) -> Option<&str> {
 
 /// Compares host names as RFC 6125 says: upper and lower case are equal, and `*` stands for exactly one label, the
 /// first.
-fn is_host(pattern: &str, host: &str) -> bool {
+fn host_matches_pattern(pattern: &str, host: &str) -> bool {
     match pattern.strip_prefix("*.") {
         None => pattern.eq_ignore_ascii_case(host),
         Some(parent) => {

@@ -29,11 +29,11 @@ mod secure;
 mod tls;
 
 pub use connection::{Halves, TransportHandle, UnauthenticatedConnection};
-pub use error::{LinkError, MalformedWanFrame, read_body};
+pub use error::{LinkError, MalformedWanFrame, decode_frame_body};
 pub use gossip::{GossipDecoder, GossipEncoder};
 pub use handshake::{
-    Accepts, EstablishedStream, HandshakeError, LinkCredentials, exchange_preambles, open_into, read_hello,
-    shake_hands, shake_hands_with,
+    Accepts, EstablishedStream, HandshakeError, LinkCredentials, decrypt_received_into, exchange_preambles,
+    handshake_after_preambles, probe_peer_hello, shake_hands,
 };
 pub use held::ForwardAckThrottle;
 pub use hello::{
@@ -43,6 +43,7 @@ pub use loss_probes::TailLossProbes;
 pub use pings::{LinkPingState, PingVerdict};
 pub use preamble::LinkSecurityPreamble;
 pub use secure::{
-    NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel, prologue, respond,
+    NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel, prologue,
+    respond_to_noise_handshake,
 };
 pub use tls::{LinkTls, LinkTlsError, LinkTlsFiles, ReadHalf, WriteHalf};

@@ -73,8 +73,9 @@ impl NoiseInitiator {
         prologue: &[u8],
         psk: &LinkPsk,
     ) -> Result<(NoiseInitiator, [u8; NOISE_HANDSHAKE_MESSAGE_LEN]), SecureChannelError> {
-        let mut state = builder(prologue, psk)?.build_initiator().map_err(|_| SecureChannelError::Machine)?;
-        let message = write(&mut state)?;
+        let mut state =
+            noise_builder(prologue, psk)?.build_initiator().map_err(|_| SecureChannelError::Machine)?;
+        let message = write_handshake_message(&mut state)?;
         Ok((NoiseInitiator(state), message))
     }
 
@@ -90,15 +91,16 @@ impl NoiseInitiator {
 
 /// Answers the first message of a handshake, which may use any of the keys. Returns the message to send, and the
 /// channel.
-pub fn respond(
+pub fn respond_to_noise_handshake(
     prologue: &[u8],
     psks: &[LinkPsk],
     message: &[u8; NOISE_HANDSHAKE_MESSAGE_LEN],
 ) -> Result<([u8; NOISE_HANDSHAKE_MESSAGE_LEN], SecureChannel), SecureChannelError> {
     for psk in psks {
-        let mut state = builder(prologue, psk)?.build_responder().map_err(|_| SecureChannelError::Machine)?;
+        let mut state =
+            noise_builder(prologue, psk)?.build_responder().map_err(|_| SecureChannelError::Machine)?;
         if read(&mut state, message).is_ok() {
-            let reply = write(&mut state)?;
+            let reply = write_handshake_message(&mut state)?;
             return Ok((reply, SecureChannel::new(state)));
         }
     }
@@ -178,7 +180,7 @@ struct RecordKey {
 impl RecordKey {
     fn new(bytes: [u8; 32]) -> RecordKey {
         RecordKey {
-            key: less_safe(&bytes),
+            key: aead_key_from_bytes(&bytes),
             bytes: Zeroizing::new(bytes),
             records: 0,
             records_per_key: RECORDS_PER_KEY,
@@ -204,14 +206,14 @@ impl RecordKey {
             .key
             .seal_in_place_separate_tag(nonce(u64::MAX), Aad::empty(), next.as_mut())
             .map_err(|_| SecureChannelError::Machine)?;
-        self.key = less_safe(&next);
+        self.key = aead_key_from_bytes(&next);
         self.bytes = next;
         Ok(())
     }
 }
 
 #[allow(clippy::expect_used, reason = "the length is that of the type")]
-fn less_safe(bytes: &[u8; 32]) -> LessSafeKey {
+fn aead_key_from_bytes(bytes: &[u8; 32]) -> LessSafeKey {
     LessSafeKey::new(UnboundKey::new(&AES_256_GCM, bytes).expect("AES-256 takes a key of 32 bytes"))
 }
 
@@ -227,15 +229,17 @@ pub fn prologue(preamble: LinkSecurityPreamble, cluster: &str, binding: &[u8]) -
     [&preamble.bytes(), cluster.as_bytes(), binding].concat()
 }
 
-fn builder<'a>(prologue: &'a [u8], psk: &'a LinkPsk) -> Result<Builder<'a>, SecureChannelError> {
+fn noise_builder<'a>(prologue: &'a [u8], psk: &'a LinkPsk) -> Result<Builder<'a>, SecureChannelError> {
     let params = NOISE_PATTERN.parse().map_err(|_| SecureChannelError::Machine)?;
     Builder::new(params)
         .prologue(prologue)
-        .and_then(|builder| builder.psk(0, psk.as_bytes()))
+        .and_then(|noise_builder| noise_builder.psk(0, psk.as_bytes()))
         .map_err(|_| SecureChannelError::Machine)
 }
 
-fn write(state: &mut HandshakeState) -> Result<[u8; NOISE_HANDSHAKE_MESSAGE_LEN], SecureChannelError> {
+fn write_handshake_message(
+    state: &mut HandshakeState,
+) -> Result<[u8; NOISE_HANDSHAKE_MESSAGE_LEN], SecureChannelError> {
     let mut message = [0; NOISE_HANDSHAKE_MESSAGE_LEN];
     match state.write_message(&[], &mut message) {
         Ok(NOISE_HANDSHAKE_MESSAGE_LEN) => Ok(message),
@@ -265,7 +269,7 @@ mod tests {
 
     fn channels() -> (SecureChannel, SecureChannel) {
         let (initiator, first) = NoiseInitiator::new(b"blue", &psk(1)).unwrap();
-        let (reply, responder) = respond(b"blue", &[psk(2), psk(1)], &first).unwrap();
+        let (reply, responder) = respond_to_noise_handshake(b"blue", &[psk(2), psk(1)], &first).unwrap();
         (initiator.finish(&reply).unwrap(), responder)
     }
 
@@ -278,15 +282,24 @@ mod tests {
     #[test]
     fn another_key_or_cluster_or_a_changed_message_is_refused() {
         let (initiator, first) = NoiseInitiator::new(b"blue", &psk(1)).unwrap();
-        assert!(matches!(respond(b"blue", &[psk(2), psk(3)], &first), Err(SecureChannelError::Handshake)));
-        assert!(matches!(respond(b"blue", &[], &first), Err(SecureChannelError::Handshake)));
-        assert!(matches!(respond(b"green", &[psk(1)], &first), Err(SecureChannelError::Handshake)));
+        assert!(matches!(
+            respond_to_noise_handshake(b"blue", &[psk(2), psk(3)], &first),
+            Err(SecureChannelError::Handshake)
+        ));
+        assert!(matches!(
+            respond_to_noise_handshake(b"blue", &[], &first),
+            Err(SecureChannelError::Handshake)
+        ));
+        assert!(matches!(
+            respond_to_noise_handshake(b"green", &[psk(1)], &first),
+            Err(SecureChannelError::Handshake)
+        ));
         for position in 0..NOISE_HANDSHAKE_MESSAGE_LEN {
             let mut changed = first;
             changed[position] ^= 1;
-            assert!(respond(b"blue", &[psk(1)], &changed).is_err(), "byte {position}");
+            assert!(respond_to_noise_handshake(b"blue", &[psk(1)], &changed).is_err(), "byte {position}");
         }
-        let (mut reply, _) = respond(b"blue", &[psk(1)], &first).unwrap();
+        let (mut reply, _) = respond_to_noise_handshake(b"blue", &[psk(1)], &first).unwrap();
         reply[40] ^= 1;
         assert!(matches!(initiator.finish(&reply), Err(SecureChannelError::Handshake)));
     }
@@ -294,9 +307,9 @@ mod tests {
     #[test]
     fn a_replayed_first_message_leads_to_other_keys() {
         let (initiator, first) = NoiseInitiator::new(b"blue", &psk(1)).unwrap();
-        let (reply, _) = respond(b"blue", &[psk(1)], &first).unwrap();
+        let (reply, _) = respond_to_noise_handshake(b"blue", &[psk(1)], &first).unwrap();
         let mut recorded = sealed(&mut initiator.finish(&reply).unwrap().sealer, b"hello");
-        let (_, mut again) = respond(b"blue", &[psk(1)], &first).unwrap();
+        let (_, mut again) = respond_to_noise_handshake(b"blue", &[psk(1)], &first).unwrap();
         assert_eq!(again.opener.open(&mut recorded, &mut Vec::new()), Err(SecureChannelError::Record));
     }
 

@@ -146,7 +146,9 @@ impl LinkTls {
             servers.verify(own, intermediates, now),
             clients.verify_client_cert(own, intermediates, now).map(drop),
         ];
-        if let Some(error) = checks.into_iter().filter_map(Result::err).find(|error| !is_about_dates(error)) {
+        if let Some(error) =
+            checks.into_iter().filter_map(Result::err).find(|error| !is_validity_period_error(error))
+        {
             let hint = "it has to be of an authority in --cluster-tls-ca-file, for servers and for clients";
             return Err(unfit(format!("{error}; {hint}")));
         }
@@ -192,7 +194,7 @@ impl LinkTls {
             let stream = match accepted {
                 Ok(stream) => stream,
                 Err((error, stream)) => {
-                    linger(stream).await;
+                    linger_after_refusal(stream).await;
                     return Err(error);
                 }
             };
@@ -216,7 +218,7 @@ impl<S> TlsPeerStream<S> {
 
 /// Keeps the stream open for a moment after the peer's certificate was refused. The peer may still be sending. If the
 /// connection were closed at once, the peer's system would drop the alert with the reason.
-async fn linger<S: AsyncRead + AsyncWrite + Unpin>(mut stream: S) {
+async fn linger_after_refusal<S: AsyncRead + AsyncWrite + Unpin>(mut stream: S) {
     const UNREAD_MAX: u64 = 64 << 10;
     let until_closed = async {
         stream.shutdown().await?;
@@ -290,7 +292,7 @@ impl ServerCertVerifier for AnyNameCertVerifier {
 
 /// Returns whether the error concerns only the dates of the certificate. The operator gets a warning for it, because a
 /// node whose certificate has expired keeps the links that it has.
-fn is_about_dates(error: &TlsError) -> bool {
+fn is_validity_period_error(error: &TlsError) -> bool {
     use CertificateError::{Expired, ExpiredContext, NotValidYet, NotValidYetContext};
     matches!(
         error,

@@ -13,7 +13,7 @@ const HOP_BASE_COST_MS: u64 = 100;
 /// The least time in which a transport notices and repairs a lost packet, besides the round trip.
 const PACKET_LOSS_RECOVERY_MIN: Duration = Duration::from_millis(10);
 
-/// The links of one node, by the [numbers](crate::cluster::wire::origin_of) of their other ends.
+/// The links of one node, by the [numbers](crate::cluster::wire::origin_id_of) of their other ends.
 pub type LinkEntries = BTreeMap<u64, PublishedLinkQuality>;
 
 /// The quality of a link, as one of its ends publishes it so that all nodes can compute paths.

@@ -8,7 +8,7 @@ use rumormq_gossip::NodeName;
 
 use super::entry::{LinkEntries, LinkGrade, PathDelay, PublishedLinkQuality};
 
-/// The published links. Nodes are known by their [numbers](crate::cluster::wire::origin_of), so each incarnation counts
+/// The published links. Nodes are known by their [numbers](crate::cluster::wire::origin_id_of), so each incarnation counts
 /// as another node.
 #[derive(Debug, Default)]
 pub struct LinkStateGraph(BTreeMap<u64, (NodeName, LinkEntries)>);

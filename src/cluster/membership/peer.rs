@@ -33,9 +33,10 @@ use crate::cluster::stream::{
     Forward, ForwardBudget, ForwardLimits, ForwardStream, OutgoingForward, OutgoingStreamFrame,
     UnroutedForwardFilter,
 };
-use crate::cluster::wakeups::{AsyncCondvar, earliest, next_round, next_slow_round};
+use crate::cluster::wakeups::{AsyncCondvar, earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::forward::{
-    self, ForwardAck, ForwardPosition, ForwardSkip, ForwardTargetGroups, PublishNumberAndStamp, append_small,
+    self, ForwardAck, ForwardPosition, ForwardSkip, ForwardTargetGroups, PublishNumberAndStamp,
+    append_small_frame,
 };
 use crate::cluster::wire::{
     ReliableFrameReceiver, ReliableFrameSender, SharedDeliveryReportAck, SharedDeliveryReportOutbox, frame,
@@ -209,7 +210,7 @@ impl Peer {
         let queue = routed.as_mut().map_or(queue, |routed| &mut routed.at_most_once);
         let place = ForwardPosition { sequence: 0, publication };
         if queue.len() > PEER_QUEUE_BYTES_MAX
-            || forward::append(queue, place, application, shares, now).is_err()
+            || forward::append_forward_frame(queue, place, application, shares, now).is_err()
         {
             return self.counters.dropped_link_full.inc();
         }
@@ -376,13 +377,13 @@ impl Peer {
         confirm_all(done, now);
     }
 
-    /// Returns when [`Peer::handle_round`] has work, unless the peer gets or acknowledges a message before.
+    /// Returns when [`Peer::unneeded_origins_after_round`] has work, unless the peer gets or acknowledges a message before.
     pub fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         let state = self.state.lock();
         let keeps_any = state.stream.last_to_send() > 0 || state.letters.waiting_since().is_some();
         earliest([
-            state.stream.is_busy(state.is_reachable()).then(|| next_round(now)),
-            keeps_any.then(|| next_slow_round(now)),
+            state.stream.is_busy(state.is_reachable()).then(|| next_busy_tick(now)),
+            keeps_any.then(|| next_waiting_tick(now)),
             state.next_question().map(|(due, _)| due),
         ])
     }
@@ -543,7 +544,7 @@ impl Peer {
         while queue.len() < QUEUED_FORWARD_BYTES_MAX
             && let Some(report) = state.share_reports.poll_send(is_relayed)
         {
-            append_small(queue, kind::SHARE_REPORT, &report);
+            append_small_frame(queue, kind::SHARE_REPORT, &report);
             state.told_at = now;
         }
         while queue.len() < QUEUED_FORWARD_BYTES_MAX
@@ -554,15 +555,16 @@ impl Peer {
             match state.stream.poll_send(now) {
                 None => break,
                 Some(OutgoingStreamFrame::Skip(to)) => {
-                    append_small(queue, kind::FORWARD_SKIP, &ForwardSkip { to, after });
+                    append_small_frame(queue, kind::FORWARD_SKIP, &ForwardSkip { to, after });
                 }
                 Some(OutgoingStreamFrame::Forward(forwarding)) => {
                     let OutgoingForward { place, message, shares, again, late } = forwarding;
                     let start = queue.len();
                     // A message within the packet limit fits a frame.
-                    let _ = message.with_application(|it| forward::append(queue, place, it, shares, now));
+                    let _ = message
+                        .with_application(|it| forward::append_forward_frame(queue, place, it, shares, now));
                     if late {
-                        frame::mark_late(&mut queue[start..]);
+                        frame::mark_forward_delayed(&mut queue[start..]);
                     }
                     self.counters.sent.inc();
                     if again {

@@ -84,12 +84,12 @@ impl WorkProgress {
     /// Returns the seconds that the rest takes at the pace so far, unless nothing is done yet.
     pub fn seconds_left(&self, now: Instant) -> Option<u64> {
         let seconds = now.saturating_duration_since(self.began).as_secs_f64();
-        seconds_for_rest(self.done as u64, self.left as u64, seconds).map(|seconds| seconds as u64)
+        estimate_seconds_left(self.done as u64, self.left as u64, seconds).map(|seconds| seconds as u64)
     }
 }
 
 /// Returns the whole seconds that `left` items take if `done` have taken `seconds`, unless none is done.
-pub fn seconds_for_rest(done: u64, left: u64, seconds: f64) -> Option<f64> {
+pub fn estimate_seconds_left(done: u64, left: u64, seconds: f64) -> Option<f64> {
     (done > 0).then(|| (seconds * left as f64 / done as f64).ceil())
 }
 

@@ -15,5 +15,5 @@ pub use counters::{ClusterCounters, ForwardCounters};
 pub use events::{
     ClusterEventLog, EventSubject, NewClusterEvent, Newest, RecordedClusterEvent, SessionMoveResult,
 };
-pub use long_work::{LongWork, LongWorkKind, seconds_for_rest};
+pub use long_work::{LongWork, LongWorkKind, estimate_seconds_left};
 pub use sent_bytes::SentByteCounters;

@@ -74,8 +74,8 @@ impl QuicAndGossipSocket {
     }
 
     pub fn expect(self: &Arc<Self>, address: SocketAddr) -> QuicAddressPermit {
-        *self.expected.lock().entry(canonical(address)).or_default() += 1;
-        QuicAddressPermit(self.clone(), canonical(address))
+        *self.expected.lock().entry(unmap_ipv4_address(address)).or_default() += 1;
+        QuicAddressPermit(self.clone(), unmap_ipv4_address(address))
     }
 
     pub fn has_connections(&self) -> bool {
@@ -150,7 +150,7 @@ fn retain_datagrams(buffer: &mut [u8], stride: usize, mut stays: impl FnMut(&[u8
 }
 
 /// Returns an address as its sender knows it. A socket that is bound to `[::]` has IPv4 addresses in their mapped form.
-pub(super) fn canonical(address: SocketAddr) -> SocketAddr {
+pub(super) fn unmap_ipv4_address(address: SocketAddr) -> SocketAddr {
     SocketAddr::new(address.ip().to_canonical(), address.port())
 }
 
@@ -186,7 +186,8 @@ impl AsyncUdpSocket for QuicAndGossipSocket {
             .inspect_err(|error| tracing::debug!(%error, "the UDP socket failed to receive"))
             .unwrap_or(0);
         for (buffer, meta) in buffers.iter_mut().zip(metas).take(count) {
-            let (from, buffer) = (canonical(meta.addr), buffer.get_mut(..meta.len).unwrap_or_default());
+            let (from, buffer) =
+                (unmap_ipv4_address(meta.addr), buffer.get_mut(..meta.len).unwrap_or_default());
             meta.len = retain_datagrams(buffer, meta.stride, |datagram| self.sort(datagram, from));
         }
         Poll::Ready(Ok(count))

@@ -52,7 +52,7 @@ struct OriginCatchUp {
 }
 
 /// Fetches the messages that this node's sessions have missed, for example during a move. Runs until the node stops.
-pub async fn keep_reading(readers: Arc<CatchUpReaders>) {
+pub async fn run_session_catch_up(readers: Arc<CatchUpReaders>) {
     let mut driver = CatchUpDriver {
         readers: readers.clone(),
         origins: BTreeMap::new(),
@@ -80,7 +80,7 @@ pub async fn keep_reading(readers: Arc<CatchUpReaders>) {
             due.insert(origin);
         }
         if clock::now() >= next_review {
-            next_review = wakeups::next(clock::now(), CATCH_UP_REVIEW_EVERY);
+            next_review = wakeups::next_aligned_tick(clock::now(), CATCH_UP_REVIEW_EVERY);
             std::mem::take(&mut driver.departing).into_iter().for_each(|client| drop(driver.look_at(client)));
             driver.sweep();
             due.extend(driver.origins.keys());

@@ -29,10 +29,10 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::ForwardStreams;
 use crate::cluster::pins::MovedSessionPins;
 use crate::cluster::sets::ReplicatedSets;
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::StreamReadReply;
 use crate::message::{Message, PortableMessage, PublishId};
-pub use driver::keep_reading;
+pub use driver::run_session_catch_up;
 
 /// With more known origins than this, those that have ended are forgotten.
 const KNOWN_ORIGINS_MAX: usize = 10_000;
@@ -96,7 +96,7 @@ impl CatchUpReaders {
 
     /// Notes origins that this node has known before its start.
     pub(super) fn note_known(&self, origins: impl Iterator<Item = IncarnationId>) {
-        self.table.lock().known.extend(origins.map(|origin| origin_of(&origin)));
+        self.table.lock().known.extend(origins.map(|origin| origin_id_of(&origin)));
     }
 
     /// Returns whether the sessions here know of an origin.

@@ -8,7 +8,7 @@ use super::CatchUpReaders;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::stream::{MissedPublishScan, grace_period};
 use crate::cluster::wire::custody::{CatchUpMessage, CustodyMessage};
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::{CatchUpRequest, CatchUpStreamSelection, StreamReadReply};
 use crate::machine::{clock, spawn};
 use crate::message::PortableMessage;
@@ -27,8 +27,12 @@ impl CatchUpReaders {
             CatchUpMessage::Read(token, read) => {
                 let (readers, asker) = (self.clone(), from.clone());
                 self.work_on(from, token, async move {
-                    if let Some(reply) = answer(&readers, &asker, read).await {
-                        let origins = if reply.is_end { near_origins(&readers.context) } else { Vec::new() };
+                    if let Some(reply) = collect_missed_messages(&readers, &asker, read).await {
+                        let origins = if reply.is_end {
+                            reachable_origins_in_site(&readers.context)
+                        } else {
+                            Vec::new()
+                        };
                         readers.tell_reader(&asker, CatchUpMessage::Reply(token, reply, origins));
                     }
                 });
@@ -74,24 +78,24 @@ impl CatchUpReaders {
     }
 }
 
-fn near_origins(context: &ClusterContext) -> Vec<u64> {
-    context.reachable().iter().filter(|it| !context.is_far(&it.name)).map(origin_of).collect()
+fn reachable_origins_in_site(context: &ClusterContext) -> Vec<u64> {
+    context.reachable().iter().filter(|it| !context.is_far(&it.name)).map(origin_id_of).collect()
 }
 
 /// Collects the missed messages that `read` asks for. Returns `None` if the routes of the asking node do not arrive.
-async fn answer(
+async fn collect_missed_messages(
     readers: &CatchUpReaders,
     asker: &IncarnationId,
     read: CatchUpRequest,
 ) -> Option<StreamReadReply<PortableMessage>> {
     let is_origin = read.origin == readers.streams.number();
-    if is_origin && !knows_routes_of(readers, asker, read.routes).await {
+    if is_origin && !await_routes_of_node(readers, asker, read.routes).await {
         return None;
     }
     // All publishes below this number are in their streams after the following wait. Later ones are matched with the
     // asker's routes, and reach it directly.
     let count = is_origin.then(|| readers.streams.publish_count());
-    grace_period::wait().await;
+    grace_period::wait_for_publishes_being_routed().await;
     let (mut scan, last) = (
         scan(readers, asker, read.origin, &read.streams),
         readers.streams.last_position(read.origin, &asker.name),
@@ -115,7 +119,7 @@ async fn answer(
 }
 
 /// Waits until this node knows the routes of another one up to this change. Returns `false` if they do not arrive soon.
-async fn knows_routes_of(readers: &CatchUpReaders, node: &IncarnationId, routes: u64) -> bool {
+async fn await_routes_of_node(readers: &CatchUpReaders, node: &IncarnationId, routes: u64) -> bool {
     node.name == *readers.context.name_of_node()
         || readers.sets.wait_for_routes_of(node, routes).await && readers.sets.is_member(node)
 }

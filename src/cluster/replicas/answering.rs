@@ -13,7 +13,7 @@ use crate::backlog::UnclearedLosses;
 use crate::cluster::sets::SESSION_CLAIMS_SET;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{CustodyAnswer, WireCustodyAnswer};
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::{
     ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, LossCountHandoverAnswer, MessagesNeededAnswer,
     NeededBlocks, QuestionRoundPauseRange, RecoveryAnswer, RecoveryStage, ReplicaSummary, SafeToStopAnswer,
@@ -172,7 +172,7 @@ impl Replicas {
     }
 
     async fn answer_needs(&self, asker: &IncarnationId, former: &NodeName) -> MessagesNeededAnswer {
-        self.readers.meet_origins([origin_of(asker)]);
+        self.readers.meet_origins([origin_id_of(asker)]);
         // The answer is not final while a node is unreachable or starting: one of its sessions may exist only in its
         // replica.
         let is_busy = !self.context.reaches_all()
@@ -192,7 +192,7 @@ impl Replicas {
             may_inherit: !self.transport.is_ready()
                 || self.sets.has_returning()
                 || self.context.host.replicas().iter().any(is_of_ended),
-            origins: self.streams.inherited_origins().iter().map(origin_of).collect(),
+            origins: self.streams.inherited_origins().iter().map(origin_id_of).collect(),
         }
     }
 

@@ -151,10 +151,10 @@ async fn search(
 }
 
 /// Deletes the blocks that no node needs any more, until the node stops.
-pub(in crate::cluster) async fn collect_blocks(replicas: Arc<Replicas>) {
+pub(in crate::cluster) async fn run_block_garbage_collection(replicas: Arc<Replicas>) {
     let (blocks, mut asked_at) = (replicas.context.blocks(), clock::now());
     loop {
-        wakeups::sleep(UNUSED_BLOCK_SEARCH_EVERY).await;
+        wakeups::sleep_to_aligned_tick(UNUSED_BLOCK_SEARCH_EVERY).await;
         let (mut shared, own): (Vec<UnusedBlock>, Vec<_>) =
             blocks.unused().into_iter().partition(|it| it.is_shared);
         blocks.delete(own.iter().map(|block| block.name));

@@ -8,7 +8,7 @@ use rumormq_gossip::{Incarnation, IncarnationId};
 use super::Replicas;
 use super::own::ReplicaScope;
 use crate::cluster::observe::LongWorkKind;
-use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_round, next_slow_round};
+use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
     KeeperDuty, KeeperObservation, KeeperStep, NodePhase, ReplicaId, ReplicaSummary, ReplicaTakeoverStage,
@@ -98,7 +98,7 @@ impl Replicas {
         let stands_in = replicas.iter().any(|replica| replica.is_untaken() || replica.has_wills);
         let is_single = self.single_at.lock().is_some();
         let waits = is_single || !replicas.is_empty() || !context.reaches_all();
-        earliest([resumes_at, stands_in.then(|| next_round(now)), waits.then(|| next_slow_round(now))])
+        earliest([resumes_at, stands_in.then(|| next_busy_tick(now)), waits.then(|| next_waiting_tick(now))])
     }
 
     /// Returns whether a keeper may be about to say that it has taken over this node's state. That happens after a

@@ -17,7 +17,7 @@ use crate::thin::CollectBTree;
 const CLAIMS_PER_MESSAGE_MAX: usize = 100;
 
 /// Reports as lost the sessions of a node's incarnations before `start` that no disk or replica in `found` covers.
-pub(super) fn report_lost_before(
+pub(super) fn report_sessions_lost_before(
     context: &ClusterContext,
     sets: &ReplicatedSets,
     start: &IncarnationId,
@@ -26,13 +26,13 @@ pub(super) fn report_lost_before(
     let mut lost = sets.starts_of(&start.name);
     lost.retain(|it| it < start && found.lacks(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
-    announce(context, sets, &lost);
-    tell_owners(context, sets, &lost);
+    report_incarnation_sessions_lost(context, sets, &lost);
+    notify_owners_of_lost_sessions(context, sets, &lost);
 }
 
 /// Reports as lost the sessions of a peer's [skipped](RecoveredIncarnations::skips) incarnations, unless they were claimed again.
 /// The peer cannot do that itself, because a node keeps no claims of its own earlier incarnations.
-pub(super) fn report_skipped(
+pub(super) fn report_skipped_sessions_lost(
     context: &ClusterContext,
     sets: &ReplicatedSets,
     peer: &IncarnationId,
@@ -53,7 +53,11 @@ pub(super) fn report_skipped(
 /// Reports as lost the persistent sessions of `starts`, incarnations of one node that no disk or replica covers.
 /// Sessions that another node has claimed since are skipped. Each session counts as one message, because no node knows
 /// how many it had. Returns whether any was reported.
-pub(super) fn announce(context: &ClusterContext, sets: &ReplicatedSets, starts: &[IncarnationId]) -> bool {
+pub(super) fn report_incarnation_sessions_lost(
+    context: &ClusterContext,
+    sets: &ReplicatedSets,
+    starts: &[IncarnationId],
+) -> bool {
     let mut lost = claims_of(sets, starts);
     lost.retain(|client, _| sets.session_node(client).is_some_and(|owner| owner == starts[0].name));
     lost.keys().for_each(|client| report_lost_session(context, client));
@@ -62,7 +66,7 @@ pub(super) fn announce(context: &ClusterContext, sets: &ReplicatedSets, starts: 
 
 /// Tells all reachable nodes, and this one, to report as lost the messages that they keep for `of`, whose sessions are
 /// lost.
-pub(super) fn tell_origins(
+pub(super) fn notify_origins_of_lost_sessions(
     context: &ClusterContext,
     sets: &ReplicatedSets,
     streams: &ForwardStreams,
@@ -71,12 +75,12 @@ pub(super) fn tell_origins(
     for origin in &context.reachable() {
         context.tell(origin, &CustodyMessage::SessionsLost(of.clone()));
     }
-    report_kept_messages(sets, streams, of, &context.me());
+    report_kept_messages_lost(sets, streams, of, &context.me());
 }
 
 /// Reports as lost the messages kept here for the node `of`, whose sessions are lost. Does so only if no incarnation of
 /// `of` is known, or one other than `teller` has had a persistent session.
-pub(super) fn report_kept_messages(
+pub(super) fn report_kept_messages_lost(
     sets: &ReplicatedSets,
     streams: &ForwardStreams,
     of: &NodeName,
@@ -91,7 +95,11 @@ pub(super) fn report_kept_messages(
 
 /// Tells the nodes that have since claimed sessions of the lost incarnations `starts`. Only those owners know whether
 /// they have received the old sessions. Returns whether this node, as such an owner, has reported a loss.
-pub(super) fn tell_owners(context: &ClusterContext, sets: &ReplicatedSets, starts: &[IncarnationId]) -> bool {
+pub(super) fn notify_owners_of_lost_sessions(
+    context: &ClusterContext,
+    sets: &ReplicatedSets,
+    starts: &[IncarnationId],
+) -> bool {
     let mut by_owner = BTreeMap::<IncarnationId, Vec<_>>::new();
     for (client, lost) in claims_of(sets, starts) {
         if let Some(claim) = sets.session_owner(&client)
@@ -107,12 +115,12 @@ pub(super) fn tell_owners(context: &ClusterContext, sets: &ReplicatedSets, start
             context.tell(owner, &CustodyMessage::LostClaims(part.to_vec()));
         }
     }
-    report_replaced(context, &own)
+    report_replaced_sessions_lost(context, &own)
 }
 
 /// Reports a lost session for each of these clients that has had to begin a new session on this node. `claims` has the
 /// claims of the lost sessions. Returns whether any was reported.
-pub(super) fn report_replaced(context: &ClusterContext, claims: &[(String, Stamp)]) -> bool {
+pub(super) fn report_replaced_sessions_lost(context: &ClusterContext, claims: &[(String, Stamp)]) -> bool {
     let replaced: Vec<_> =
         claims.iter().filter(|(client, lost)| context.host.has_begun_without(client, *lost)).collect();
     replaced.iter().for_each(|(client, _)| report_lost_session(context, client));

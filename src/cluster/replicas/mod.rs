@@ -61,14 +61,14 @@ use crate::cluster::wire::{PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY};
 use crate::custody::{Keeper, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryStage};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
-pub(super) use blocks::{collect_blocks, fetch_blocks};
+pub(super) use blocks::{fetch_blocks, run_block_garbage_collection};
 use own::OwnReplica;
 pub use own::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use questions::OpenQuestions;
 use receiving::IncomingReplicas;
 use separation::PartitionTimes;
-pub use successors::await_successors;
-pub(super) use waking::watch_pulse;
+pub use successors::release_ended_nodes_messages;
+pub(super) use waking::watch_for_process_suspension;
 
 /// The most members that are being forgotten at one time. A cluster has fewer.
 const MEMBERS_BEING_FORGOTTEN_MAX: usize = 1000;
@@ -226,18 +226,20 @@ impl Replicas {
             CustodyMessage::RoomForRecords(bytes) => self.handle_room_for_records(from, bytes),
             CustodyMessage::Reserved => {}
             CustodyMessage::Accounted(found, disk) => {
-                lost_sessions::report_skipped(&self.context, &self.sets, from, &found, &disk);
-                lost_sessions::report_lost_before(&self.context, &self.sets, from, &found)
+                lost_sessions::report_skipped_sessions_lost(&self.context, &self.sets, from, &found, &disk);
+                lost_sessions::report_sessions_lost_before(&self.context, &self.sets, from, &found)
             }
             CustodyMessage::LastStarts(starts) => starts.iter().for_each(|it| self.sets.note_last_start(it)),
-            CustodyMessage::LostClaims(claims) => _ = lost_sessions::report_replaced(&self.context, &claims),
+            CustodyMessage::LostClaims(claims) => {
+                _ = lost_sessions::report_replaced_sessions_lost(&self.context, &claims)
+            }
             CustodyMessage::Evidence(of, evidence) => self.gaps.note_replica(of, evidence),
             CustodyMessage::StartEnded(start, evidence) => self.gaps.note(start, evidence),
             CustodyMessage::SessionsLost(of) => {
                 let mut lost = self.sets.starts_of(&of);
                 lost.retain(|start| start != from);
                 if self.gaps.is_news(&lost) || self.sets.unheard_members().contains(&of) {
-                    lost_sessions::report_kept_messages(&self.sets, &self.streams, &of, from)
+                    lost_sessions::report_kept_messages_lost(&self.sets, &self.streams, &of, from)
                 }
             }
             CustodyMessage::Heir(message) => self.heirs.handle_heir(from, message),

@@ -101,14 +101,14 @@ impl Replicas {
         // A keeper that was unreachable for a time lacks the newest sessions. It has claimed all others by now, so the
         // lost ones are known once this node has converged.
         let is_known = !had_replica || sets.node().converged();
-        let is_any_lost = is_known && lost_sessions::announce(context, sets, &starts);
+        let is_any_lost = is_known && lost_sessions::report_incarnation_sessions_lost(context, sets, &starts);
         // With a replica, its sessions may still reach their new owners and read the messages kept for them, so these
         // are not lost.
         if !had_replica {
-            let is_any_replaced = lost_sessions::tell_owners(context, sets, &starts);
+            let is_any_replaced = lost_sessions::notify_owners_of_lost_sessions(context, sets, &starts);
             let is_unknown = starts.is_empty() && !self.gaps.knows_replica_of(name);
             if is_any_lost || is_any_replaced || is_unknown {
-                lost_sessions::tell_origins(context, sets, &self.streams, name);
+                lost_sessions::notify_origins_of_lost_sessions(context, sets, &self.streams, name);
             }
         }
         self.report_forgotten_starts(name);

@@ -12,7 +12,7 @@ use super::Replicas;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{CustodyAnswer, WireCustodyAnswer};
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::{QuestionPath, QuestionRoundPauseRange, QuestionRoundStep, RoundAnswers, Rounds};
 use crate::machine::clock;
 use crate::thin::CollectBTree;
@@ -57,10 +57,10 @@ impl<'a> PeerQuestionRounds<'a> {
         }
     }
 
-    /// Like [`PeerQuestionRounds::next_round`], for long pauses. They end when `has_news` returns `true`.
+    /// Like [`PeerQuestionRounds::next_busy_tick`], for long pauses. They end when `has_identity_changed` returns `true`.
     pub async fn next_round_or_news(&mut self, mut has_news: impl FnMut() -> bool) {
         loop {
-            wakeups::sleep(QUESTION_PAUSE_CHECK_EVERY).await;
+            wakeups::sleep_to_aligned_tick(QUESTION_PAUSE_CHECK_EVERY).await;
             if has_news() {
                 self.rounds.handle_news(clock::now());
             }
@@ -128,6 +128,6 @@ impl<'a> PeerQuestionRounds<'a> {
 impl Replicas {
     /// Returns the origin numbers (as in publish IDs) of this node and of the nodes that a round has asked.
     pub(super) fn origins_in<A>(&self, answers: &RoundAnswers<A>) -> BTreeSet<u64> {
-        answers.asked.iter().chain([&self.context.me()]).map(origin_of).collect_set()
+        answers.asked.iter().chain([&self.context.me()]).map(origin_id_of).collect_set()
     }
 }

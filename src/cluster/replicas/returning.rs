@@ -11,7 +11,8 @@ use super::questions::PeerQuestionRounds;
 use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::{
-    AWAITED_KEEPERS_KEY, LAST_FOUND_INCARNATION_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED, origin_of,
+    AWAITED_KEEPERS_KEY, LAST_FOUND_INCARNATION_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED,
+    origin_id_of,
 };
 use crate::custody::DiskStateCompleteness;
 use crate::custody::{
@@ -208,7 +209,7 @@ impl Replicas {
             }
             LifecycleStep::Settle => {
                 tracing::debug!("the earlier starts of this node are settled");
-                let (me, origins) = (context.me(), context.reachable().iter().map(origin_of).collect());
+                let (me, origins) = (context.me(), context.reachable().iter().map(origin_id_of).collect());
                 streams.inbound().note_settled(&me, origins);
                 context.tell_all(&CustodyMessage::Settled);
                 transport.announce(RECOVERY_STATUS_KEY, String::new());
@@ -243,7 +244,7 @@ impl Replicas {
         }
         if has_earlier_start && found.is_empty() {
             transport.announce(LAST_FOUND_INCARNATION_KEY, 0.to_string());
-            lost_sessions::tell_origins(context, sets, &self.streams, &me.name);
+            lost_sessions::notify_origins_of_lost_sessions(context, sets, &self.streams, &me.name);
         }
         match context
             .reachable()
@@ -252,7 +253,7 @@ impl Replicas {
             .min_by_key(|it| it.incarnation)
         {
             Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found, self.disk_state())),
-            None => lost_sessions::report_lost_before(context, sets, &me, &found),
+            None => lost_sessions::report_sessions_lost_before(context, sets, &me, &found),
         }
     }
 
@@ -270,7 +271,7 @@ impl Replicas {
         let unreachable = incarnation_ids.iter().filter(|it| **it != me && !reachable.contains(it));
         RecoveryView {
             reached: reachable.len(),
-            origins: (self.origins_in(answers), unreachable.map(origin_of).collect()),
+            origins: (self.origins_in(answers), unreachable.map(origin_id_of).collect()),
             members: incarnation_ids.into_iter().map(|it| it.name).collect(),
             absent: absent.iter().map(|name| (name.clone(), gets_replicas(name))).collect(),
             has_moves: self.handovers.has_moves(),

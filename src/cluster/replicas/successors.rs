@@ -25,7 +25,7 @@ use crate::machine::clock;
 
 /// Releases the messages kept for departed nodes and earlier incarnations, once no session on any member needs them.
 /// Runs until the node stops.
-pub async fn await_successors(replicas: Arc<Replicas>) {
+pub async fn release_ended_nodes_messages(replicas: Arc<Replicas>) {
     let Replicas { context, sets, streams, .. } = &*replicas;
     let (asker, me) =
         (&mut PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::SLOW), context.name_of_node());
@@ -56,15 +56,19 @@ pub async fn await_successors(replicas: Arc<Replicas>) {
             } else {
                 None
             };
-            let unneeded =
-                handle_round("successors", rounds.entry(name.clone()).or_default(), origins, needed);
+            let unneeded = unneeded_origins_after_round(
+                "successors",
+                rounds.entry(name.clone()).or_default(),
+                origins,
+                needed,
+            );
             streams.drop_leftovers(name, &unneeded);
         }
         if !new.is_empty() {
             let answers =
                 asker.ask_all::<RecoveryAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
             let needed = answers.confirmed_needs(&replicas.life.lock().needing());
-            streams.inbound().end_new(&handle_round(
+            streams.inbound().end_new(&unneeded_origins_after_round(
                 "successors",
                 rounds.entry(me.clone()).or_default(),
                 &new,
@@ -102,10 +106,13 @@ async fn ask_for_heirs(
     let unannounced = named.filter(|(origin, heir)| known.get(origin).is_none_or(|it| !it.contains(heir)));
     let are_sure = answers.are_complete() && !answers.all().any(|answer| answer.may_inherit);
     let unannounced = are_sure.then(|| unannounced.map(|(origin, _)| origin).collect());
-    replicas.sets.note_heirs_known(&handle_round("heirs", rounds, &origins, unannounced), doubts.epoch);
+    replicas.sets.note_heirs_known(
+        &unneeded_origins_after_round("heirs", rounds, &origins, unannounced),
+        doubts.epoch,
+    );
 }
 
-fn handle_round(
+fn unneeded_origins_after_round(
     machine: &str,
     successors: &mut UnneededRoundsByOrigin,
     kept: &BTreeSet<u64>,

@@ -15,7 +15,7 @@ use crate::machine::clock;
 
 /// Watches for suspensions of this process, until the node stops. This is a separate task, because the periodic work
 /// may be blocked by a large merge.
-pub(in crate::cluster) async fn watch_pulse(replicas: Arc<Replicas>) {
+pub(in crate::cluster) async fn watch_for_process_suspension(replicas: Arc<Replicas>) {
     let (mut pulse, mut activity) = (SuspensionDetector::default(), replicas.context.activity.watch());
     loop {
         let peers = replicas.context.reachable().into_iter().map(|peer| peer.name).collect();

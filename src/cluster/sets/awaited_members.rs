@@ -10,7 +10,9 @@ use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::ReplicatedSets;
 use super::claims::Claim;
-use super::interest::{ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, filter_of, is_transient};
+use super::interest::{
+    ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, decode_route_key, is_non_persistent_route,
+};
 use super::replication::SetReplication;
 use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::context::ClusterContext;
@@ -101,7 +103,7 @@ impl SetReplication {
         let is_persistent = |claim: Claim| claim.owner.name == *name && !claim.value.is_transient;
         name != &self.node.me().name
             && !starts().any(|it| self.node.member_state(it).is_some_and(MemberState::is_live))
-            && starts().flat_map(|it| self.routes_of(it)).any(|route| !is_transient(route))
+            && starts().flat_map(|it| self.routes_of(it)).any(|route| !is_non_persistent_route(route))
             && starts()
                 .flat_map(|it| self.node.elements_of(SESSION_CLAIMS_SET, it))
                 .filter_map(|claim| self.node.winner(SESSION_CLAIMS_SET, claim.key()))
@@ -109,8 +111,8 @@ impl SetReplication {
     }
 
     fn transient_routes(&self, incarnation_id: &IncarnationId) -> Vec<TopicFilter> {
-        let routes = self.routes_of(incarnation_id).filter(|route| is_transient(route));
-        routes.filter_map(|route| Some(filter_of(route.key())?.filter)).collect()
+        let routes = self.routes_of(incarnation_id).filter(|route| is_non_persistent_route(route));
+        routes.filter_map(|route| Some(decode_route_key(route.key())?.filter)).collect()
     }
 
     /// Reports a possible loss: other nodes have forgotten this node and dropped its routes, so its clients may have

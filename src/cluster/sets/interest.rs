@@ -59,7 +59,7 @@ pub const REPLICATED_SET_SPECS: [SetSpec; 9] = [
 
 /// Returns whether the status shows a set in which a node has made `seq` changes. The sets from `SITE_DIRECTORY_SET` on are shown
 /// only if they are used.
-pub fn is_shown(set: SetId, seq: u64) -> bool {
+pub fn is_set_shown_in_status(set: SetId, seq: u64) -> bool {
     set.0 < SITE_DIRECTORY_SET.0 || seq > 0
 }
 
@@ -166,7 +166,7 @@ impl LocalSubscriberCounts {
                 node.remove(self.set_of(&share.filter), key.as_bytes(), now);
             }
         } else if self.groups.insert(share.clone(), members) != Some(members) {
-            let value = value_of(members);
+            let value = encode_member_count(members);
             node.insert(self.set_of(&share.filter), key.as_bytes(), &value, now);
         }
     }
@@ -185,23 +185,23 @@ impl LocalSubscriberCounts {
 }
 
 /// Returns whether a route is one for plain subscribers whose sessions all end with their connection.
-pub fn is_transient(route: &Element) -> bool {
+pub fn is_non_persistent_route(route: &Element) -> bool {
     route.value() == NON_PERSISTENT_ROUTE_VALUE && !route.key().starts_with(b"$share/")
 }
 
 /// Returns the filter that the key of a route stands for, or `None` if a peer of a later version has keys of another
 /// kind.
-pub fn filter_of(key: &[u8]) -> Option<SubscriptionFilter> {
+pub fn decode_route_key(key: &[u8]) -> Option<SubscriptionFilter> {
     SubscriptionFilter::parse(std::str::from_utf8(key).ok()?).ok()
 }
 
 /// Returns the number of members in a route for a shared subscription, or `None` for other routes.
-pub fn member_count(key: &str, value: &[u8]) -> Option<u32> {
-    key.starts_with("$share/").then(|| members_of(value).total())
+pub fn shared_route_member_count(key: &str, value: &[u8]) -> Option<u32> {
+    key.starts_with("$share/").then(|| decode_member_count(value).total())
 }
 
 /// Returns the members in a route for a shared subscription. An invalid value from a peer counts as no members.
-pub fn members_of(value: &[u8]) -> GroupMemberCount {
+pub fn decode_member_count(value: &[u8]) -> GroupMemberCount {
     let Ok((members, rest)) = postcard::take_from_bytes::<GroupMemberCount>(value) else {
         return GroupMemberCount::default();
     };
@@ -210,7 +210,7 @@ pub fn members_of(value: &[u8]) -> GroupMemberCount {
 
 /// Encodes the members of a shared subscription. The number of restricted members follows the fields that earlier
 /// versions read, and only if there are any.
-fn value_of(members: GroupMemberCount) -> Vec<u8> {
+fn encode_member_count(members: GroupMemberCount) -> Vec<u8> {
     // Writing to memory does not fail.
     let value = postcard::to_stdvec(&members).unwrap_or_default();
     match members.restricted {
@@ -227,10 +227,10 @@ mod tests {
     fn earlier_versions_understand_what_is_said_of_members() {
         let members = GroupMemberCount { connected: 300, offline: 2, since_ms: 1 << 40, restricted: (0, 0) };
         let restricted = GroupMemberCount { restricted: (299, 1), ..members };
-        assert_eq!(value_of(members), postcard::to_stdvec(&members).expect("bytes"), "as ever");
+        assert_eq!(encode_member_count(members), postcard::to_stdvec(&members).expect("bytes"), "as ever");
         for told in [members, restricted] {
-            let value = value_of(told);
-            assert_eq!(members_of(&value), told);
+            let value = encode_member_count(told);
+            assert_eq!(decode_member_count(&value), told);
             assert_eq!(postcard::from_bytes::<GroupMemberCount>(&value).expect("members"), members);
         }
     }

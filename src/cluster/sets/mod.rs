@@ -51,7 +51,7 @@ pub use health_watch::ClusterStatusWatcher;
 use interest::SITE_LOCAL_SEQUENCE_BIT;
 pub use interest::{
     ACCESS_CONTROL_SET, LINK_STATE_SET, REPLICATED_SET_SPECS, RETAINED_SET, ROUTES_SET, SESSION_CLAIMS_SET,
-    SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET, crosses_wan_links, is_shown,
+    SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET, crosses_wan_links, is_set_shown_in_status,
 };
 pub use introductions::{MemberIntroduction, SentMemberIntroductions};
 use presence::EndedOrigins;

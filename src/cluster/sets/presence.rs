@@ -8,7 +8,7 @@ use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::ReplicatedSets;
 use crate::cluster::link::SUPPORTED_PROTOCOLS;
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::SessionStreamPosition;
 use crate::machine::clock;
 use crate::thin::CollectBTree;
@@ -94,7 +94,8 @@ impl ReplicatedSets {
     /// Returns the other origins from which publishes may still come, by the number that identifies each in its
     /// publishes.
     pub(crate) fn possible_origins(&self) -> HashMap<u64, IncarnationId> {
-        let numbered = |incarnation_id: &IncarnationId| (origin_of(incarnation_id), incarnation_id.clone());
+        let numbered =
+            |incarnation_id: &IncarnationId| (origin_id_of(incarnation_id), incarnation_id.clone());
         let mut present: HashMap<u64, IncarnationId> = {
             let ended = self.ended.lock();
             let inherited = ended.heirs.iter().map(|(origin, _)| origin);
@@ -102,7 +103,7 @@ impl ReplicatedSets {
         };
         let node = self.node();
         present.extend(node.replicas().map(numbered));
-        present.remove(&origin_of(node.me()));
+        present.remove(&origin_id_of(node.me()));
         present
     }
 
@@ -115,7 +116,7 @@ impl ReplicatedSets {
 
     /// Returns the origins for which some node is known to send their undelivered messages in their place.
     fn origins_with_heirs(&self) -> BTreeSet<u64> {
-        self.ended.lock().heirs.iter().map(|(origin, _)| origin_of(origin)).collect_set()
+        self.ended.lock().heirs.iter().map(|(origin, _)| origin_id_of(origin)).collect_set()
     }
 
     /// Notes origins whose messages a moved session waits for. For those that are no members, this node will ask who
@@ -130,7 +131,7 @@ impl ReplicatedSets {
     pub(crate) fn note_heirs_known(&self, origins: &BTreeSet<u64>, epoch: u64) {
         let mut ended = self.ended.lock();
         if ended.epoch == epoch {
-            ended.uncertain.retain(|origin| !origins.contains(&origin_of(origin)));
+            ended.uncertain.retain(|origin| !origins.contains(&origin_id_of(origin)));
             ended.named.retain(|origin| !origins.contains(origin));
             ended.certain.extend(origins);
         }
@@ -153,7 +154,7 @@ impl ReplicatedSets {
         let others = node.replicas().filter(|incarnation_id| incarnation_id.name != node.me().name);
         let latest: BTreeMap<&NodeName, &IncarnationId> =
             others.map(|incarnation_id| (&incarnation_id.name, incarnation_id)).collect_map();
-        latest.into_values().map(origin_of).collect()
+        latest.into_values().map(origin_id_of).collect()
     }
 
     /// Returns whether this node has everything that nodes which may return have written to the replicated sets.
@@ -208,14 +209,14 @@ impl ReplicatedSets {
         let mut starts: BTreeSet<_> =
             self.streams.inbound().all().into_iter().map(|(start, _)| start).collect_set();
         starts.extend(self.possible_origins().into_values());
-        let is_named = |start: &&IncarnationId| named.contains(&origin_of(start));
+        let is_named = |start: &&IncarnationId| named.contains(&origin_id_of(start));
         let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect_map();
         let is_unheard = |start: &&IncarnationId| {
             start.name != *self.context.name_of_node()
                 && last.get(&start.name).is_none_or(|last| last < start)
         };
         let mut unheard = &self.origins_with_heirs() - named;
-        unheard.extend(starts.iter().filter(is_unheard).map(origin_of));
+        unheard.extend(starts.iter().filter(is_unheard).map(origin_id_of));
         unheard.into_iter().collect()
     }
 
@@ -228,7 +229,7 @@ impl ReplicatedSets {
     ) -> BTreeMap<u64, SessionStreamPosition> {
         // Include all origins in `positions`: just after its start, this node may not know whose messages still exist.
         let named =
-            positions.keys().map(|incarnation_id| (origin_of(incarnation_id), incarnation_id.clone()));
+            positions.keys().map(|incarnation_id| (origin_id_of(incarnation_id), incarnation_id.clone()));
         let others = self
             .possible_origins()
             .into_iter()
@@ -285,8 +286,8 @@ impl ReplicatedSets {
         origins
             .heirs
             .iter()
-            .for_each(|(origin, heir)| heirs.entry(origin_of(origin)).or_default().push(heir.clone()));
-        let members: HashSet<u64> = members.iter().map(origin_of).chain([self.streams.number()]).collect();
+            .for_each(|(origin, heir)| heirs.entry(origin_id_of(origin)).or_default().push(heir.clone()));
+        let members: HashSet<u64> = members.iter().map(origin_id_of).chain([self.streams.number()]).collect();
         let ended = origins.certain.difference(&members).copied().filter(|_| knows_all).collect();
         PossiblePublishOrigins { incarnation_ids, heirs, ended, members, is_complete }
     }
@@ -299,11 +300,11 @@ impl ReplicatedSets {
 
     /// Returns the ended origins for which this node has to ask the members who holds their undelivered messages.
     pub(crate) fn doubts(&self) -> UnresolvedOrigins {
-        let members: HashSet<u64> = self.node().replicas().map(origin_of).collect();
+        let members: HashSet<u64> = self.node().replicas().map(origin_id_of).collect();
         let mut ended = self.ended.lock();
         ended.named.retain(|origin| !members.contains(origin));
-        ended.uncertain.retain(|origin| !members.contains(&origin_of(origin)));
-        let numbers = ended.uncertain.iter().map(origin_of).chain(ended.named.iter().copied());
+        ended.uncertain.retain(|origin| !members.contains(&origin_id_of(origin)));
+        let numbers = ended.uncertain.iter().map(origin_id_of).chain(ended.named.iter().copied());
         let mut doubts =
             UnresolvedOrigins { origins: numbers.map(|origin| (origin, None)).collect(), epoch: ended.epoch };
         drop(ended);
@@ -312,7 +313,7 @@ impl ReplicatedSets {
             for incarnation_id in had.chain(self.possible_origins().into_values()) {
                 doubts
                     .origins
-                    .entry(origin_of(&incarnation_id))
+                    .entry(origin_id_of(&incarnation_id))
                     .and_modify(|name| *name = Some(incarnation_id.name));
             }
         }
@@ -327,7 +328,7 @@ impl ReplicatedSets {
         ended.last = Some(now);
         drop(ended);
         let present = self.possible_origins();
-        self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_of(origin)));
+        self.streams.inbound().forget_ended(|origin| present.contains_key(&origin_id_of(origin)));
     }
 
     /// Updates the list of heirs: nodes that send an origin's undelivered messages in its place. Called periodically.

@@ -29,7 +29,7 @@ use crate::cluster::link::GossipEncoder;
 use crate::cluster::membership::{Link, Peer, Peers};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::sites::WaitFor;
-use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::kind;
 use crate::machine::clock;
 use crate::topic::{SubscriptionFilter, TopicFilter};
@@ -159,7 +159,7 @@ impl SetReplication {
         if sequence & SITE_LOCAL_SEQUENCE_BIT != 0 {
             let last = self.node.applied(SITE_LOCAL_ROUTES_SET, self.node.me()).map_or(0, |head| head.seq);
             let first;
-            (first, then) = after_both(then);
+            (first, then) = split_callback_awaiting_both(then);
             self.when_settled(SITE_LOCAL_ROUTES_SET, last, now, first);
         }
         let sequence = sequence & !SITE_LOCAL_SEQUENCE_BIT;
@@ -287,7 +287,7 @@ impl SetReplication {
         while let Some((to, message)) = self.node.poll_far_message() {
             peers
                 .find(&to.name)
-                .inspect(|peer| peer.send(&to, |out| append_small(out, kind::FAR_GOSSIP, &message)));
+                .inspect(|peer| peer.send(&to, |out| append_small_frame(out, kind::FAR_GOSSIP, &message)));
         }
         if context.has_sites() {
             self.node
@@ -616,7 +616,7 @@ impl SetReplication {
 }
 
 /// Returns two callbacks. `then` is called after both have been.
-fn after_both(then: WhenSettled) -> (WhenSettled, WhenSettled) {
+fn split_callback_awaiting_both(then: WhenSettled) -> (WhenSettled, WhenSettled) {
     let shared = Arc::new(parking_lot::Mutex::new((0, then)));
     let half = |shared: Arc<parking_lot::Mutex<(usize, WhenSettled)>>| -> WhenSettled {
         Box::new(move |missed| {

@@ -4,9 +4,9 @@ use std::collections::HashSet;
 
 use rumormq_gossip::{Change, IncarnationId};
 
-use super::interest::{filter_of, members_of};
+use super::interest::{decode_member_count, decode_route_key};
 use crate::cluster::host::Host;
-use crate::cluster::wire::identity_of;
+use crate::cluster::wire::node_name_hash;
 use crate::router::{PeerGroupMembers, PeerIndex};
 
 /// Most routes that are added together. The router is faster with many, and these take about 1 MiB meanwhile.
@@ -19,27 +19,27 @@ pub(super) fn apply_to_routes(
     peer: PeerIndex,
     host: &dyn Host,
 ) {
-    let identity = identity_of(incarnation_id.name.as_str());
+    let identity = node_name_hash(incarnation_id.name.as_str());
     // Add routes first. A route that has a new value, or was only removed for a moment, must not be missing in between.
     let mut gone: HashSet<&[u8]> = change.removed.iter().map(|(_, element)| element.key()).collect();
     for added in change.added.chunks(ROUTE_INSERT_BATCH_MAX) {
         let mut plain = Vec::with_capacity(added.len());
         for (_, element) in added {
-            let Some(filter) = filter_of(element.key()) else { continue };
+            let Some(filter) = decode_route_key(element.key()) else { continue };
             if !gone.is_empty() {
                 gone.remove(element.key());
             }
             if filter.share.is_none() {
                 plain.push(filter.filter);
             } else {
-                let members = members_of(element.value());
+                let members = decode_member_count(element.value());
                 host.set_peer_members(&filter, PeerGroupMembers { peer, identity, members });
             }
         }
         host.insert_routes(&plain, peer);
     }
     for (_, element) in change.removed.iter().filter(|(_, element)| gone.contains(element.key())) {
-        let Some(filter) = filter_of(element.key()) else { continue };
+        let Some(filter) = decode_route_key(element.key()) else { continue };
         if filter.share.is_none() {
             host.remove_route(&filter.filter, peer);
         } else {

@@ -9,7 +9,7 @@ use rumormq_gossip::{
 };
 
 use super::ReplicatedSets;
-use super::interest::{ROUTES_SET, SITE_LOCAL_ROUTES_SET, member_count};
+use super::interest::{ROUTES_SET, SITE_LOCAL_ROUTES_SET, shared_route_member_count};
 use crate::machine::clock;
 use crate::router::PeerIndex;
 use crate::thin::CollectBTree;
@@ -132,7 +132,7 @@ impl ReplicatedSets {
                 continue;
             }
             if let Ok(filter) = std::str::from_utf8(element.key()) {
-                visit(filter, &incarnation_id.name, member_count(filter, element.value()));
+                visit(filter, &incarnation_id.name, shared_route_member_count(filter, element.value()));
             }
         }
     }

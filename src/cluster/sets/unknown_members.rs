@@ -8,9 +8,9 @@ use std::time::Instant;
 use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName, SetId};
 
 use super::ReplicatedSets;
-use super::interest::{ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, filter_of};
-use crate::cluster::wakeups::{earliest, next_round, next_slow_round};
-use crate::cluster::wire::{KNOWS_ALL_MEMBERS_KEY, identity_of};
+use super::interest::{ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, decode_route_key};
+use crate::cluster::wakeups::{earliest, next_busy_tick, next_waiting_tick};
+use crate::cluster::wire::{KNOWS_ALL_MEMBERS_KEY, node_name_hash};
 use crate::machine::clock;
 use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 use crate::store::KnownPeer;
@@ -35,7 +35,7 @@ impl ReplicatedSets {
         self.starts_with_routes(name, now).next().is_some()
     }
 
-    /// Like [`ReplicatedSets::knows_routes_of`], but only an incarnation that has restored its sessions counts. Until then, the
+    /// Like [`ReplicatedSets::await_routes_of_node`], but only an incarnation that has restored its sessions counts. Until then, the
     /// sessions may be only in a replica, without routes.
     fn knows_all_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         self.starts_with_routes(name, now).any(|start| {
@@ -99,7 +99,10 @@ impl ReplicatedSets {
         let node = self.node();
         let routes =
             node.replicas().filter(|it| it.name == *name).flat_map(|it| node.elements_of(ROUTES_SET, it));
-        routes.filter(|it| it.key().starts_with(b"$share/")).filter_map(|it| filter_of(it.key())).collect()
+        routes
+            .filter(|it| it.key().starts_with(b"$share/"))
+            .filter_map(|it| decode_route_key(it.key()))
+            .collect()
     }
 
     /// Like [`ReplicatedSets::note_former_groups`], for the groups that this node has stored.
@@ -123,7 +126,7 @@ impl ReplicatedSets {
         let members = GroupMemberCount { offline: 1, ..GroupMemberCount::default() };
         self.context.host.set_peer_members(
             group,
-            PeerGroupMembers { peer, identity: identity_of(name.as_str()), members },
+            PeerGroupMembers { peer, identity: node_name_hash(name.as_str()), members },
         );
     }
 
@@ -131,8 +134,9 @@ impl ReplicatedSets {
     /// whether the route was added.
     fn route_all_to(&self, name: &NodeName) -> bool {
         let NodesWithUnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
-        let index =
-            (!nodes.contains_key(name)).then(|| self.context.peers.index_of(&stand_in(name))).flatten();
+        let index = (!nodes.contains_key(name))
+            .then(|| self.context.peers.index_of(&catch_all_route_incarnation(name)))
+            .flatten();
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(index) else { return false };
         self.context.host.insert_routes(std::slice::from_ref(&all), index);
         groups.iter().for_each(|group| self.add_member(group, name, index));
@@ -146,7 +150,7 @@ impl ReplicatedSets {
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(nodes.remove(name)) else { return false };
         self.context.host.remove_route(&all, index);
         groups.iter().for_each(|group| self.context.host.remove_peer_members(group, index));
-        self.context.peers.release_index(&stand_in(name));
+        self.context.peers.release_index(&catch_all_route_incarnation(name));
         true
     }
 
@@ -243,8 +247,8 @@ impl ReplicatedSets {
                 .is_some();
         let knows_all = self.started.checked_add(self.context.forget_after());
         earliest([
-            expects_routes.then(|| next_round(now)),
-            is_any_down.then(|| next_slow_round(now)),
+            expects_routes.then(|| next_busy_tick(now)),
+            is_any_down.then(|| next_waiting_tick(now)),
             knows_all.filter(|_| !self.transport.has_announced(KNOWS_ALL_MEMBERS_KEY)),
         ])
     }
@@ -276,6 +280,6 @@ impl ReplicatedSets {
 }
 
 /// Returns the placeholder incarnation under which a node with unknown routes has its route for all topics.
-fn stand_in(name: &NodeName) -> IncarnationId {
+fn catch_all_route_incarnation(name: &NodeName) -> IncarnationId {
     IncarnationId { name: name.clone(), incarnation: Incarnation(1) }
 }

@@ -4,7 +4,7 @@
 use rumormq_gossip::IncarnationId;
 
 use super::SharedMessageStore;
-use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage, kind};
 use crate::message::{JobLeaseId, SharedDeliveryOutcome};
 use crate::router::PeerGroupMembers;
@@ -68,7 +68,11 @@ impl SharedMessageStore {
     pub fn tell_load(&self, to: &IncarnationId, share: &SubscriptionFilter, members: GroupMemberLoad) {
         if let Some(peer) = self.context.peers.find(&to.name) {
             peer.send(to, |out| {
-                append_small(out, kind::REBALANCE, &GroupRebalanceMessage { share: share.clone(), members })
+                append_small_frame(
+                    out,
+                    kind::REBALANCE,
+                    &GroupRebalanceMessage { share: share.clone(), members },
+                )
             });
         }
     }

@@ -17,7 +17,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::membership::SharedMessageOrigin;
 use crate::cluster::sets::ReplicatedSets;
-use crate::cluster::wire::{SharedDeliveryReport, origin_of};
+use crate::cluster::wire::{SharedDeliveryReport, origin_id_of};
 use crate::message::{
     DeliveryToken, DeliveryTokenOrigin, JobLeaseId, Message, PortableDeliveryToken, PublishId,
     SharedDeliveryOutcome,
@@ -301,7 +301,7 @@ impl SharedMessageStore {
         let mut origins = self.context.reachable();
         origins.push(self.context.me());
         origins.retain(|origin| !self.context.is_far(&origin.name) && self.sets.is_gone(holder));
-        origins.iter().map(origin_of).collect()
+        origins.iter().map(origin_id_of).collect()
     }
 
     /// Chooses other members for messages whose node is gone.

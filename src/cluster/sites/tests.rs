@@ -6,7 +6,7 @@ use super::dialing::{SiteDialTarget, SiteDialer};
 use super::directory::{
     NodeSiteAndAddress, SiteDirectory, SiteDirectoryNodeEntry, SiteMemberState, WanLinkEntry,
 };
-use super::topology::far_members;
+use super::topology::remote_site_members;
 
 fn node(site: usize, number: usize) -> IncarnationId {
     IncarnationId {
@@ -41,7 +41,7 @@ fn chain(sites: usize, size: usize) -> SiteDirectory {
 fn a_thousand_nodes_in_four_sites_are_reached_until_a_line_in_between_ends() {
     let mut directory = chain(4, 250);
     let reached = |directory: &SiteDirectory| {
-        let far = far_members(directory, &"s0".into(), [&node(0, 0)].into_iter());
+        let far = remote_site_members(directory, &"s0".into(), [&node(0, 0)].into_iter());
         let routes: Vec<_> = far.values().filter_map(|member| member.route.as_ref()).collect();
         (far.len(), routes.len(), routes.iter().map(|route| route.round_trip.as_millis()).max())
     };

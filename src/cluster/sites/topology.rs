@@ -36,7 +36,7 @@ pub struct RemoteSiteMember {
 
 /// Returns the members of all sites but `site`, as the nodes `near` of that site see them. Each route has the fewest
 /// WAN links.
-pub fn far_members<'a>(
+pub fn remote_site_members<'a>(
     directory: &'a SiteDirectory,
     site: &SiteName,
     near: impl Iterator<Item = &'a IncarnationId>,
@@ -113,7 +113,7 @@ pub fn wan_links_of<'a>(
 
 /// Returns whether the WAN link `id` to `end` is redundant: one of the nodes `near` has a newer WAN link to `end`, or
 /// to a node of that site which reaches `end`.
-pub fn is_replaced<'a>(
+pub fn is_wan_link_redundant<'a>(
     directory: &'a SiteDirectory,
     near: impl Iterator<Item = &'a IncarnationId>,
     end: &IncarnationId,
@@ -129,7 +129,7 @@ pub fn is_replaced<'a>(
 }
 
 /// Returns the incarnations whose changes to the replicated sets reach `end` without its WAN link to `me`.
-pub fn reached_otherwise(
+pub fn origins_bypassing_wan_link(
     directory: &SiteDirectory,
     me: &IncarnationId,
     end: &IncarnationId,
@@ -141,7 +141,7 @@ pub fn reached_otherwise(
         .filter(|(_, seen)| seen.is_there())
         .map(|(incarnation_id, _)| incarnation_id)
         .chain([end]);
-    let far = far_members(directory, &entry.placement.site, near.clone());
+    let far = remote_site_members(directory, &entry.placement.site, near.clone());
     let own_site = directory.get(me).map(|entry| &entry.placement.site);
     // Members of this site never count: a second WAN link between the two sites is being replaced, and may lose
     // changes.

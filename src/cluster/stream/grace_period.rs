@@ -57,7 +57,7 @@ impl Drop for PublishRoutingGuard {
 
 /// Waits until all publishes that are being routed now are delivered or queued. Changes before the call are seen by all
 /// publishes that are matched after it returns.
-pub async fn wait() {
+pub async fn wait_for_publishes_being_routed() {
     let mut running = running();
     while !running.is_empty() {
         tokio::time::sleep(Duration::from_micros(200)).await;
@@ -91,7 +91,7 @@ mod tests {
         });
         is_begun.recv().expect("it begins");
         // The period begins at its first poll, which has to come before the next reader.
-        let mut over = std::pin::pin!(wait());
+        let mut over = std::pin::pin!(wait_for_publishes_being_routed());
         assert!(timeout(Duration::from_millis(5), &mut over).await.is_err());
         end.send(()).expect("it listens");
         is_begun.recv().expect("the next one begins");

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId};
 
 use crate::cluster::wire::forward::{ForwardAck, ForwardSkip};
-use crate::cluster::wire::origin_of;
+use crate::cluster::wire::origin_id_of;
 use crate::custody::unsettled::UnsavedForwardRanges;
 use crate::custody::{SessionStreamPosition, StreamRetentionPins};
 use crate::thin::SmallCodeSort;
@@ -256,7 +256,7 @@ impl InboundStreams {
     pub fn release(&self, needed: &BTreeSet<u64>) {
         self.needed.lock().clone_from(needed);
         self.are_held.store(false, Ordering::Release);
-        for (_, stream) in self.all().iter().filter(|(origin, _)| !needed.contains(&origin_of(origin))) {
+        for (_, stream) in self.all().iter().filter(|(origin, _)| !needed.contains(&origin_id_of(origin))) {
             stream.lock().held = None;
         }
     }
@@ -271,7 +271,7 @@ impl InboundStreams {
         let settled_with = self.settled_with.lock();
         settled_with
             .as_ref()
-            .is_some_and(|(me, members)| origin.incarnation < *me && !members.contains(&origin_of(origin)))
+            .is_some_and(|(me, members)| origin.incarnation < *me && !members.contains(&origin_id_of(origin)))
     }
 
     /// Returns the newly met origins that must keep all their forwards, for sessions of this node's earlier
@@ -280,7 +280,7 @@ impl InboundStreams {
         self.all()
             .iter()
             .filter(|(_, stream)| stream.lock().is_new)
-            .map(|(origin, _)| origin_of(origin))
+            .map(|(origin, _)| origin_id_of(origin))
             .collect()
     }
 
@@ -289,7 +289,7 @@ impl InboundStreams {
     pub fn end_new(&self, origins: &BTreeSet<u64>) {
         self.all()
             .iter()
-            .filter(|(origin, _)| origins.contains(&origin_of(origin)))
+            .filter(|(origin, _)| origins.contains(&origin_id_of(origin)))
             .for_each(|(_, it)| it.lock().is_new = false);
     }
 
@@ -297,7 +297,7 @@ impl InboundStreams {
     pub fn stream(&self, origin: &IncarnationId) -> Received {
         let new = || {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
-            let held = (self.are_held() || self.needed.lock().contains(&origin_of(origin))).then_some(0);
+            let held = (self.are_held() || self.needed.lock().contains(&origin_id_of(origin))).then_some(0);
             let is_new = !self.needed.lock().is_empty() || self.was_out_of_reach(origin);
             Arc::new(Mutex::new(InboundStreamProgress {
                 stored,

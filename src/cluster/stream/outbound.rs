@@ -13,7 +13,7 @@ use super::limits::ForwardLimits;
 use super::log::{Forward, ForwardLog, ForwardStreamSnapshot, SavedForward};
 use super::send_window::StreamSendWindow;
 use super::sieve::UnroutedForwardFilter;
-use crate::backlog::{BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, interleave};
+use crate::backlog::{BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, merge_entries_with_runs};
 use crate::cluster::host::Receipt;
 use crate::cluster::link_state::PathDelay;
 use crate::cluster::wire::forward::{ForwardPosition, ForwardTargetGroups, PublishNumberAndStamp};
@@ -159,7 +159,7 @@ impl ForwardStream {
     /// Appends the forwards of another stream. No publisher waits for them.
     pub fn append(&mut self, ForwardStreamSnapshot { loose, runs }: ForwardStreamSnapshot) {
         let loose = loose.into_iter().map(|(sequence, forward)| Forward::new(sequence, forward));
-        let mut items = interleave(loose, runs).peekable();
+        let mut items = merge_entries_with_runs(loose, runs).peekable();
         while let Some(item) = items.next() {
             match item {
                 BacklogItem::Loose(it) => self.push(it.publication, it.message, None, None, it.since),

@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 
-use crate::backlog::default_at_end;
+use crate::backlog::trailing_field_or_default;
 use crate::machine::clock;
 pub(super) use vote::CLOCK_VOTERS_MAX;
 use vote::{ClockBallot, SAME_TIME_TOLERANCE_US, vote};
@@ -43,7 +43,7 @@ pub struct ClockReading {
     /// The node's cluster time, in microseconds since 1970.
     pub time_us: u64,
     /// The node's wall clock offset, and how reliable its clocks are. Protocol 7 does not send this field.
-    #[serde(deserialize_with = "default_at_end")]
+    #[serde(deserialize_with = "trailing_field_or_default")]
     pub state: ClockState,
 }
 
@@ -76,7 +76,7 @@ pub struct ClusterClock {
 struct KnownClocks {
     members: BTreeMap<NodeName, MemberClock>,
     is_confirmed: bool,
-    /// The last [`clock::wall_steps_us`], and when it has changed.
+    /// The last [`clock::wall_clock_jumps_us`], and when it has changed.
     wall_steps: (i64, Option<Instant>),
     /// The last offset of the wall clock that was too large, in microseconds, and when it was seen.
     wrong: Option<(i64, Instant)>,
@@ -225,7 +225,7 @@ impl ClusterClock {
 impl KnownClocks {
     /// Returns the state of this node's clocks. Notes a jump of the wall clock, and warns if that clock is wrong.
     fn own_state(&mut self) -> ClockState {
-        let (steps, offset, now) = (clock::wall_steps_us(), clock::wall_offset_us(), clock::now());
+        let (steps, offset, now) = (clock::wall_clock_jumps_us(), clock::wall_offset_us(), clock::now());
         if steps.abs_diff(self.wall_steps.0) > SAME_TIME_TOLERANCE_US {
             self.wall_steps = (steps, Some(now));
         }

@@ -44,18 +44,19 @@ pub fn vote(ballots: &[ClockBallot], members: usize, floor: i64) -> (i64, bool) 
     if is_confirmed && !ballots[0].is_confirmed {
         return (time, true);
     }
-    match nearest_agreed(time, &walls, members.min(CLOCK_VOTERS_MAX).max(ballots.len())) {
+    match clamp_to_majority_time(time, &walls, members.min(CLOCK_VOTERS_MAX).max(ballots.len())) {
         Some(agreed) => (agreed, true),
         None if is_confirmed => (time, true),
-        None => {
-            (nearest_agreed(time, &walls, ballots.len()).filter(|it| *it >= floor).unwrap_or(time), false)
-        }
+        None => (
+            clamp_to_majority_time(time, &walls, ballots.len()).filter(|it| *it >= floor).unwrap_or(time),
+            false,
+        ),
     }
 }
 
 /// Clamps `time` into the range of each majority of `voters` whose wall clocks (`sorted`) agree. Returns `None` if no
 /// majority agrees.
-fn nearest_agreed(time: i64, sorted: &[i64], voters: usize) -> Option<i64> {
+fn clamp_to_majority_time(time: i64, sorted: &[i64], voters: usize) -> Option<i64> {
     debug_assert!(sorted.is_sorted(), "the wall clocks must be sorted");
     let majorities = sorted.windows(voters / 2 + 1).map(|walls| (walls[0], walls[walls.len() - 1]));
     let agreeing = majorities.filter(|(first, last)| first.abs_diff(*last) <= CLOCK_AGREEMENT_TOLERANCE_US);

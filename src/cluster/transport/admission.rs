@@ -9,7 +9,7 @@ use rumormq_gossip::{Digest, IncarnationId};
 use super::ClusterTransport;
 use super::handshakes::Handshakes;
 use super::life::NameTaken;
-use super::refusal_log::{LinkConfigConflict, advice};
+use super::refusal_log::{LinkConfigConflict, advice_for_link_refusal};
 use crate::cluster::link::LinkError;
 use crate::machine::clock;
 
@@ -83,7 +83,7 @@ impl ClusterTransport {
                     }
                     let counts = !self.context.config.addressing.discovers || log.persists(address.ip(), now);
                     if counts && log.is_news(address, dialled, reason, now) {
-                        tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice(reason));
+                        tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice_for_link_refusal(reason));
                     } else {
                         tracing::debug!(%address, dialled, %error, "peer turned away again");
                     }

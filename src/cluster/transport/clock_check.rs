@@ -10,7 +10,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout_at;
 
 use super::ClusterTransport;
-use crate::cluster::link::read_hello;
+use crate::cluster::link::probe_peer_hello;
 use crate::cluster::time::CLOCK_VOTERS_MAX;
 use crate::machine::{clock, socket, spawn_in};
 use crate::thin::SmallCodeSort;
@@ -93,7 +93,7 @@ impl ClusterTransport {
         for (_, member) in members.into_iter().take(count) {
             let (address, credentials) = (member.address.clone(), self.credentials());
             spawn_in(&mut questions, async move {
-                read_hello(socket::connect_by_name(&address).await.ok()?, &credentials).await.ok()
+                probe_peer_hello(socket::connect_by_name(&address).await.ok()?, &credentials).await.ok()
             });
         }
         while let Ok(Some(answer)) = timeout_at((began + patience).into(), questions.join_next()).await {

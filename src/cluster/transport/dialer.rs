@@ -323,7 +323,7 @@ impl ClusterTransport {
             may_lack_udp(link)
                 || silent_since(link).is_some_and(|since| match link.transport {
                     LinkTransport::Tcp if has_moved => now > since + REDIAL_SILENT_LINK_AFTER,
-                    LinkTransport::Tcp => is_mute(since, vouched, spell, now),
+                    LinkTransport::Tcp => should_redial_silent_link(since, vouched, spell, now),
                     LinkTransport::Quic => now > since + REDIAL_SILENT_QUIC_AFTER,
                 })
         };
@@ -389,7 +389,7 @@ impl ClusterTransport {
 /// Returns whether to replace a link that has not answered since `answered`. The system repeats lost packets at longer
 /// and longer intervals, so after an outage a new connection is faster. If nothing suggests that the peer can be
 /// reached, the present link may as well wait.
-fn is_mute(answered: Instant, vouched: bool, spell: Option<Spell>, now: Instant) -> bool {
+fn should_redial_silent_link(answered: Instant, vouched: bool, spell: Option<Spell>, now: Instant) -> bool {
     let silence = now.saturating_duration_since(answered);
     let there = vouched || spell.is_some_and(|spell| spell.last > answered + REDIAL_SILENT_LINK_AFTER / 2);
     let lossy = spell.is_some_and(|spell| spell.since <= answered);
@@ -406,7 +406,7 @@ mod tests {
         let at = |ms| start + Duration::from_millis(ms);
         let spell = |since, last| Some(Spell { since: at(since), last: at(last) });
         // The last answer came after 10 s.
-        let mute = |vouched, spell, ms| is_mute(at(10_000), vouched, spell, at(ms));
+        let mute = |vouched, spell, ms| should_redial_silent_link(at(10_000), vouched, spell, at(ms));
         assert!(!mute(false, None, 20_000), "nobody is there");
         assert!(
             !mute(true, None, 12_000) && mute(true, None, 12_001),

@@ -15,7 +15,7 @@ use tokio::task::AbortHandle;
 use super::ClusterTransport;
 use crate::cluster::membership::Observations;
 use crate::cluster::sites::DEFAULT_SITE;
-use crate::cluster::wakeups::while_progressing;
+use crate::cluster::wakeups::wait_unless_stalled;
 use crate::cluster::wire::{NODE_STATUS_DRAINING, NODE_STATUS_KEY, frame, kind};
 use crate::machine::spawn;
 
@@ -246,7 +246,7 @@ impl ClusterTransport {
             let _ = ready.wait_for(|ready| *ready).await;
         };
         tokio::select! {
-            _ = while_progressing(self.context.config.join_grace, arriving, joined) => {}
+            _ = wait_unless_stalled(self.context.config.join_grace, arriving, joined) => {}
             never = self.log_awaited_seeds() => match never {},
         }
         self.life.ready.send_replace(true);

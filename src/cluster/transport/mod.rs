@@ -108,7 +108,7 @@ impl ClusterTransport {
             topology_due: Notify::new(),
             demand: DirectLinkDemand::default(),
             secrets: RwLock::new(LinkSecrets::new(&config.cluster, keys, tls)),
-            handshakes: Handshakes::new(HANDSHAKES_MAX.min(crate::machine::files_for_port())),
+            handshakes: Handshakes::new(HANDSHAKES_MAX.min(crate::machine::untrusted_sockets_per_port())),
             invitations: OnceLock::new(),
             link_count: AtomicU64::new(0),
             refusal_log: RefusalLog::default(),

@@ -105,7 +105,7 @@ impl RefusalLog {
 }
 
 /// Returns what an operator can do about a peer that is refused for this reason.
-pub(super) fn advice(reason: &str) -> &'static str {
+pub(super) fn advice_for_link_refusal(reason: &str) -> &'static str {
     match reason {
         "link_wrong_key" => {
             "give both nodes the same cookie (--cookie-file), or a new invitation to the node that has missed a change"

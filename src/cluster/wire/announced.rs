@@ -64,7 +64,7 @@ pub const NODE_STATUS_KEY: &str = "status";
 pub const NODE_STATUS_DRAINING: &str = "draining";
 
 /// Returns the key under which a node announces its latest change of a replicated set.
-pub fn head_key(set: &str) -> String {
+pub fn latest_change_gossip_key(set: &str) -> String {
     format!("head.{set}")
 }
 

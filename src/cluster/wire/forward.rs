@@ -95,10 +95,10 @@ impl ForwardAck {
     pub fn append(self, out: &mut Vec<u8>) {
         match self.released == self.sequence {
             _ if self.is_pinned => {
-                append_small(out, kind::FORWARD_ACK, &(self.sequence, self.released, true))
+                append_small_frame(out, kind::FORWARD_ACK, &(self.sequence, self.released, true))
             }
-            true => append_small(out, kind::FORWARD_ACK, &self.sequence),
-            false => append_small(out, kind::FORWARD_ACK, &(self.sequence, self.released)),
+            true => append_small_frame(out, kind::FORWARD_ACK, &self.sequence),
+            false => append_small_frame(out, kind::FORWARD_ACK, &(self.sequence, self.released)),
         }
     }
 
@@ -171,7 +171,7 @@ impl OwnedGroupDelivery {
 }
 
 /// Appends the frame that forwards a publish to another node.
-pub fn append(
+pub fn append_forward_frame(
     out: &mut Vec<u8>,
     place: ForwardPosition,
     application: &ApplicationMessage<'_>,
@@ -196,7 +196,7 @@ pub fn append(
 }
 
 /// Appends a small frame.
-pub fn append_small(out: &mut Vec<u8>, kind: u8, body: &impl Serialize) {
+pub fn append_small_frame(out: &mut Vec<u8>, kind: u8, body: &impl Serialize) {
     // A small frame cannot exceed the size limit.
     let _ = frame::append(out, kind, false, |out| append_postcard(out, body));
 }
@@ -285,8 +285,14 @@ mod tests {
         let list = [OwnedGroupDelivery { share, key: 4, copy: 5 }].into_iter().collect();
         let shares = ForwardTargetGroups { only: true, list };
         let mut out = Vec::new();
-        append(&mut out, ForwardPosition { sequence: 2, publication }, &application, Some(&shares), now)
-            .unwrap();
+        append_forward_frame(
+            &mut out,
+            ForwardPosition { sequence: 2, publication },
+            &application,
+            Some(&shares),
+            now,
+        )
+        .unwrap();
         let head = *b"!\0\0\0\x05\0\x02\xac\x02\x01\x09\x01\x01\0\x03a/b\x01\0\x01\x01t\0\0\0\x01\x01\x01g\x03a/+\x04\x05";
         assert_eq!(out, [&head[..], b"xyz"].concat());
     }
@@ -328,7 +334,7 @@ mod tests {
                     copy: *copy,
                 }).collect(),
             });
-            append(&mut out, ForwardPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
+            append_forward_frame(&mut out, ForwardPosition { sequence, publication }, &application, shares.as_ref(), now).expect("it fits");
             let (frame, _) = LinkFrame::parse(&out).expect("a frame").expect("a whole one");
             read(frame.body, now, |place, read, addressees| {
                 assert_eq!(place, ForwardPosition { sequence, publication });

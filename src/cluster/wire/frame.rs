@@ -107,7 +107,7 @@ pub fn append(
 }
 
 /// Marks the frame at the beginning of `frame` as a forward that was delayed.
-pub fn mark_late(frame: &mut [u8]) {
+pub fn mark_forward_delayed(frame: &mut [u8]) {
     if let Some(flags) = frame.get_mut(HEAD_LEN - 1) {
         *flags |= DELAYED_FORWARD_FLAG;
     }

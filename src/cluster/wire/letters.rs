@@ -81,7 +81,7 @@ impl ReliableFrameSender {
         {
             let head = ReliableFrameHead { number: self.first + self.sent as u64, earlier: self.sent as u64 };
             // This cannot fail: the size limit of `LETTER` frames leaves room for the extra header.
-            let _ = relay::append(queue, kind::LETTER, &head, frame);
+            let _ = relay::append_wrapping_frame(queue, kind::LETTER, &head, frame);
             self.sent += 1;
         }
     }

@@ -25,7 +25,7 @@ pub use announced::{
     LARGEST_BACKLOGS_KEY, LAST_COMPLETE_REPLICA_KEY, LAST_FOUND_INCARNATION_KEY, LINK_PROTOCOL_KEY,
     LISTEN_ADDRESSES_KEY, MEMBER_NAT_ADDRESSES_KEY, NODE_STATUS_DRAINING, NODE_STATUS_KEY, NODE_ZONE_KEY,
     PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED, REPLICATION_WORK_LEFT_KEYS,
-    STOPS_WITHOUT_BACKLOG_KEY, WILLS_KEEPER_KEY, head_key, read_origins, write_origins,
+    STOPS_WITHOUT_BACKLOG_KEY, WILLS_KEEPER_KEY, latest_change_gossip_key, read_origins, write_origins,
 };
 pub use letters::{ReliableFrameHead, ReliableFrameReceiver, ReliableFrameSender};
 pub use purpose::{BytesByPurpose, TrafficPurpose};
@@ -33,12 +33,12 @@ pub use rebalance::{GroupMemberLoad, GroupRebalanceMessage};
 pub use share_reports::{SharedDeliveryReport, SharedDeliveryReportAck, SharedDeliveryReportOutbox};
 
 /// Returns the number that identifies an incarnation as the origin of publishes. It is the same on all nodes (FNV-1a).
-pub fn origin_of(incarnation_id: &IncarnationId) -> u64 {
+pub fn origin_id_of(incarnation_id: &IncarnationId) -> u64 {
     let bytes = incarnation_id.name.as_str().bytes().chain(incarnation_id.incarnation.0.to_le_bytes());
     bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
 }
 
 /// Returns the hash of a node's name, which identifies the node in the [`GroupMemberSelector`] of a group's member.
-pub fn identity_of(name: &str) -> u64 {
+pub fn node_name_hash(name: &str) -> u64 {
     GroupMemberSelector::key_of(name)
 }

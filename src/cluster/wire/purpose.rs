@@ -97,7 +97,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::cluster::wire::forward::append_small;
+    use crate::cluster::wire::forward::append_small_frame;
 
     #[test]
     fn a_letter_has_the_purpose_of_its_content() {
@@ -105,8 +105,8 @@ mod tests {
             [(kind::HANDOVER, TrafficPurpose::Replicas), (kind::ANSWER, TrafficPurpose::Queries)]
         {
             let (mut content, mut letter) = (Vec::new(), Vec::new());
-            append_small(&mut content, kind, &7_u8);
-            relay::append(&mut letter, kind::LETTER, &(300_u64, 2_u64), &content).unwrap();
+            append_small_frame(&mut content, kind, &7_u8);
+            relay::append_wrapping_frame(&mut letter, kind::LETTER, &(300_u64, 2_u64), &content).unwrap();
             assert_eq!(TrafficPurpose::of(LinkFrame::parse(&letter).unwrap().unwrap().0), purpose);
         }
     }

@@ -25,7 +25,12 @@ pub struct StreamPositionReply {
 }
 
 /// Appends one frame that contains a head and other frames.
-pub fn append(out: &mut Vec<u8>, kind: u8, head: &impl Serialize, frames: &[u8]) -> Result<(), FrameError> {
+pub fn append_wrapping_frame(
+    out: &mut Vec<u8>,
+    kind: u8,
+    head: &impl Serialize,
+    frames: &[u8],
+) -> Result<(), FrameError> {
     frame::append(out, kind, true, |out| {
         // Writing to memory does not fail.
         let bytes = postcard::to_stdvec(head).unwrap_or_default();
@@ -35,7 +40,7 @@ pub fn append(out: &mut Vec<u8>, kind: u8, head: &impl Serialize, frames: &[u8])
     })
 }
 
-/// Returns the head that [`append`] has written and the frames after it, or `None` if the head is not valid.
+/// Returns the head that [`append_wrapping_frame`] has written and the frames after it, or `None` if the head is not valid.
 pub fn read<H: serde::de::DeserializeOwned>(body: &[u8]) -> Option<(H, &[u8])> {
     postcard::take_from_bytes(body).ok()
 }

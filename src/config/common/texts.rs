@@ -6,7 +6,7 @@ use std::fmt;
 use serde_json::Value;
 use toml_edit::{ArrayOfTables, DocumentMut, Item, Table};
 
-use crate::config::table_edit::{JsonTable, lines_of};
+use crate::config::table_edit::{JsonTable, format_toml_lines};
 
 /// The text in place of something that may be secret.
 const REDACTED_PLACEHOLDER: &str = "***";
@@ -34,9 +34,9 @@ impl TextChanges {
                 None => changes.added.push(name),
                 Some(before) if before == value => {}
                 Some(before) => {
-                    changes
-                        .removed
-                        .extend(removed_rules(&before, &value).filter(|_| name == ACCESS_RULES_LABEL));
+                    changes.removed.extend(
+                        describe_removed_access_rules(&before, &value).filter(|_| name == ACCESS_RULES_LABEL),
+                    );
                     changes.changed.push(name);
                 }
             }
@@ -97,17 +97,17 @@ pub fn joined(base: &str, earlier: &str, later: &str) -> Option<(String, bool)> 
         .chain(theirs.keys())
         .filter(|name| ![former.get(*name), ours.get(*name)].contains(&theirs.get(*name)));
     let (taken, contested): (Vec<_>, Vec<_>) = changed.partition(|name| former.get(*name) == ours.get(*name));
-    let kept = with_parts(later, &|name| !taken.contains(&&name) || theirs.contains_key(&name))?;
+    let kept = filter_config_text(later, &|name| !taken.contains(&&name) || theirs.contains_key(&name))?;
     let text = if taken.is_empty() {
         later.to_owned()
     } else {
-        merged(&kept, &with_parts(earlier, &|name| taken.contains(&&name))?).ok()?
+        merged(&kept, &filter_config_text(earlier, &|name| taken.contains(&&name))?).ok()?
     };
     Some((text, contested.is_empty()))
 }
 
 /// Returns a text with only the settings and tables whose names `stays` accepts.
-fn with_parts(text: &str, stays: &dyn Fn(String) -> bool) -> Option<String> {
+fn filter_config_text(text: &str, stays: &dyn Fn(String) -> bool) -> Option<String> {
     let mut whole = text.parse::<DocumentMut>().ok()?;
     whole.retain(|section, part| {
         if let Ok(mut tables) = part.clone().into_array_of_tables() {
@@ -126,7 +126,7 @@ fn with_parts(text: &str, stays: &dyn Fn(String) -> bool) -> Option<String> {
 }
 
 /// Describes the lines that only the first of two sets of access rules has. A line counts with its `user`, `client` or `role`.
-fn removed_rules(former: &Value, next: &Value) -> Option<String> {
+fn describe_removed_access_rules(former: &Value, next: &Value) -> Option<String> {
     let former = rules(former.as_str()?);
     let gone = former.difference(&rules(next.as_str()?)).count();
     (gone > 0).then(|| format!("{gone} of the {} lines of {ACCESS_RULES_LABEL}", former.len()))
@@ -219,18 +219,18 @@ fn merged_list(mut own: ArrayOfTables, tables: ArrayOfTables) -> Result<ArrayOfT
         let at = own.iter().position(|own| name_of(own) == name);
         match at.and_then(|at| own.get_mut(at)) {
             Some(own) => {
-                place(&mut table, own.position());
+                set_table_position(&mut table, own.position());
                 *table.decor_mut() = own.decor().clone();
                 *own = table;
             }
-            None => own.push(appended(table)),
+            None => own.push(positioned_at_end(table)),
         }
     }
     Ok(own)
 }
 
 fn merged_section(own: Option<Table>, table: Table) -> Table {
-    let Some(mut own) = own else { return appended(table) };
+    let Some(mut own) = own else { return positioned_at_end(table) };
     for (key, value) in &table {
         match (own.get_mut(key), table.key(key)) {
             (Some(own), _) => *own = value.clone(),
@@ -241,8 +241,8 @@ fn merged_section(own: Option<Table>, table: Table) -> Table {
 }
 
 /// Returns a table that is printed at the end of a text, after an empty line.
-fn appended(mut table: Table) -> Table {
-    place(&mut table, Some(isize::MAX));
+fn positioned_at_end(mut table: Table) -> Table {
+    set_table_position(&mut table, Some(isize::MAX));
     let comments = table.decor().prefix().and_then(|prefix| prefix.as_str()).unwrap_or_default().trim_start();
     let prefix = format!("\n{comments}");
     table.decor_mut().set_prefix(prefix);
@@ -250,12 +250,14 @@ fn appended(mut table: Table) -> Table {
 }
 
 /// Sets the place of a table in its text. Its own tables follow it there.
-fn place(table: &mut Table, position: Option<isize>) {
+fn set_table_position(table: &mut Table, position: Option<isize>) {
     table.set_position(position);
     for (_, item) in table.iter_mut() {
         match item {
-            Item::Table(inner) => place(inner, position),
-            Item::ArrayOfTables(list) => list.iter_mut().for_each(|inner| place(inner, position)),
+            Item::Table(inner) => set_table_position(inner, position),
+            Item::ArrayOfTables(list) => {
+                list.iter_mut().for_each(|inner| set_table_position(inner, position))
+            }
             Item::None | Item::Value(_) => {}
         }
     }
@@ -272,27 +274,29 @@ pub fn without_secrets(text: &str) -> String {
         };
         for mut table in own {
             let Some(table) = table.as_object_mut() else { continue };
-            table.iter_mut().for_each(|(key, value)| hide(key, value));
-            tables.push(format!("{header}\n{}", lines_of(table.iter())));
+            table.iter_mut().for_each(|(key, value)| redact_secret_values(key, value));
+            tables.push(format!("{header}\n{}", format_toml_lines(table.iter())));
         }
     }
     tables.join("\n")
 }
 
-fn hide(key: &str, value: &mut Value) {
+fn redact_secret_values(key: &str, value: &mut Value) {
     let is_secret =
         key == "headers" || ["password", "token", "secret"].iter().any(|word| key.ends_with(word));
     match value {
-        Value::Array(values) => values.iter_mut().for_each(|value| hide(key, value)),
-        Value::Object(table) => table.values_mut().for_each(|value| hide(key, value)),
-        Value::String(address) if SINK_AND_BRIDGE_ADDRESS_KEYS.contains(&key) => *address = host_of(address),
+        Value::Array(values) => values.iter_mut().for_each(|value| redact_secret_values(key, value)),
+        Value::Object(table) => table.values_mut().for_each(|value| redact_secret_values(key, value)),
+        Value::String(address) if SINK_AND_BRIDGE_ADDRESS_KEYS.contains(&key) => {
+            *address = redact_address(address)
+        }
         _ if is_secret => *value = REDACTED_PLACEHOLDER.into(),
         _ => {}
     }
 }
 
 /// Returns the scheme, the host and the port of an address, with a mark for the rest.
-fn host_of(address: &str) -> String {
+fn redact_address(address: &str) -> String {
     let (scheme, rest) = address.split_at(address.find("://").map_or(0, |at| at + 3));
     let (host, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
     let (login, host) = host

@@ -2,7 +2,7 @@
 
 use hyper::header::HeaderName;
 
-use super::field;
+use super::invalid_field_error;
 use crate::config::{ClientCertificates, Config, ConfigError};
 use crate::net::tls::TlsFiles;
 
@@ -68,14 +68,19 @@ impl Config {
             ("http_jwt_role_claim", self.http_jwt_role_claim.is_some(), has_keys, keys),
         ];
         let idle = needs.into_iter().filter(|(_, is_set, is_met, _)| *is_set && !is_met);
-        let idle = idle.map(|(name, _, _, needed)| field(name, format!("it has no effect without {needed}")));
+        let idle = idle.map(|(name, _, _, needed)| {
+            invalid_field_error(name, format!("it has no effect without {needed}"))
+        });
         let headers = [
             ("http_operator_header", &self.http_operator_header),
             ("http_role_header", &self.http_role_header),
         ];
         let invalid = headers.into_iter().filter_map(|(name, header)| {
             let header = header.as_deref().filter(|header| header.parse::<HeaderName>().is_err())?;
-            Some(field(name, format!("{header:?} is not the name of a header, such as X-Forwarded-User")))
+            Some(invalid_field_error(
+                name,
+                format!("{header:?} is not the name of a header, such as X-Forwarded-User"),
+            ))
         });
         idle.chain(invalid).chain(self.https_files().err()).collect()
     }

@@ -79,7 +79,7 @@ impl SocketControl {
         let (ends, simulated) =
             (self.0.as_ref().filter(|_| cfg!(target_os = "linux")).and_then(ends), self.1.clone());
         PacketCount::new(move || match ends {
-            Some((local, remote)) => count_packets(local, remote),
+            Some((local, remote)) => tcp_sent_and_resent_packets(local, remote),
             None => Some(simulated.as_ref()?.upgrade()?.packets()),
         })
     }
@@ -105,7 +105,7 @@ impl fmt::Debug for PacketCount {
 
 /// Returns the number of packets that a TCP connection has sent, and of those that it had to send again. It asks Linux's
 /// `sock_diag`, because `TCP_INFO` has no safe interface.
-fn count_packets(local: SocketAddr, remote: SocketAddr) -> Option<(u64, u64)> {
+fn tcp_sent_and_resent_packets(local: SocketAddr, remote: SocketAddr) -> Option<(u64, u64)> {
     const NETLINK: (i32, i32) = (16, 4);
     const TCP_INFO: u16 = 2;
     let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1)));
@@ -120,7 +120,7 @@ fn count_packets(local: SocketAddr, remote: SocketAddr) -> Option<(u64, u64)> {
             });
     };
     let diag = diag.inspect_err(warn).ok()?;
-    diag.set_nonblocking(true).and_then(|()| diag.send(&diag_request(local, remote))).ok()?;
+    diag.set_nonblocking(true).and_then(|()| diag.send(&sock_diag_tcp_info_request(local, remote))).ok()?;
     let mut answer = [0; 2048];
     let length = (&diag).read(&mut answer).ok()?;
     // The attributes follow `nlmsghdr` and `inet_diag_msg`.
@@ -139,7 +139,7 @@ fn count_packets(local: SocketAddr, remote: SocketAddr) -> Option<(u64, u64)> {
 }
 
 /// Returns a `nlmsghdr` and an `inet_diag_req_v2` that ask for the `tcp_info` of one connection.
-fn diag_request(local: SocketAddr, remote: SocketAddr) -> Vec<u8> {
+fn sock_diag_tcp_info_request(local: SocketAddr, remote: SocketAddr) -> Vec<u8> {
     let address = |address: SocketAddr| match address.ip() {
         IpAddr::V4(ip) => [&ip.octets()[..], &[0; 12]].concat(),
         IpAddr::V6(ip) => ip.octets().to_vec(),

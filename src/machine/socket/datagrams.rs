@@ -9,7 +9,7 @@ use socket2::{Domain, SockRef, Socket, Type};
 use tokio::io::Interest;
 use tokio::net::UdpSocket;
 
-use crate::machine::simulated;
+use crate::machine::current_simulated_machine;
 
 /// The size of the system's buffers that is asked for. The system may grant less.
 const UDP_SOCKET_BUFFER_BYTES: usize = 4 << 20;
@@ -37,14 +37,14 @@ pub trait SimulatedDatagrams: Send + Sync {
 impl DatagramSocket {
     /// Binds an IPv4 or IPv6 address.
     pub fn bind(address: SocketAddr) -> io::Result<DatagramSocket> {
-        if let Some(machine) = simulated() {
+        if let Some(machine) = current_simulated_machine() {
             return Ok(DatagramSocket {
                 port: DatagramBackend::Simulated(machine.bind_datagrams(address)?),
                 address,
             });
         }
         let socket = Socket::new(Domain::for_address(address), Type::DGRAM, None)?;
-        super::take_both_families(&socket, address)?;
+        super::enable_dual_stack(&socket, address)?;
         socket.bind(&address.into())?;
         let socket = std::net::UdpSocket::from(socket);
         let state = UdpSocketState::new((&socket).into())?;

@@ -14,12 +14,12 @@ const NEXT_ADDRESS_CONNECT_DELAY: Duration = Duration::from_millis(250);
 
 /// Opens a TCP connection to the first address of `HOST:PORT` that accepts one.
 pub async fn connect_by_name(host: &str) -> io::Result<SocketStream> {
-    connect_in_turn(host, 0).await
+    connect_rotating_addresses(host, 0).await
 }
 
 /// Like [`connect_by_name`], but each `turn` begins with another address. The system of a server that hangs still
 /// accepts connections, so a caller takes the next turn when a server has not answered.
-pub async fn connect_in_turn(host: &str, turn: usize) -> io::Result<SocketStream> {
+pub async fn connect_rotating_addresses(host: &str, turn: usize) -> io::Result<SocketStream> {
     let mut addresses = resolve(host).await?;
     let first = turn.checked_rem(addresses.len()).unwrap_or(0);
     addresses.rotate_left(first);

@@ -10,7 +10,7 @@ use tokio::net::UdpSocket;
 use tokio::time::sleep_until;
 
 use super::own_addresses;
-use crate::machine::{clock, simulated};
+use crate::machine::{clock, current_simulated_machine};
 
 /// `RTMGRP_LINK`, `RTMGRP_IPV4_IFADDR` and `RTMGRP_IPV6_IFADDR`.
 const NETLINK_INTERFACE_GROUPS: u32 = 0x1 | 0x10 | 0x100;
@@ -27,7 +27,7 @@ pub struct InterfaceWatch {
 impl InterfaceWatch {
     /// Subscribes to the kernel's notifications, if it can.
     pub fn start() -> InterfaceWatch {
-        let netlink = simulated().is_none().then(subscribe).and_then(|subscribed| {
+        let netlink = current_simulated_machine().is_none().then(subscribe).and_then(|subscribed| {
             subscribed.inspect_err(|error| tracing::debug!(%error, "addresses are polled")).ok()
         });
         InterfaceWatch { netlink, compared: clock::now() }

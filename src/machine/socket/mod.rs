@@ -16,11 +16,11 @@ use std::task::{Context, Poll};
 use socket2::{Domain, Protocol, Socket, Type};
 use tokio::net::{TcpListener, TcpSocket};
 
-use super::simulated;
+use super::current_simulated_machine;
 use crate::thin::SmallCodeSort;
 pub use control::{PacketCount, SocketControl};
 pub use datagrams::{DatagramSocket, SimulatedDatagrams};
-pub use dialing::{connect_by_name, connect_in_turn, connect_to_any, interleave_families};
+pub use dialing::{connect_by_name, connect_rotating_addresses, connect_to_any, interleave_families};
 pub use interfaces::InterfaceWatch;
 pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
 
@@ -54,7 +54,7 @@ pub trait SimulatedListener: Debug + Send + Sync {
 impl SocketListener {
     /// Binds an IPv4 or IPv6 address. Port 0 is any free one.
     pub fn bind(address: SocketAddr) -> io::Result<SocketListener> {
-        if let Some(machine) = simulated() {
+        if let Some(machine) = current_simulated_machine() {
             return Ok(SocketListener {
                 port: ListenerBackend::Simulated(machine.listen(address)?),
                 address,
@@ -67,11 +67,11 @@ impl SocketListener {
             }
             made => made?,
         };
-        take_both_families(&socket, address)?;
+        enable_dual_stack(&socket, address)?;
         socket.set_reuse_address(true)?;
         socket.set_nonblocking(true)?;
         socket.set_tcp_nodelay(true)?; // Accepted sockets inherit the option.
-        limit_segments(&socket, address);
+        limit_tcp_segment_size(&socket, address);
         socket.bind(&address.into())?;
         socket.listen(TCP_LISTEN_BACKLOG)?;
         let listener = TcpListener::from_std(socket.into())?;
@@ -102,23 +102,23 @@ impl SocketListener {
 
 /// Opens a TCP connection.
 pub async fn connect(address: SocketAddr) -> io::Result<SocketStream> {
-    if let Some(machine) = simulated() {
+    if let Some(machine) = current_simulated_machine() {
         return Ok(machine.connect(address).await?.into());
     }
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
-    limit_segments(&socket2::SockRef::from(&socket), address);
+    limit_tcp_segment_size(&socket2::SockRef::from(&socket), address);
     let stream = socket.connect(address).await?;
     stream.set_nodelay(true)?;
     Ok(stream.into())
 }
 
 /// Lets `[::]` stand for the addresses of IPv4, too, whatever `net.ipv6.bindv6only` says.
-fn take_both_families(socket: &Socket, address: SocketAddr) -> io::Result<()> {
+fn enable_dual_stack(socket: &Socket, address: SocketAddr) -> io::Result<()> {
     if address.is_ipv6() && address.ip().is_unspecified() { socket.set_only_v6(false) } else { Ok(()) }
 }
 
 /// Applies [`TCP_SEGMENT_BYTES_MAX`] to a socket that is about to listen on an address, or to connect to it.
-fn limit_segments(socket: &Socket, address: SocketAddr) {
+fn limit_tcp_segment_size(socket: &Socket, address: SocketAddr) {
     if !address.ip().is_loopback()
         && let Err(error) = socket.set_tcp_mss(TCP_SEGMENT_BYTES_MAX as u32)
     {
@@ -128,7 +128,7 @@ fn limit_segments(socket: &Socket, address: SocketAddr) {
 
 /// Returns the addresses at which other machines may reach this one, the most likely one first.
 pub fn own_addresses() -> io::Result<Vec<IpAddr>> {
-    if let Some(machine) = simulated() {
+    if let Some(machine) = current_simulated_machine() {
         return Ok(machine.addresses());
     }
     let mut interfaces = if_addrs::get_if_addrs()?;
@@ -150,7 +150,7 @@ pub fn own_addresses() -> io::Result<Vec<IpAddr>> {
 
 /// Returns the addresses of `HOST:PORT`. Simulated machines have no names.
 pub async fn resolve(host: &str) -> io::Result<Vec<SocketAddr>> {
-    match simulated() {
+    match current_simulated_machine() {
         Some(_) => Ok(vec![host.parse().map_err(io::Error::other)?]),
         None => Ok(tokio::net::lookup_host(host).await?.collect()),
     }

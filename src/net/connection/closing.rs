@@ -100,7 +100,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 drop(state);
                 if let (Some(reason), false) = (reason, interrupted) {
                     let reference = self.server_reference(reason, Some(client.id()));
-                    let properties = referring_to(reference.as_deref());
+                    let properties = server_reference_properties(reference.as_deref());
                     let disconnect = Packet::Disconnect(Disconnect { reason, properties });
                     // 3.1.1 has no such packet. There, closing the connection has to be enough.
                     if codec::encode(&disconnect, open.version, max_packet_size, rest.buffer()).is_ok() {
@@ -162,7 +162,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
     fn refuse(&self, refusal: ConnectRefusal, outbox: &mut Outbox) {
         let ConnectRefusal { reason, version, max_packet_size } = refusal;
         let reference = self.server_reference(reason, None);
-        for properties in [referring_to(reference.as_deref()), Properties::NONE] {
+        for properties in [server_reference_properties(reference.as_deref()), Properties::NONE] {
             // [MQTT-3.2.2-6]
             let connack = Packet::ConnAck(ConnAck { session_present: false, reason, properties });
             if codec::encode(&connack, version, max_packet_size, outbox.buffer()).is_ok() {
@@ -214,6 +214,6 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 }
 
-fn referring_to(server: Option<&str>) -> Properties<'_> {
+fn server_reference_properties(server: Option<&str>) -> Properties<'_> {
     PropertySet { server_reference: server, ..PropertySet::EMPTY }.into()
 }

@@ -290,7 +290,9 @@ impl<T: ClientTransport> ConnectionTask<T> {
         if let Some(pace) = &mut open.pace
             && let id = open.client.client.id()
             && pace
-                .poll(cx, batch.now, |limit, is_first| note_pause(&self.broker, id, limit, is_first))
+                .poll(cx, batch.now, |limit, is_first| {
+                    record_rate_limit_pause(&self.broker, id, limit, is_first)
+                })
                 .is_pending()
         {
             self.last_read = batch.now; // A client that is not read from is not silent.
@@ -370,7 +372,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
 /// Notes that a client is not read from for a moment, because it sends more than it may.
 #[cold]
-fn note_pause(broker: &Broker, client: &str, limit: &'static str, is_first: bool) {
+fn record_rate_limit_pause(broker: &Broker, client: &str, limit: &'static str, is_first: bool) {
     broker.context.metrics.limits_reached.with_label_values(&[limit]).inc();
     if !is_first {
         return;

@@ -60,8 +60,8 @@ impl AuthenticationServices {
         if (authenticator(next), next.auth_timeout) != (authenticator(former), former.auth_timeout) {
             self.callout = callout(next);
         }
-        if (decider(next), next.auth_timeout, next.deny_ignored_actions)
-            != (decider(former), former.auth_timeout, former.deny_ignored_actions)
+        if (acl_service_endpoint(next), next.auth_timeout, next.deny_ignored_actions)
+            != (acl_service_endpoint(former), former.auth_timeout, former.deny_ignored_actions)
         {
             self.actions = actions(next);
         }
@@ -135,7 +135,7 @@ fn callout(config: &Config) -> Option<Arc<AuthnCallout>> {
 
 fn actions(config: &Config) -> Option<Arc<AuthzCalloutService>> {
     Some(Arc::new(AuthzCalloutService::new(
-        decider(config)?,
+        acl_service_endpoint(config)?,
         config.auth_timeout,
         config.deny_ignored_actions,
     )))
@@ -149,7 +149,7 @@ fn authenticator(config: &Config) -> Option<ServiceEndpoint> {
     endpoint(&config.auth_url, &config.auth_header_file)
 }
 
-fn decider(config: &Config) -> Option<ServiceEndpoint> {
+fn acl_service_endpoint(config: &Config) -> Option<ServiceEndpoint> {
     endpoint(&config.acl_url, &config.acl_header_file)
 }
 

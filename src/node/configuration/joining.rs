@@ -9,7 +9,7 @@ use crate::broker::ClusterConfigRevision;
 use crate::config::{TextChanges, joined};
 
 /// Returns a revision that joins the first of the `current` ones with another one, if there is any to join.
-pub(super) fn next(
+pub(super) fn next_merged_revision(
     current: &[Arc<ClusterConfigRevision>],
     kept: &[Arc<ClusterConfigRevision>],
 ) -> Option<ClusterConfigRevision> {
@@ -20,8 +20,8 @@ pub(super) fn next(
         if ours.contains(&earlier.id()) {
             return None;
         }
-        let (base, is_exact) = base([&ours, &theirs], &kept)?;
-        let (text, has_all) = joined(base, &earlier.text, &later.text)?;
+        let (merge_base_text, is_exact) = merge_base_text([&ours, &theirs], &kept)?;
+        let (text, has_all) = joined(merge_base_text, &earlier.text, &later.text)?;
         let has_all = has_all && is_exact;
         // Two nodes that join different revisions must not make the same identifier.
         let spread = u64::from(crc32fast::hash(earlier.id().as_bytes()) % 1000);
@@ -39,7 +39,7 @@ pub(super) fn next(
 }
 
 /// Returns the text from which two sides have started, and whether that is certain. Returns `None` while revisions are on their way.
-fn base<'a>(
+fn merge_base_text<'a>(
     mut sides: [&BTreeSet<String>; 2],
     kept: &BTreeMap<String, &'a ClusterConfigRevision>,
 ) -> Option<(&'a str, bool)> {
@@ -61,10 +61,10 @@ fn ancestry(
     revision: &ClusterConfigRevision,
     kept: &BTreeMap<String, &ClusterConfigRevision>,
 ) -> BTreeSet<String> {
-    let (mut all, mut next) = (BTreeSet::new(), vec![revision.id()]);
-    while let Some(id) = next.pop() {
+    let (mut all, mut next_merged_revision) = (BTreeSet::new(), vec![revision.id()]);
+    while let Some(id) = next_merged_revision.pop() {
         if let Some(known) = kept.get(&id).filter(|_| !all.contains(&id)) {
-            next.extend(known.replaces.iter().chain(&known.overrides).cloned());
+            next_merged_revision.extend(known.replaces.iter().chain(&known.overrides).cloned());
         }
         all.insert(id);
     }

@@ -104,7 +104,7 @@ impl ConfigApplier {
         authentication: AuthenticationServices,
         broker: Arc<Broker>,
     ) -> Arc<ConfigApplier> {
-        warn_of_futile_rules(&own);
+        warn_of_ineffective_rules(&own);
         broker.queues.declare(&own.queue);
         broker.histories.declare(&own.history);
         broker.tables.replace_grants(&own.grant);
@@ -179,7 +179,7 @@ impl ConfigApplier {
         if own.is_none() && revision == former.revision {
             return;
         }
-        own.iter().for_each(warn_of_futile_rules);
+        own.iter().for_each(warn_of_ineffective_rules);
         let next = Arc::new(ActiveConfig::of(own.unwrap_or_else(|| former.own.clone()), revision));
         next.log();
         let config = &next.config;
@@ -219,7 +219,7 @@ impl ConfigApplier {
     fn next_to_join(&self) -> Option<ClusterConfigRevision> {
         let (tables, _) = (&self.broker.tables, self.sinks.get()?);
         let kept = tables.kept_revisions();
-        joining::next(&tables.revisions(), &kept)
+        joining::next_merged_revision(&tables.revisions(), &kept)
             .filter(|joined| kept.iter().all(|it| it.id() != joined.id()))
     }
 
@@ -283,7 +283,7 @@ impl ActiveConfig {
     }
 }
 
-fn warn_of_futile_rules(own: &Config) {
+fn warn_of_ineffective_rules(own: &Config) {
     for advice in own.futile_rules(own) {
         tracing::warn!("{advice}");
     }

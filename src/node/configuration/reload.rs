@@ -82,7 +82,7 @@ impl Node {
         let (broker, revoked) = (self.broker.clone(), revoked.unwrap_or_else(|| self.tls.revoked()));
         let ended = spawn_blocking(move || broker.permissions.replace_revoked(revoked));
         ended.await.map_err(|_| ReloadError::Panicked)?;
-        preflight::warn_of_doubts(&next, &self.broker);
+        preflight::warn_of_likely_config_mistakes(&next, &self.broker);
         for advice in in_force.doubts_about_reload(config) {
             tracing::warn!("{advice}");
         }
@@ -127,7 +127,11 @@ impl LoadedConfigFiles {
         let files = TlsFilesInUse::read(config);
         let links = config.cluster_tls_files()?.map(|files| {
             let next = LinkTls::load(&files, me)?;
-            pki::files::check_renewal(&files.certificate, links.and_then(|it| it.expires), next.expires)?;
+            pki::files::check_certificate_renewal(
+                &files.certificate,
+                links.and_then(|it| it.expires),
+                next.expires,
+            )?;
             Ok::<_, LinkTlsError>(Arc::new(next))
         });
         let links = links.transpose().map_err(|error| faults.push(error.into())).ok();

@@ -81,10 +81,10 @@ impl SecretSourcePolicy {
     /// Checks a file. One that is missing passes if its place does, and fails when it is read. It must not be among
     /// `keys`.
     fn check_file(&self, path: &Path, keys: &[PathBuf]) -> Result<(), &'static str> {
-        let real = resolved(path);
+        let real = canonicalize_allow_missing(path);
         self.check_listed(|source| match (source, &real) {
             (SecretSource::File(listed), Some(real)) => {
-                resolved(listed).is_some_and(|it| real.starts_with(it))
+                canonicalize_allow_missing(listed).is_some_and(|it| real.starts_with(it))
             }
             _ => false,
         })?;
@@ -158,7 +158,7 @@ fn refusal(secret: &SinkSecretSource, reason: &str) -> String {
 }
 
 /// Returns an absolute path without links and `..`. Its end may be missing, unless that has `..`.
-fn resolved(path: &Path) -> Option<PathBuf> {
+fn canonicalize_allow_missing(path: &Path) -> Option<PathBuf> {
     let path = std::path::absolute(path).ok()?;
     let (real, missing) = path
         .ancestors()

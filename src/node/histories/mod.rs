@@ -19,7 +19,7 @@ use crate::cluster::Cluster;
 use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat};
 use crate::custody::NodePhase;
 use crate::history::{HistoryScanAnswer, HistoryScanQuery};
-pub(super) use views::{of_node, sum};
+pub(super) use views::{local_history_views, sum};
 
 /// The most rounds of questions at a time. Other readers wait for their turn.
 const CONCURRENT_HISTORY_ROUNDS_MAX: usize = 4;

@@ -248,7 +248,7 @@ impl HistoryReadService {
     ) -> Result<HistoryScanAnswer, HistoryFetchError> {
         let (reading, query) = (self.clone(), query.clone());
         let reply = spawn_blocking(move || reading.records(&query, false)).await;
-        answer_in(reply.map_err(|_| NoResponseReason::Busy))
+        scan_answer_from_reply(reply.map_err(|_| NoResponseReason::Busy))
     }
 
     async fn ask_members(
@@ -259,11 +259,13 @@ impl HistoryReadService {
         let request =
             super::GetHistoryRecords(query.clone(), self.cluster.context.name_of_node().to_string());
         let replies = self.cluster.requests.ask(&request, &|name| is_asked(name.as_str())).await;
-        replies.into_iter().map(|(node, reply)| (node.to_string(), answer_in(reply))).collect()
+        replies.into_iter().map(|(node, reply)| (node.to_string(), scan_answer_from_reply(reply))).collect()
     }
 }
 
-fn answer_in(reply: Result<HistoryReply, NoResponseReason>) -> Result<HistoryScanAnswer, HistoryFetchError> {
+fn scan_answer_from_reply(
+    reply: Result<HistoryReply, NoResponseReason>,
+) -> Result<HistoryScanAnswer, HistoryFetchError> {
     match reply.map_err(HistoryFetchError::Unanswered)? {
         HistoryReply::Records(answer) => Ok(answer),
         HistoryReply::Starting => Err(HistoryFetchError::Starting),

@@ -59,7 +59,9 @@ impl HistoryReadService {
         loop {
             let history = self.history_of(&reader).await?;
             if let Some(search) = &mut last {
-                let mut room = permits(&self.last_kib, LAST_VALUES_KIB_MAX_AND_OVERHEAD.0, &reader).await?;
+                let mut room =
+                    acquire_unless_reader_ends(&self.last_kib, LAST_VALUES_KIB_MAX_AND_OVERHEAD.0, &reader)
+                        .await?;
                 let (mut records, bytes) = search.next(&reader).await?;
                 drop(room.split(LAST_VALUES_KIB_MAX_AND_OVERHEAD.0 - bytes.div_ceil(1 << 10)));
                 records.iter_mut().for_each(|it| newest.drop_outdated(it));
@@ -129,7 +131,7 @@ impl HistoryReadService {
 }
 
 /// Waits for permits, as long as a reader has not ended.
-async fn permits<'a>(
+async fn acquire_unless_reader_ends<'a>(
     semaphore: &'a Semaphore,
     count: usize,
     reader: &HistoryReader,

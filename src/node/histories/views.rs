@@ -30,7 +30,7 @@ const PAGE_AND_LAST_VALUES_BYTES_MAX: (usize, usize) = (4 << 20, 32 << 20);
 const HISTORY_TRUNCATION_SHOWN_FOR: u64 = 3600 * MICROS_PER_SECOND;
 
 /// Returns the histories with the numbers of this node.
-pub(in crate::node) fn of_node(broker: &Broker) -> Vec<RecordedHistoryView> {
+pub(in crate::node) fn local_history_views(broker: &Broker) -> Vec<RecordedHistoryView> {
     let (sizes, declared, now) =
         (broker.histories.sizes(), broker.router.histories(), broker.histories.now());
     let names: BTreeSet<&String> =
@@ -116,8 +116,11 @@ impl HistoryReadService {
         let reached = 'rounds: loop {
             pull.fetch(position.clone()).await;
             while let Some(found) = pull.merge.take() {
-                gaps.extend(gap_in(&found, &position, history));
-                let Some(record) = view_of(found, &mut position, search.payload_max) else { continue };
+                gaps.extend(reportable_history_gap(&found, &position, history));
+                let Some(record) = advance_and_view_new_record(found, &mut position, search.payload_max)
+                else {
+                    continue;
+                };
                 // Records of two nodes may have the same stamp, and the next page begins above one.
                 let is_full = messages.len() >= search.limit || bytes >= PAGE_AND_LAST_VALUES_BYTES_MAX.0;
                 if let Some(last) = messages.last().filter(|last| is_full && last.at_us < record.at_us) {
@@ -167,7 +170,7 @@ impl HistoryReadService {
             loop {
                 pull.fetch(position.clone()).await;
                 while let Some(found) = pull.merge.take() {
-                    let record = view_of(
+                    let record = advance_and_view_new_record(
                         found,
                         &mut position,
                         search.payload_max.min(PAGE_AND_LAST_VALUES_BYTES_MAX.0 / search.limit),
@@ -217,8 +220,11 @@ impl HistoryReadService {
             loop {
                 pull.fetch(position.clone()).await;
                 while let Some(found) = pull.merge.take() {
-                    gaps.extend(gap_in(&found, &position, history));
-                    let Some(record) = view_of(found, &mut position, search.payload_max) else { continue };
+                    gaps.extend(reportable_history_gap(&found, &position, history));
+                    let Some(record) = advance_and_view_new_record(found, &mut position, search.payload_max)
+                    else {
+                        continue;
+                    };
                     bytes += record.payload.len();
                     older.push_back(record);
                     bytes -= (older.len() > wanted)
@@ -250,7 +256,7 @@ impl HistoryReadService {
 }
 
 /// Returns the gap that a span is, unless its records have reached their age, or have come from another node.
-fn gap_in(
+fn reportable_history_gap(
     FoundHistorySpan { track, after, stamp, content }: &FoundHistorySpan,
     position: &HistoryPosition,
     history: &HistoryConfig,
@@ -267,7 +273,7 @@ fn gap_in(
 }
 
 /// Adds a span to a position. Returns its record, if that is new.
-fn view_of(
+fn advance_and_view_new_record(
     FoundHistorySpan { track, after, stamp, content }: FoundHistorySpan,
     position: &mut HistoryPosition,
     payload_max: usize,
@@ -287,7 +293,7 @@ fn view_of(
         payload_size: payload.len(),
         payload: String::from_utf8_lossy(shown).into_owned(),
         payload_base64: str::from_utf8(payload).is_err().then(|| STANDARD.encode(shown)),
-        sparkplug: crate::sparkplug::shown(topic.as_str(), payload, payload_max),
+        sparkplug: crate::sparkplug::sparkplug_json_for_display(topic.as_str(), payload, payload_max),
         user_properties: properties
             .user_properties
             .iter()

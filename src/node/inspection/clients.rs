@@ -13,7 +13,7 @@ use crate::codec::packet::QoS;
 use crate::machine::clock::{self, InstantWallConverter};
 use crate::message::{Message, QueuedMessage};
 use crate::node::clients::find;
-use crate::observation::trace::cut;
+use crate::observation::trace::truncate_event_text;
 use crate::topic::Topic;
 
 /// The most subscriptions and waiting messages of a client that are shown, and the most bytes of a payload.
@@ -24,7 +24,7 @@ const SHOWN_PAYLOAD_BYTES_MAX: usize = 2048;
 /// Returns the first clients that match a text. It reads each session briefly.
 pub(super) fn search(broker: &Broker, node: &str, text: &str, limit: usize) -> ClientsPage {
     let mut first = FirstEntries::of(&PageRange { after: None, limit: limit.min(MAX_LIMIT) });
-    let matches = matcher(text);
+    let matches = client_search_predicate(text);
     for client in broker.sessions.clients() {
         if first.admits(client.id()) && matches(&client) {
             first.insert(client.id().to_owned(), client);
@@ -40,7 +40,7 @@ pub(super) fn search(broker: &Broker, node: &str, text: &str, limit: usize) -> C
 
 /// Returns the test whether the identifier or the user name has the text in any letter case, the address or a filter begins with it, or a
 /// filter matches it as a topic. A text without a slash is taken for a name, so that it does not find all subscribers of `#`.
-fn matcher(text: &str) -> impl Fn(&Client) -> bool {
+fn client_search_predicate(text: &str) -> impl Fn(&Client) -> bool {
     let has = move |name: &str| {
         text.is_empty()
             || name.as_bytes().windows(text.len()).any(|part| part.eq_ignore_ascii_case(text.as_bytes()))
@@ -82,7 +82,7 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
     for (filter, qos) in first.into_page().0 {
         let denied = broker.routing.restriction(&client, &filter, qos).map(|refusal| refusal.to_string());
         view.subscriptions.push(CheckedSubscription {
-            filter: cut(&filter.to_string()),
+            filter: truncate_event_text(&filter.to_string()),
             qos: qos as u8,
             denied,
             doubt: broker.routing.mistyped_filter_hint(&client, &filter).map(str::to_owned),
@@ -118,7 +118,7 @@ pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
             .into_iter()
             .flat_map(|run| run.entries::<QueuedMessage>(clocks).0),
     );
-    let view = |it: &QueuedMessage| kept_message(&it.message, it.qos, clocks.now);
+    let view = |it: &QueuedMessage| waiting_message_view(&it.message, it.qos, clocks.now);
     messages.iter().take(SHOWN_WAITING_MESSAGES_MAX).map(view).collect()
 }
 
@@ -151,7 +151,7 @@ pub(super) fn retained_messages(broker: &Broker, search: &RetainedTextSearch) ->
 }
 
 /// Returns the view of a message that waits for a delivery with this QoS.
-pub(super) fn kept_message(kept: &Message, qos: QoS, now: Instant) -> MessageView {
+pub(super) fn waiting_message_view(kept: &Message, qos: QoS, now: Instant) -> MessageView {
     message(kept.topic(), qos as u8, kept.payload(), SHOWN_PAYLOAD_BYTES_MAX, age_ms(kept.taken_at, now))
 }
 
@@ -161,6 +161,13 @@ fn age_ms(taken_at: Option<Instant>, now: Instant) -> Option<u64> {
 
 fn message(topic: &str, qos: u8, payload: &[u8], payload_max: usize, age_ms: Option<u64>) -> MessageView {
     let beginning = String::from_utf8_lossy(&payload[..payload.len().min(payload_max)]).into_owned();
-    let sparkplug = crate::sparkplug::shown(topic, payload, payload_max);
-    MessageView { topic: cut(topic), qos, payload_size: payload.len(), payload: beginning, sparkplug, age_ms }
+    let sparkplug = crate::sparkplug::sparkplug_json_for_display(topic, payload, payload_max);
+    MessageView {
+        topic: truncate_event_text(topic),
+        qos,
+        payload_size: payload.len(),
+        payload: beginning,
+        sparkplug,
+        age_ms,
+    }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::{Deserialize, Serialize};
 
-use crate::access::edge::edge_session;
+use crate::access::edge::edge_session_client_id;
 use crate::access::lane::EdgePriorityLane;
 use crate::admin::view::{EdgeRequest, EdgeState, EdgeView};
 use crate::broker::{AddEdgeError, Broker, UnrevokedEdge};
@@ -22,7 +22,7 @@ pub(in crate::node) type EdgeSessions = BTreeMap<String, EdgeSessionStatus>;
 /// Returns the sessions that edges have on this node.
 pub(in crate::node) fn sessions(broker: &Broker) -> EdgeSessions {
     let session = |name: &str, lane: EdgePriorityLane| {
-        let it = broker.sessions.find(&edge_session(name, lane))?.summary()?;
+        let it = broker.sessions.find(&edge_session_client_id(name, lane))?.summary()?;
         let since = it.connection.map(|connection| connection.since_ms);
         Some((lane.session(name), EdgeSessionStatus(it.connected, since, (it.inflight + it.queued) as u64)))
     };
@@ -64,7 +64,10 @@ pub(in crate::node) fn list(broker: &Broker, nodes: &[(String, EdgeSessions)]) -
 }
 
 /// Adds an edge, and returns its token.
-pub(super) fn add(broker: &Broker, request: &EdgeRequest) -> Result<String, AddEdgeError> {
+pub(super) fn add_edge_and_issue_token(
+    broker: &Broker,
+    request: &EdgeRequest,
+) -> Result<String, AddEdgeError> {
     let EdgeRequest { name, grant, addresses, authorities, replace } = request;
     let topics = broker.tables.topics_by_grant(name, grant)?;
     let authorities: Result<Vec<_>, _> = authorities.iter().map(|it| BASE64_STANDARD.decode(it)).collect();

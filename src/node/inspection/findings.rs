@@ -35,7 +35,9 @@ pub(super) fn summary(view: &OverviewView) -> String {
     let unheard = view.nodes.iter().filter(|node| node.report.is_none()).count();
     match (view.findings.first(), view.nodes.len()) {
         (Some(worst), _) => worst.text.clone(),
-        (None, _) if unheard > 0 => format!("Waiting for the answer of {}.", counted(unheard as u64, "node")),
+        (None, _) if unheard > 0 => {
+            format!("Waiting for the answer of {}.", format_count_with_noun(unheard as u64, "node"))
+        }
         (None, 1) => "All is well: the node runs, and nothing is lost.".to_owned(),
         (None, nodes) => format!("All is well: {nodes} nodes reach each other, and nothing is lost."),
     }
@@ -44,7 +46,7 @@ pub(super) fn summary(view: &OverviewView) -> String {
 /// Returns the findings, the worst first. `revisions` has the one in force, and those that have lost. `secrets`
 /// describes the secrets that the one in force has written out. `apart` has the nodes of each site that reach each other
 /// only through another one. `old` has the members of the previous release.
-pub(super) fn of(
+pub(super) fn collect_health_findings(
     view: &OverviewView,
     revisions: &[Arc<ClusterConfigRevision>],
     secrets: &[String],
@@ -91,7 +93,7 @@ pub(super) fn of(
 }
 
 /// Adds a finding for each kind of fault that edges have, behind the other critical ones.
-pub(super) fn add_edges(findings: &mut Vec<Finding>, edges: &[UnrevokedEdge]) {
+pub(super) fn add_edge_findings(findings: &mut Vec<Finding>, edges: &[UnrevokedEdge]) {
     for fault in edges.iter().filter_map(|edge| edge.fault).collect_set() {
         let names = names(edges.iter().filter(|edge| edge.fault == Some(fault)).map(|edge| &*edge.name));
         let advice = "See `rumormq edges`. Each edge node needs its own enrolment token, and each edge needs a [[grant]].";
@@ -102,7 +104,7 @@ pub(super) fn add_edges(findings: &mut Vec<Finding>, edges: &[UnrevokedEdge]) {
 }
 
 /// Returns the settings that differ between the nodes of a site.
-pub(super) fn differences<'a>(
+pub(super) fn settings_differing_in_site<'a>(
     nodes: impl Iterator<Item = (&'a NodeOverview, &'a ComparedSettings)>,
 ) -> Vec<Difference> {
     let mut all: BTreeMap<(&str, &str), BTreeMap<&str, Vec<&str>>> = BTreeMap::new();
@@ -228,7 +230,7 @@ impl<'a> HealthFindings<'a> {
             format!("The network is the bottleneck: queues add {seconds:.1} s from {from} to {}.", worst.to);
         let advice = format!(
             "Sent by {nodes}: {} a second{}. {remedy}",
-            counted(total, "byte"),
+            format_count_with_noun(total, "byte"),
             String::from_iter(shares)
         );
         self.add(false, guide::BOTTLENECK, text, &advice);
@@ -287,7 +289,7 @@ impl<'a> HealthFindings<'a> {
             self.add(
                 true,
                 guide::LOSS,
-                format!("{verdict} on {nodes}: {}.", counted(lost, "acknowledged message")),
+                format!("{verdict} on {nodes}: {}.", format_count_with_noun(lost, "acknowledged message")),
                 advice,
             );
         }
@@ -321,7 +323,10 @@ impl<'a> HealthFindings<'a> {
             self.add(
                 false,
                 guide::DROPPED,
-                format!("Dropped on {nodes} in the last hour: {}.", counted(dropped, "message")),
+                format!(
+                    "Dropped on {nodes} in the last hour: {}.",
+                    format_count_with_noun(dropped, "message")
+                ),
                 &advice,
             );
         }
@@ -359,7 +364,7 @@ impl<'a> HealthFindings<'a> {
         if let Some((waiting, nodes)) = self.sum(|it| late(it).unwrap_or(0)) {
             let text = format!(
                 "The cluster is catching up: {} from {nodes} still to be delivered.",
-                counted(waiting, "message")
+                format_count_with_noun(waiting, "message")
             );
             self.add(false, guide::BACKLOG, text, "No action is needed while the number falls.");
         }
@@ -368,8 +373,10 @@ impl<'a> HealthFindings<'a> {
     fn replicas(&mut self) {
         for report in self.reports() {
             for DeclinedView { node, receiver, messages } in &report.declined {
-                let (messages, receiver) =
-                    (counted(*messages, "message"), receiver.as_deref().unwrap_or("another node"));
+                let (messages, receiver) = (
+                    format_count_with_noun(*messages, "message"),
+                    receiver.as_deref().unwrap_or("another node"),
+                );
                 let advice = format!(
                     "They are lost if that node is lost: raise backlog_disk or backlog_memory on {}, which holds its replica, or see `rumormq backlogs`.",
                     report.stats.node
@@ -396,7 +403,8 @@ impl<'a> HealthFindings<'a> {
                     _ => ("hands over", nothing),
                 };
                 let all = done.saturating_add(*left);
-                let (sessions, percent) = (counted(all, "session"), done.saturating_mul(100) / all.max(1));
+                let (sessions, percent) =
+                    (format_count_with_noun(all, "session"), done.saturating_mul(100) / all.max(1));
                 let time = seconds_left.map(|it| format!(", about {it} s left")).unwrap_or_default();
                 let text = format!("{} {does} {sessions}: {percent} % done{time}.", report.stats.node);
                 self.add(false, guide::SESSIONS_MOVING, text, advice);
@@ -412,7 +420,8 @@ impl<'a> HealthFindings<'a> {
                 );
                 self.add(false, guide::QUEUE_STUCK, text, "Unless its network has failed, do the work outside the MQTT client's thread, or raise the Keep Alive.");
             }
-            match (queue.stuck_ms.map(|ms| counted(ms / 60_000, "minute")), queue.stuck_worker) {
+            match (queue.stuck_ms.map(|ms| format_count_with_noun(ms / 60_000, "minute")), queue.stuck_worker)
+            {
                 (Some(time), Some(worker)) => {
                     let text = format!(
                         "The queue {name} has been stuck for {time}: the worker {worker:?} does not acknowledge a job."
@@ -436,12 +445,15 @@ impl<'a> HealthFindings<'a> {
             if queue.denied > 0 {
                 let text = format!(
                     "The queue {name} has {} that no idle worker may read.",
-                    counted(queue.denied, "job")
+                    format_count_with_noun(queue.denied, "job")
                 );
                 self.add(false, guide::QUEUE_STUCK, text, &format!("See the topics with `rumormq queues --peek {name}`, and start a worker that may read them."));
             }
             if queue.dead_letters > 0 {
-                let text = format!("The queue {name} has {}.", counted(queue.dead_letters, "dead letter"));
+                let text = format!(
+                    "The queue {name} has {}.",
+                    format_count_with_noun(queue.dead_letters, "dead letter")
+                );
                 self.add(
                     false,
                     guide::QUEUE_DEAD_LETTERS,
@@ -471,7 +483,10 @@ impl<'a> HealthFindings<'a> {
                 self.add(
                     false,
                     guide::SINK_FAILS,
-                    format!("The sink {name} fails, with {} waiting.", counted(waiting, "row")),
+                    format!(
+                        "The sink {name} fails, with {} waiting.",
+                        format_count_with_noun(waiting, "row")
+                    ),
                     &advice,
                 );
             }
@@ -479,7 +494,7 @@ impl<'a> HealthFindings<'a> {
                 self.add(
                     false,
                     guide::SINK_DEAD_LETTERS,
-                    format!("The sink {name} has {}.", counted(dead, "dead letter")),
+                    format!("The sink {name} has {}.", format_count_with_noun(dead, "dead letter")),
                     "Fix the table or the SQL rule, and retry them; or discard them.",
                 );
             }
@@ -555,7 +570,7 @@ fn names<'a>(names: impl Iterator<Item = &'a str>) -> Option<String> {
 }
 
 /// Returns a number in groups of three digits, with its noun.
-fn counted(count: u64, noun: &str) -> String {
+fn format_count_with_noun(count: u64, noun: &str) -> String {
     let digits = count.to_string();
     let groups: Vec<_> = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy).collect();
     format!("{} {noun}{}", groups.join(","), if count == 1 { "" } else { "s" })
@@ -584,7 +599,7 @@ mod tests {
 
     fn sentence(nodes: Vec<NodeOverview>) -> String {
         let mut view = OverviewView { nodes, ..OverviewView::default() };
-        view.findings = of(&view, &[], &[], &BTreeMap::new(), &BTreeSet::new());
+        view.findings = collect_health_findings(&view, &[], &[], &BTreeMap::new(), &BTreeSet::new());
         summary(&view)
     }
 
@@ -613,7 +628,7 @@ mod tests {
         let report = nodes[0].report.as_mut().unwrap();
         (report.stats.peers, report.links) = (vec![serde_json::from_value(peer).unwrap()], Some(Vec::new()));
         change(report);
-        of(
+        collect_health_findings(
             &OverviewView { nodes: nodes.into(), ..OverviewView::default() },
             &[],
             &[],
@@ -684,7 +699,7 @@ mod tests {
             ("1".to_owned(), vec!["b".to_owned()]),
         ];
         assert_eq!(
-            differences(nodes.iter().zip(&settings)),
+            settings_differing_in_site(nodes.iter().zip(&settings)),
             [Difference { setting: "max_qos".to_owned(), values }]
         );
     }

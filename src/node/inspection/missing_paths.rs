@@ -43,7 +43,7 @@ impl ConsoleInspector {
             self.missing_paths.lock().handle_paths(&paths, now);
             // With many members, a look takes some time. It may take at most a hundredth of all time.
             tokio::time::sleep_until(
-                wakeups::next(now + 100 * clock::since(now), MISSING_PATH_CHECK_EVERY).into(),
+                wakeups::next_aligned_tick(now + 100 * clock::since(now), MISSING_PATH_CHECK_EVERY).into(),
             )
             .await;
         }

@@ -91,7 +91,7 @@ impl ConsoleInspector {
 
     /// Returns the sinks and the rules of this node.
     pub fn sinks(&self) -> SinksView {
-        super::sinks::of_node(&self.node.sinks, &self.node.broker, &self.name())
+        super::sinks::local_sinks_view(&self.node.sinks, &self.node.broker, &self.name())
     }
 
     /// Asks this node and all others. Returns their answers by their names, and the nodes that give none.
@@ -218,7 +218,7 @@ impl Inspection for ConsoleInspector {
                     draft.name
                 ));
             }
-            sink::try_target(&draft).await
+            sink::test_target_connection(&draft).await
         })
     }
 
@@ -363,7 +363,7 @@ impl Inspection for ConsoleInspector {
     }
 
     fn add_edge(&self, request: &EdgeRequest) -> Result<String, AddEdgeError> {
-        edges::add(&self.node.broker, request)
+        edges::add_edge_and_issue_token(&self.node.broker, request)
     }
 
     fn revoke_edge(&self, name: &str) -> bool {
@@ -391,10 +391,10 @@ impl Inspection for ConsoleInspector {
     }
 
     fn act_on_queue(self: Arc<Self>, name: String, action: QueueAction) -> Later<Option<QueueActedView>> {
-        Box::pin(queues::act(self, name, action))
+        Box::pin(queues::run_queue_action_on_cluster(self, name, action))
     }
 
     fn purge_queue(self: Arc<Self>, name: String) -> Later<Option<PurgedQueueView>> {
-        Box::pin(queues::purge(self, name))
+        Box::pin(queues::purge_queue_on_cluster(self, name))
     }
 }

@@ -170,7 +170,7 @@ impl ConsoleInspector {
         let (usage, budget, share) = (blocks.usage(), blocks.budget(), |used: usize, budget: usize| {
             used as f64 / budget.max(1) as f64
         });
-        let lacks_files = stats.connections >= machine::files_for_clients() as u64;
+        let lacks_files = stats.connections >= machine::client_sockets_max() as u64;
         let is_full = stats.connections >= broker.context.limits().max_connections as u64;
         let declined = broker.storage.declined_backlogs().into_iter().take(SHOWN_UNREPLICATED_BACKLOGS_MAX);
         let work = cluster.context.work.shown(clock::now()).into_iter().map(|(work, progress)| WorkView {
@@ -203,7 +203,7 @@ impl ConsoleInspector {
                 Duration::from_secs_f64(findings::INTER_NODE_LAG_WARNING_SECS),
                 clock::now(),
             ),
-            bottleneck: mesh::bottleneck(cluster, clock::now()),
+            bottleneck: mesh::most_congested_link(cluster, clock::now()),
             dropped: self.recent_traffic(super::history::TRAFFIC_SAMPLES_MAX, &stats).dropped,
             traffic: [3, 30].map(|samples| self.recent_traffic(samples, &stats)).into(),
             other_cluster: cluster.transport.conflicts(LinkConfigConflict::OtherCluster, clock::now()),
@@ -235,7 +235,7 @@ impl ConsoleInspector {
                 })
                 .collect(),
             work: work.collect(),
-            sites: sites::of_node(cluster).sites,
+            sites: sites::sites_view_of_this_node(cluster).sites,
             budget_used: budget
                 .disk
                 .map_or(0.0, |disk| share(usage.disk, disk))
@@ -247,7 +247,7 @@ impl ConsoleInspector {
             possible_losses: losses.unseen.possible,
 
             sinks,
-            queues: queues::in_trouble(broker),
+            queues: queues::queues_needing_attention(broker),
             bridges: self
                 .node
                 .bridges
@@ -288,7 +288,7 @@ impl ConsoleInspector {
                 settings.push((nodes.len(), answer.settings.as_ref().unwrap_or(&in_force.agreed)));
             }
             let (report, silent) = (
-                answer.and_then(Result::ok).map(|it| restricted(it.report.clone(), audience)),
+                answer.and_then(Result::ok).map(|it| redact_for_audience(it.report.clone(), audience)),
                 answer.and_then(Result::err).cloned(),
             );
             nodes.push(NodeOverview {
@@ -300,8 +300,9 @@ impl ConsoleInspector {
                 silent,
             });
         }
-        let differences =
-            findings::differences(settings.into_iter().map(|(at, settings)| (&nodes[at], settings)));
+        let differences = findings::settings_differing_in_site(
+            settings.into_iter().map(|(at, settings)| (&nodes[at], settings)),
+        );
         let mut view = OverviewView {
             node: self.name(),
             cluster: cluster.context.name().to_owned(),
@@ -310,21 +311,21 @@ impl ConsoleInspector {
             ..OverviewView::default()
         };
         view.stranded = cluster.transport.is_stranded();
-        view.findings = findings::of(
+        view.findings = findings::collect_health_findings(
             &view,
             &self.node.broker.tables.revisions(),
             &in_force.common.literal_secrets(),
             &cluster.nodes_kept_apart(),
             &cluster.sets.members_of_release_before(),
         );
-        findings::add_edges(&mut view.findings, &self.node.broker.tables.edges());
+        findings::add_edge_findings(&mut view.findings, &self.node.broker.tables.edges());
         view.summary = findings::summary(&view);
         view
     }
 }
 
 /// Returns a report with as much of its errors as this reader may see. They may quote rows and the configuration.
-fn restricted(mut report: NodeReport, audience: RedactionAudience) -> NodeReport {
+fn redact_for_audience(mut report: NodeReport, audience: RedactionAudience) -> NodeReport {
     report.sinks.iter_mut().for_each(|sink| sink.restrict_to(audience));
     report.faults.iter_mut().for_each(|fault| *fault = Sensitive::new(&fault).error_for(audience));
     report

@@ -29,7 +29,7 @@ pub(in crate::node) struct NodeQueueStats {
 }
 
 /// Returns the queues with the numbers of this node.
-pub(in crate::node) fn of_node(broker: &Broker) -> Vec<NodeQueueStats> {
+pub(in crate::node) fn local_queue_stats(broker: &Broker) -> Vec<NodeQueueStats> {
     let part = |(name, (terms, declared)): (String, (QueueFilterAndLimits, bool))| {
         let numbers = broker.queues.numbers(&name);
         let queue = QueueView {
@@ -56,8 +56,8 @@ pub(in crate::node) fn of_node(broker: &Broker) -> Vec<NodeQueueStats> {
 }
 
 /// Returns the queues that need an operator, with the numbers of this node.
-pub(super) fn in_trouble(broker: &Broker) -> Vec<QueueStateView> {
-    let states = of_node(broker).into_iter().map(|part| part.state);
+pub(super) fn queues_needing_attention(broker: &Broker) -> Vec<QueueStateView> {
+    let states = local_queue_stats(broker).into_iter().map(|part| part.state);
     states
         .filter(|it| {
             it.stuck_ms.is_some() || it.dead_letters > 0 || it.denied > 0 || it.blocked_worker.is_some()
@@ -102,7 +102,7 @@ pub(super) fn sum<'a>(parts: impl Iterator<Item = &'a QueueStateView>) -> BTreeM
 }
 
 /// Carries out an order on all nodes.
-pub(super) async fn act(
+pub(super) async fn run_queue_action_on_cluster(
     inspector: Arc<ConsoleInspector>,
     name: String,
     action: QueueAction,
@@ -117,7 +117,7 @@ pub(super) async fn act(
 }
 
 /// Carries out an order on this node. It blocks.
-pub(in crate::node) fn act_here(
+pub(in crate::node) fn run_queue_action_locally(
     inspector: &ConsoleInspector,
     name: &str,
     action: QueueAction,
@@ -133,7 +133,7 @@ pub(in crate::node) fn act_here(
         QueueAction::Discard => (queues.discard(name), Vec::new()),
     };
     let view = |InspectedJob { message, deliveries, reason }| JobView {
-        message: clients::kept_message(&message, message.qos, now),
+        message: clients::waiting_message_view(&message, message.qos, now),
         node: inspector.name(),
         deliveries,
         reason,
@@ -142,7 +142,10 @@ pub(in crate::node) fn act_here(
 }
 
 /// Drops the jobs of a queue on all nodes. A queue that no node declares is forgotten, with its dead letters.
-pub(super) async fn purge(inspector: Arc<ConsoleInspector>, name: String) -> Option<PurgedQueueView> {
+pub(super) async fn purge_queue_on_cluster(
+    inspector: Arc<ConsoleInspector>,
+    name: String,
+) -> Option<PurgedQueueView> {
     let tables = &inspector.node.broker.tables;
     tables.queue(&name)?;
     let ask = || inspector.ask_all(PurgeQueue { name: name.clone() });
@@ -150,14 +153,16 @@ pub(super) async fn purge(inspector: Arc<ConsoleInspector>, name: String) -> Opt
     let ((first, _), (second, missing)) = (ask().await, ask().await);
     let mut count = first.iter().chain(&second).map(|(_, (count, _))| *count).fold(0, u64::saturating_add);
     if missing.is_empty() && second.iter().all(|(_, (_, is_declared))| !is_declared) {
-        count = count.saturating_add(act(inspector.clone(), name.clone(), QueueAction::Discard).await?.count);
+        count = count.saturating_add(
+            run_queue_action_on_cluster(inspector.clone(), name.clone(), QueueAction::Discard).await?.count,
+        );
         tables.forget_queue(&name);
     }
     Some(PurgedQueueView { count, missing })
 }
 
 /// Drops this node's part of a queue. Returns the number of jobs, and whether the node declares the queue.
-pub(in crate::node) fn purge_here(broker: &Broker, name: &str) -> (u64, bool) {
+pub(in crate::node) fn purge_queue_locally(broker: &Broker, name: &str) -> (u64, bool) {
     let is_declared = broker.tables.queues().get(name).is_some_and(|(_, declared)| *declared);
     (broker.queues.purge(name) as u64, is_declared)
 }

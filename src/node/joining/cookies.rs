@@ -119,13 +119,13 @@ impl Cookies {
     pub(super) fn lines(&self, config: &Config) -> Option<Vec<String>> {
         match &self.stored {
             Some((_, list)) => Some(list.lock().lines.clone()),
-            None => operators_lines(config).filter(|lines| !lines.is_empty()),
+            None => read_configured_cookies(config).filter(|lines| !lines.is_empty()),
         }
     }
 }
 
 /// Finds the operator's cookies in their sources again, because a [`Cookie`] never shows its content.
-fn operators_lines(config: &Config) -> Option<Vec<String>> {
+fn read_configured_cookies(config: &Config) -> Option<Vec<String>> {
     let files = config.secret_files.iter().filter(|path| path.is_file());
     let mut sources =
         Vec::from_iter(files.filter_map(|path| text_file::read(path, TextFileKind::SECRET).ok()));

@@ -11,7 +11,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use super::invitation::{INVITATION_ID_LEN, Invitation};
 use crate::cluster::link::{
-    Halves, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, SecureChannel, respond,
+    Halves, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, SecureChannel,
+    respond_to_noise_handshake,
 };
 
 /// The most bytes of a message. Each is one record.
@@ -86,7 +87,7 @@ impl JoinHello {
 
     /// Returns the reply, if the node has the invitation with this key.
     pub fn verify(&self, key: [u8; 32]) -> Option<Acceptance> {
-        respond(&LinkSecurityPreamble::INVITATION, &[LinkPsk::from(key)], &self.proof).ok()
+        respond_to_noise_handshake(&LinkSecurityPreamble::INVITATION, &[LinkPsk::from(key)], &self.proof).ok()
     }
 }
 

@@ -13,7 +13,7 @@ use super::Cookies;
 use super::claims::InvitationClaims;
 use super::exchange::{Acceptance, JoinAnswer, JoinChannel, JoinHello, JoinRefusal, JoinRequest};
 use super::invitation::{INVITATION_ADDRESSES_MAX, Invitation};
-use crate::access::network_of;
+use crate::access::single_user_network_of;
 use crate::access::token_text::digest;
 use crate::admin::view::{InvitationRequest, InvitationState, InvitationView, NewInvitationView};
 use crate::broker::{Broker, InvitationRecord};
@@ -154,7 +154,8 @@ impl Inviter {
 
     /// Checks the first message of a new node, unless its address has to pause.
     fn verify(&self, opening: &JoinHello, remote: SocketAddr) -> Result<Acceptance, JoinRefusal> {
-        let (mut guesses, network, now) = (self.guesses.lock(), network_of(remote.ip()), clock::now());
+        let (mut guesses, network, now) =
+            (self.guesses.lock(), single_user_network_of(remote.ip()), clock::now());
         let count = guesses.get(&network, now).copied().unwrap_or(0);
         if count >= INVITATION_GUESSES_MAX || !self.cluster.transport.is_ready() {
             return Err(JoinRefusal::Busy);

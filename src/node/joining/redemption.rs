@@ -46,10 +46,11 @@ pub(super) async fn redeem(
 ) -> Result<RedeemedInvitation, InvitationRedeemError> {
     let (began, mut rounds, mut warnings) = (clock::now(), 0, LogThrottle::<60>::default());
     loop {
-        let error = match ask_all(invitation, request, rounds < JOIN_ROUNDS_BEFORE_WARNING).await {
-            Err(error @ InvitationRedeemError::Undecided(_)) if clock::since(began) < patience => error,
-            result => return result,
-        };
+        let error =
+            match redeem_at_any_address(invitation, request, rounds < JOIN_ROUNDS_BEFORE_WARNING).await {
+                Err(error @ InvitationRedeemError::Undecided(_)) if clock::since(began) < patience => error,
+                result => return result,
+            };
         rounds += 1;
         if rounds > JOIN_ROUNDS_BEFORE_WARNING && warnings.admit(clock::now()).is_some() {
             tracing::warn!(
@@ -64,14 +65,14 @@ pub(super) async fn redeem(
 
 /// Dials all addresses side by side, and asks the members in the order in which they answer. With `awaits_silent`, the
 /// invitation is not unknown while an address is silent: on a slow network, only the member that has made it may know it yet.
-async fn ask_all(
+async fn redeem_at_any_address(
     invitation: &Invitation,
     request: &JoinRequest,
     awaits_silent: bool,
 ) -> Result<RedeemedInvitation, InvitationRedeemError> {
     let mut openings = FuturesUnordered::new();
     for address in &invitation.addresses {
-        openings.push(async move { (address, in_time(open(address, invitation)).await) });
+        openings.push(async move { (address, with_join_step_timeout(open(address, invitation)).await) });
     }
     let (mut reasons, mut is_unknown, mut may_be_known) = (Vec::new(), false, false);
     while let Some((address, opened)) = openings.next().await {
@@ -79,7 +80,7 @@ async fn ask_all(
         may_be_known |=
             awaits_silent && opened.as_ref().is_err_and(|it| it.kind() != io::ErrorKind::ConnectionRefused);
         let answer = match opened {
-            Ok(Ok(channel)) => in_time(ask(channel, request)).await,
+            Ok(Ok(channel)) => with_join_step_timeout(ask(channel, request)).await,
             Ok(Err(refusal)) => Ok(Err(refusal)),
             Err(error) => Err(error),
         };
@@ -111,6 +112,6 @@ async fn ask(mut channel: JoinChannel, request: &JoinRequest) -> io::Result<Join
     channel.receive().await
 }
 
-async fn in_time<T>(step: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+async fn with_join_step_timeout<T>(step: impl Future<Output = io::Result<T>>) -> io::Result<T> {
     tokio::time::timeout(JOIN_STEP_TIMEOUT, step).await?
 }

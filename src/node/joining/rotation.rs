@@ -39,7 +39,7 @@ impl CookieRotationCoordinator {
             return Err(format!(
                 "nothing has changed, because running nodes cannot take a new cookie ({}): start them with --invite-file in \
                  place of their cookie, or lock them out with --force on another node",
-                listed(&unable)
+                format_reasons_by_node(&unable)
             ));
         }
         // A node that is to be locked out knows the secrets of the invitations.
@@ -77,7 +77,7 @@ impl CookieRotationCoordinator {
         }
         Err(format!(
             "the change is incomplete, and nodes still accept the former cookie ({}): repeat it",
-            listed(&open)
+            format_reasons_by_node(&open)
         ))
     }
 
@@ -111,6 +111,6 @@ impl CookieRotationCoordinator {
     }
 }
 
-fn listed(reasons: &BTreeMap<String, String>) -> String {
+fn format_reasons_by_node(reasons: &BTreeMap<String, String>) -> String {
     Vec::from_iter(reasons.iter().map(|(node, reason)| format!("{node}: {reason}"))).join("; ")
 }

@@ -27,13 +27,13 @@ pub(in crate::node) fn paths(cluster: &Cluster, snapshot: &ClusterStatus) -> Mem
 }
 
 /// Returns the worst link on which messages wait because the network is full.
-pub(in crate::node) fn bottleneck(cluster: &Cluster, now: Instant) -> Option<BottleneckView> {
-    let (to, bottleneck) = cluster.context.bottleneck(now)?;
+pub(in crate::node) fn most_congested_link(cluster: &Cluster, now: Instant) -> Option<BottleneckView> {
+    let (to, most_congested_link) = cluster.context.bottleneck(now)?;
     let purposes = TrafficPurpose::ALL.iter().map(|purpose| purpose.label().to_owned());
     Some(BottleneckView {
         to: to.to_string(),
-        delay_ms: bottleneck.delay.as_millis() as u64,
-        bytes_per_second: purposes.zip(bottleneck.rates.0).collect_map(),
+        delay_ms: most_congested_link.delay.as_millis() as u64,
+        bytes_per_second: purposes.zip(most_congested_link.rates.0).collect_map(),
     })
 }
 

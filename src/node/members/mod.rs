@@ -8,7 +8,7 @@ use rumormq_gossip::{LinkState, MemberState as State, MemberStatus};
 use crate::admin::view::{LinkKind, MemberState};
 
 /// Returns how a member is reached, and through which node.
-pub(super) fn link_of(status: &MemberStatus) -> (LinkKind, Option<String>) {
+pub(super) fn link_kind_and_relay(status: &MemberStatus) -> (LinkKind, Option<String>) {
     match &status.link {
         LinkState::Direct => (LinkKind::Direct, None),
         LinkState::Relayed(via) => (LinkKind::Relayed, Some(via.name.to_string())),

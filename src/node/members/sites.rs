@@ -8,8 +8,8 @@ use crate::cluster::context::SiteStatus;
 use crate::node::requests::{GetSites, split};
 
 /// Returns the sites, with the numbers of all nodes of this one.
-pub async fn of_site(cluster: &Cluster) -> SitesView {
-    let mut view = of_node(cluster);
+pub async fn sites_view_summed_over_site(cluster: &Cluster) -> SitesView {
+    let mut view = sites_view_of_this_node(cluster);
     if view.sites.is_empty() {
         return view;
     }
@@ -17,13 +17,16 @@ pub async fn of_site(cluster: &Cluster) -> SitesView {
         split(cluster.requests.ask(&GetSites, &|name| !cluster.context.is_far(name)).await);
     view.missing = missing;
     for part in parts.into_iter().flat_map(|(_, part)| part.sites) {
-        view.sites.iter_mut().filter(|site| site.name == part.name).for_each(|site| add(site, &part));
+        view.sites
+            .iter_mut()
+            .filter(|site| site.name == part.name)
+            .for_each(|site| accumulate_site_view(site, &part));
     }
     view
 }
 
 /// Returns the sites, with the numbers of this node alone.
-pub fn of_node(cluster: &Cluster) -> SitesView {
+pub fn sites_view_of_this_node(cluster: &Cluster) -> SitesView {
     SitesView {
         site: cluster.context.site().name().to_string(),
         copies_across: cluster.context.site().copies_across && !cluster.replicas.has_peers_in_site(),
@@ -58,7 +61,7 @@ fn site(status: &SiteStatus) -> SiteView {
     }
 }
 
-fn add(site: &mut SiteView, part: &SiteView) {
+fn accumulate_site_view(site: &mut SiteView, part: &SiteView) {
     for (sum, more) in [
         (&mut site.backlog_messages, part.backlog_messages),
         (&mut site.backlog_bytes, part.backlog_bytes),

@@ -34,13 +34,13 @@ impl InterNodeRequest for GetMetrics {
 }
 
 /// Returns a page as the response to [`GetMetrics`].
-pub(in crate::node) fn pack(page: &str) -> Option<ByteBuf> {
+pub(in crate::node) fn compress_metrics_page(page: &str) -> Option<ByteBuf> {
     let bare: String = page.split_inclusive('\n').filter(|line| !line.starts_with("# HELP ")).collect();
     zstd::bulk::compress(bare.as_bytes(), METRICS_ZSTD_LEVEL).ok().map(Into::into)
 }
 
 /// Fetches the page of another member. Returns `None` if there is no such member.
-pub(in crate::node) async fn fetch(
+pub(in crate::node) async fn fetch_member_metrics(
     cluster: &Cluster,
     member: &str,
 ) -> Option<Result<String, NoResponseReason>> {

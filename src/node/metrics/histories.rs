@@ -19,7 +19,7 @@ const HISTORY_COUNTERS: [HistoryCounterSpec; 3] = [
 
 impl MetricsPage {
     pub fn histories(&mut self, broker: &Broker) {
-        let (views, now_ms) = (histories::of_node(broker), broker.histories.now() / 1000);
+        let (views, now_ms) = (histories::local_history_views(broker), broker.histories.now() / 1000);
         let mut gauges = |name, help, value: &dyn Fn(&RecordedHistoryView) -> f64| {
             self.gauges(name, help, &["history"], views.iter().map(|it| (vec![&*it.name], value(it))));
         };

@@ -41,7 +41,7 @@ impl MetricsPage {
             snapshot.me.incarnation.0 as f64,
         );
         // Of several starts of one node, which follow each other here, the last one counts.
-        let known = || snapshot.members.iter().filter(|member| member.state.is_some_and(is_expected));
+        let known = || snapshot.members.iter().filter(|member| member.state.is_some_and(is_link_expected));
         let is_up = |member: &MemberStatus| member.link == LinkState::Direct;
         let is_relayed = |member: &MemberStatus| matches!(member.link, LinkState::Relayed(_));
         let links = |is: fn(&MemberStatus) -> bool| {
@@ -110,6 +110,6 @@ impl MetricsPage {
 }
 
 /// Returns whether a link to a member in this state is wanted, now or later.
-fn is_expected(state: MemberState) -> bool {
+fn is_link_expected(state: MemberState) -> bool {
     state != MemberState::Left
 }

@@ -35,7 +35,7 @@ use crate::machine::clock;
 
 /// Returns all metrics in the text format of Prometheus. `agreed` has the settings that should be the same in a site, and
 /// `faults` counts the parts of the cluster's configuration that do not work.
-pub(super) fn render(
+pub(super) fn render_prometheus_metrics(
     broker: &Broker,
     cluster: &Cluster,
     sinks: &SinksView,
@@ -54,7 +54,7 @@ pub(super) fn render(
     page.sinks(sinks);
     let own = [(cluster.context.name_of_node().to_string(), inspection::edges::sessions(broker))];
     page.edges(&inspection::edges::list(broker, &own), clock::cluster_ms());
-    page.queues(&inspection::queues::of_node(broker));
+    page.queues(&inspection::queues::local_queue_stats(broker));
     page.histories(broker);
     page.configuration(
         cluster.context.site().name(),
@@ -71,7 +71,7 @@ pub(super) fn render(
     page.tracer(&broker.context.tracer);
     page.certificates(&tls_files.lock(), clock::wall());
     #[cfg(target_os = "linux")]
-    page.0.extend(process::collect());
+    page.0.extend(process::collect_process_metrics());
     page.0.extend(broker.context.metrics.registry.gather());
     page.0.extend(cluster.context.counters.registry.gather());
     // Families without a metric are left out, because the encoder refuses them.

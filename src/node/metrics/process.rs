@@ -14,13 +14,13 @@ use crate::machine::clock;
 const PROC_STAT_TICKS_PER_SECOND: f64 = 100.0;
 
 /// Returns the metrics that Prometheus libraries provide for every process.
-pub(super) fn collect() -> Vec<MetricFamily> {
+pub(super) fn collect_process_metrics() -> Vec<MetricFamily> {
     let mut families = ProcessCollector::for_self().collect();
     // The collector needs the boot time of the machine, which `ProcSubset=pid` of systemd hides.
     for family in families.iter_mut().filter(|family| family.name() == "process_start_time_seconds") {
         for metric in family.mut_metric().iter_mut().filter(|metric| metric.get_gauge().get_value() == 0.0) {
             let mut gauge = Gauge::default();
-            gauge.set_value(started().unwrap_or_default());
+            gauge.set_value(process_start_unix_seconds().unwrap_or_default());
             metric.set_gauge(gauge);
         }
     }
@@ -28,7 +28,7 @@ pub(super) fn collect() -> Vec<MetricFamily> {
 }
 
 /// Returns when the process was started, in seconds since 1970.
-fn started() -> Option<f64> {
+fn process_start_unix_seconds() -> Option<f64> {
     let stat = fs::read_to_string("/proc/self/stat").ok()?;
     // The program's name is in parentheses and may contain anything. `starttime` is the twentieth field after it.
     let ticks: f64 = stat.rsplit_once(')')?.1.split_whitespace().nth(19)?.parse().ok()?;
@@ -50,6 +50,10 @@ mod tests {
         let families = ProcessCollector::for_self().collect();
         let family = families.iter().find(|family| family.name() == "process_start_time_seconds").unwrap();
         let expected = family.get_metric()[0].get_gauge().get_value();
-        assert!((started().unwrap() - expected).abs() <= 1.0, "{:?}, not {expected}", started());
+        assert!(
+            (process_start_unix_seconds().unwrap() - expected).abs() <= 1.0,
+            "{:?}, not {expected}",
+            process_start_unix_seconds()
+        );
     }
 }

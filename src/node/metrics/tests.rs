@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Incarnation, NodeName};
 
 use super::super::{OwnAddresses, cluster_config};
-use super::render;
+use super::render_prometheus_metrics;
 use crate::broker::{Broker, Limits};
 use crate::cluster::Cluster;
 use crate::cluster::addresses::OwnAddressSettings;
@@ -61,7 +61,7 @@ fn long_a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms()
             let scrape = |_| {
                 let began = cpu_time();
                 assert!(
-                    render(
+                    render_prometheus_metrics(
                         &broker,
                         &cluster,
                         &Default::default(),

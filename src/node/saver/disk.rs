@@ -78,8 +78,8 @@ impl DiskWriter {
     pub async fn finished(&mut self) -> Option<DiskJobResult> {
         let ended = tokio::select! {
             biased;
-            Some(ended) = finished(&mut self.writing) => ended,
-            Some(ended) = finished(&mut self.syncing) => ended,
+            Some(ended) = wait_for_disk_job(&mut self.writing) => ended,
+            Some(ended) = wait_for_disk_job(&mut self.syncing) => ended,
             else => return None,
         };
         Some(ended)
@@ -181,7 +181,7 @@ fn run(state: &StateFile, job: DiskJob, changes: StoreChanges) -> DiskJobResult 
 }
 
 /// Waits for the job, if one runs. Panics go on here.
-async fn finished(job: &mut Option<BlockingTask<DiskJobResult>>) -> Option<DiskJobResult> {
+async fn wait_for_disk_job(job: &mut Option<BlockingTask<DiskJobResult>>) -> Option<DiskJobResult> {
     let ended = job.as_mut()?.await;
     *job = None;
     Some(ended.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic())))

@@ -9,10 +9,10 @@ use tokio::sync::{mpsc, oneshot};
 use super::disk::{DiskJobResult, DiskWriter};
 use super::{KEEPER_SEARCH_EVERY, PersistenceRequest};
 use crate::broker::{
-    AfterSaveActions, Broker, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters, write_blocks,
-    write_changes,
+    AfterSaveActions, Broker, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters,
+    append_body_blocks_for_keeper, encode_changes_for_keeper,
 };
-use crate::cluster::activity::{PeriodicWorkWatch, report_missed};
+use crate::cluster::activity::{PeriodicWorkWatch, report_missed_wakeup};
 use crate::cluster::observe::LongWorkKind;
 use crate::cluster::replicas::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use crate::cluster::{Cluster, wakeups};
@@ -150,7 +150,7 @@ impl PersistenceDriver {
         let is_tick = now >= self.tick_at;
         if is_tick {
             if self.is_asleep && self.broker.storage.unsaved() > 0 && !self.activity.is_active() {
-                report_missed("saver");
+                report_missed_wakeup("saver");
             }
             self.activity.begin_round();
         }
@@ -161,7 +161,7 @@ impl PersistenceDriver {
             self.save().await;
         }
         if is_tick {
-            (self.tick_at, self.is_asleep) = (wakeups::next(now, IDLE_SAVE_EVERY), true);
+            (self.tick_at, self.is_asleep) = (wakeups::next_aligned_tick(now, IDLE_SAVE_EVERY), true);
             let uncopied = self.replica.as_ref().map_or(0, |(_, full_sync)| full_sync.sessions());
             self.cluster.context.work.note(LongWorkKind::Replica, uncopied, now);
             self.request_sync();
@@ -185,7 +185,7 @@ impl PersistenceDriver {
     }
 
     fn next_tick(&self, now: Instant) -> Instant {
-        wakeups::next(
+        wakeups::next_aligned_tick(
             now,
             if self.disk.is_some() { DATA_DIR_SYNC_EVERY } else { DISKLESS_REPLICA_BATCH_EVERY },
         )
@@ -250,10 +250,10 @@ impl PersistenceDriver {
             saving;
         let for_keeper = self.replica.as_ref().map(|(_, full_sync)| {
             let (mut bytes, has_sessions) =
-                (write_changes(&changes, self.scope), self.scope == ReplicaScope::Sessions);
+                (encode_changes_for_keeper(&changes, self.scope), self.scope == ReplicaScope::Sessions);
             if has_sessions {
                 bytes.append(&mut passed_on);
-                write_blocks(&mut bytes, &blocks);
+                append_body_blocks_for_keeper(&mut bytes, &blocks);
             }
             BatchChangesForKeeper {
                 bytes,
@@ -378,7 +378,7 @@ impl PersistenceDriver {
             due = match window.state() {
                 ReplicaSyncState::Silent => None,
                 _ if window.has_piece() => Some(now + Duration::from_millis(1)),
-                _ => Some(wakeups::next(now, DATA_DIR_SYNC_EVERY)),
+                _ => Some(wakeups::next_aligned_tick(now, DATA_DIR_SYNC_EVERY)),
             };
         }
         self.show_states();

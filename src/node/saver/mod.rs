@@ -13,7 +13,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
-use super::budget::with_disk;
+use super::budget::with_default_disk_budget;
 use super::configuration::ConfigApplier;
 use crate::backlog::{BacklogBudget, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::broker::Broker;
@@ -73,7 +73,7 @@ impl PersistenceHandle {
         configuration: Arc<ConfigApplier>,
     ) -> Result<PersistenceHandle, StoreError> {
         let fsync = directory.as_ref().map(|directory| directory.fsync);
-        let stored_at = clock::held_back(
+        let stored_at = clock::with_earlier_cluster_time(
             directory.as_ref().map_or(Duration::ZERO, |it| it.skipped),
             clock::InstantWallConverter::read,
         );
@@ -155,8 +155,9 @@ async fn load(
     let to = broker.clone();
     let state = blocking(move || {
         let state = Arc::new(StateFile::open(dir, sync)?);
-        to.context.blocks.set_budget(with_disk(budget, &state, last_budget));
-        let restored = clock::held_back(skipped, || to.restore(&state, || configuration.update(None)))?;
+        to.context.blocks.set_budget(with_default_disk_budget(budget, &state, last_budget));
+        let restored =
+            clock::with_earlier_cluster_time(skipped, || to.restore(&state, || configuration.update(None)))?;
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
             to.context.blocks.note_exit(

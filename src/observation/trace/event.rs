@@ -110,12 +110,12 @@ const TRACE_EVENT_OVERHEAD_BYTES: usize = 256;
 impl TraceEvent {
     /// Creates an event about a client.
     pub fn of(event: Happening, client: &str) -> TraceEvent {
-        TraceEvent { event, client: Some(cut(client)), ..TraceEvent::default() }
+        TraceEvent { event, client: Some(truncate_event_text(client)), ..TraceEvent::default() }
     }
 
     /// Adds a detail.
     pub fn with(mut self, name: &str, value: impl ToString) -> TraceEvent {
-        self.details.insert(name.to_owned(), cut(&value.to_string()));
+        self.details.insert(name.to_owned(), truncate_event_text(&value.to_string()));
         self
     }
 
@@ -147,7 +147,7 @@ pub(super) fn reason_text(reason: ReasonCode) -> String {
 }
 
 /// Returns the text, or its beginning if it is too long for an event.
-pub fn cut(text: &str) -> String {
+pub fn truncate_event_text(text: &str) -> String {
     if text.len() <= TRACE_EVENT_TEXT_BYTES_MAX {
         return text.to_owned();
     }

@@ -12,7 +12,7 @@ mod tap;
 mod tests;
 mod tracer;
 
-pub use event::{Happening, TraceEvent, cut};
+pub use event::{Happening, TraceEvent, truncate_event_text};
 pub use packets::{message, packet};
 pub use selector::{ClientPattern, TraceSelector, TraceSelectorError};
 pub use tap::OutgoingPacketTraceTap;

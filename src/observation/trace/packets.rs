@@ -2,8 +2,8 @@
 //! secrets. They never contain passwords or authentication data. Payloads and the values of user properties are
 //! included only as far as requested.
 
-use super::event::{Happening, TraceEvent, cut, reason_text};
-use crate::access::jwt::looks_like_token;
+use super::event::{Happening, TraceEvent, reason_text, truncate_event_text};
+use crate::access::jwt::looks_like_jwt;
 use crate::codec::packet::{
     Ack, Connect, Packet, PropertySet, ProtocolVersion, Publish, QoS, ReasonCodes, RetainHandling,
     SubscriptionOptions,
@@ -41,8 +41,12 @@ pub fn packet(event: Happening, client: &str, packet: &Packet<'_>, payload_max: 
         }
         Packet::Unsubscribe(packet) => {
             event.packet_id = Some(packet.packet_id.get());
-            event.filters =
-                packet.filters.iter().take(TRACED_PACKET_FILTERS_MAX).map(|filter| cut(filter)).collect();
+            event.filters = packet
+                .filters
+                .iter()
+                .take(TRACED_PACKET_FILTERS_MAX)
+                .map(|filter| truncate_event_text(filter))
+                .collect();
             properties(event.with_more(packet.filters.len()), &packet.properties, payload_max)
         }
         Packet::SubAck(packet) | Packet::UnsubAck(packet) => {
@@ -67,14 +71,17 @@ pub fn message(
     application: &ApplicationMessage<'_>,
     payload_max: usize,
 ) -> TraceEvent {
-    let mut event = TraceEvent { event, client: client.map(cut), ..TraceEvent::default() };
-    event.topic = Some(cut(application.topic.as_str()));
+    let mut event = TraceEvent { event, client: client.map(truncate_event_text), ..TraceEvent::default() };
+    event.topic = Some(truncate_event_text(application.topic.as_str()));
     event.qos = Some(application.qos as u8);
     event.retain = Some(application.retain);
     event.payload_size = Some(application.payload.len());
     event.payload = payload(application.payload, payload_max);
-    if let Some(json) = crate::sparkplug::shown(application.topic.as_str(), application.payload, payload_max)
-    {
+    if let Some(json) = crate::sparkplug::sparkplug_json_for_display(
+        application.topic.as_str(),
+        application.payload,
+        payload_max,
+    ) {
         event.details.insert("sparkplug".to_owned(), json);
     }
     properties(event, application.properties, payload_max)
@@ -119,7 +126,7 @@ fn connect(event: TraceEvent, connect: &Connect<'_>, payload_max: usize) -> Trac
         .with("keep_alive", connect.keep_alive_secs)
         .with_some(
             "username",
-            connect.username.map(|name| if looks_like_token(name.as_bytes()) { "hidden" } else { name }),
+            connect.username.map(|name| if looks_like_jwt(name.as_bytes()) { "hidden" } else { name }),
         )
         .with_some("password", connect.password.map(|_| "hidden"));
     if let Some(will) = &connect.will {
@@ -136,7 +143,7 @@ fn connect(event: TraceEvent, connect: &Connect<'_>, payload_max: usize) -> Trac
 }
 
 fn publish(mut event: TraceEvent, publish: &Publish<'_>, payload_max: usize) -> TraceEvent {
-    event.topic = publish.topic.map(|topic| cut(topic.as_str()));
+    event.topic = publish.topic.map(|topic| truncate_event_text(topic.as_str()));
     event.packet_id = publish.packet_id.map(|id| id.get());
     event.qos = Some(publish.qos as u8);
     event.retain = Some(publish.retain);
@@ -147,7 +154,7 @@ fn publish(mut event: TraceEvent, publish: &Publish<'_>, payload_max: usize) -> 
 }
 
 fn subscription(filter: &str, options: SubscriptionOptions) -> String {
-    let mut text = format!("{} qos={}", cut(filter), options.qos as u8);
+    let mut text = format!("{} qos={}", truncate_event_text(filter), options.qos as u8);
     for (set, name) in
         [(options.no_local, " no-local"), (options.retain_as_published, " retain-as-published")]
     {

@@ -1,6 +1,6 @@
 //! Selects the clients or topics of a trace.
 
-use crate::access::client_id::split_id;
+use crate::access::client_id::split_mounted_client_id;
 use crate::topic::{FilterError, Topic, TopicFilter};
 
 /// The subject of a trace.
@@ -38,7 +38,7 @@ impl TraceSelector {
 
     /// Returns whether the trace includes this client.
     pub fn is_of_client(&self, id: &str) -> bool {
-        matches!(self, TraceSelector::Client(pattern) if pattern.matches(id) || split_id(id).is_some_and(|(_, own_id)| pattern.matches(own_id)))
+        matches!(self, TraceSelector::Client(pattern) if pattern.matches(id) || split_mounted_client_id(id).is_some_and(|(_, own_id)| pattern.matches(own_id)))
     }
 
     /// Returns whether the trace includes publishes to this topic.

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use super::event::{Happening, TraceEvent, cut};
+use super::event::{Happening, TraceEvent, truncate_event_text};
 use super::packets::packet;
 use super::tracer::Trace;
 use crate::codec;
@@ -69,7 +69,7 @@ impl OutgoingPacketTraceTap {
             let Some((frame, behind)) = rest.split_at_checked(length) else { return };
             rest = behind;
             let Ok(sent) = codec::decode(frame, version) else { return };
-            let topic = self.resolve(&sent).map(cut);
+            let topic = self.resolve(&sent).map(truncate_event_text);
             self.tell(at_ms, |payload_max| {
                 let event = packet(Happening::Sent, &self.client, &sent, payload_max);
                 TraceEvent { topic: event.topic.or_else(|| topic.clone()), ..event }

@@ -76,7 +76,7 @@ pub fn subbits(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let is_negative = call.word(4, &["unsigned", "signed"])? == "signed" && number >> (length - 1) == 1;
     match (kind, length) {
         ("integer", _) => Ok(Value::Int(i128::from(number) - (i128::from(is_negative) << length))),
-        (_, 16) => Value::finite(half(number)),
+        (_, 16) => Value::finite(f16_bits_to_f64(number)),
         (_, 32) => Value::finite(f32::from_bits(number as u32).into()),
         (_, 64) => Value::finite(f64::from_bits(number)),
         _ => Err("a float has 16, 32 or 64 bits".into()),
@@ -84,7 +84,7 @@ pub fn subbits(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 /// Returns the value of IEEE 754's binary16.
-fn half(bits: u64) -> f64 {
+fn f16_bits_to_f64(bits: u64) -> f64 {
     let (sign, fraction) = (if bits >> 15 == 1 { -1.0 } else { 1.0 }, (bits & 0x3ff) as f64);
     match (bits >> 10 & 0x1f) as i32 {
         0 => sign * fraction * 2f64.powi(-24),

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use smol_str::SmolStr;
 
 use super::{FunctionResult, SqlFunctionCall};
-use crate::rules::evaluation::put;
+use crate::rules::evaluation::set_field_at_path;
 use crate::rules::operators::are_equal;
 use crate::rules::syntax::EXPRESSION_DEPTH_MAX;
 use crate::rules::{ObjectFields, RuleFailure, Value};
 
 /// Returns the value that a path enters: a text that is JSON stands for its content.
-pub fn entered(value: &Value) -> Value {
+pub fn decode_if_json_string(value: &Value) -> Value {
     match value {
         Value::Text(text) => Value::parse_json(text.as_bytes()).unwrap_or_else(|_| value.clone()),
         other => other.clone(),
@@ -49,7 +49,7 @@ pub fn contains(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 pub fn is_empty(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    match entered(call.value(0)) {
+    match decode_if_json_string(call.value(0)) {
         Value::Array(elements) => Ok(elements.is_empty().into()),
         Value::Object(fields) => Ok(fields.is_empty().into()),
         _ => Err(call.value(0).is_no("an array or an object")),
@@ -64,13 +64,13 @@ pub fn sublist(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 /// Returns the first argument that is not missing.
-pub fn coalesce(call: &SqlFunctionCall<'_>, is_missing: fn(&Value) -> bool) -> FunctionResult {
+pub fn first_present_argument(call: &SqlFunctionCall<'_>, is_missing: fn(&Value) -> bool) -> FunctionResult {
     let candidates = if let [Value::Array(elements)] = call.arguments { elements } else { call.arguments };
     Ok(candidates.iter().find(|value| !is_missing(value)).cloned().unwrap_or_default())
 }
 
-pub fn get_at(call: &SqlFunctionCall<'_>, path: &[SmolStr]) -> FunctionResult {
-    let step = |value: Value, key: &SmolStr| match entered(&value) {
+pub fn get_at_path(call: &SqlFunctionCall<'_>, path: &[SmolStr]) -> FunctionResult {
+    let step = |value: Value, key: &SmolStr| match decode_if_json_string(&value) {
         Value::Object(fields) => fields.get(key).cloned(),
         _ => None,
     };
@@ -78,9 +78,9 @@ pub fn get_at(call: &SqlFunctionCall<'_>, path: &[SmolStr]) -> FunctionResult {
     Ok(found.filter(|found| !found.is_null()).unwrap_or_else(|| call.value(2).clone()))
 }
 
-pub fn put_at(call: &SqlFunctionCall<'_>, path: &[SmolStr]) -> FunctionResult {
-    let mut fields = Arc::unwrap_or_clone(object(call.value(2))?);
-    put(&mut fields, path, call.value(1).clone());
+pub fn put_at_path(call: &SqlFunctionCall<'_>, path: &[SmolStr]) -> FunctionResult {
+    let mut fields = Arc::unwrap_or_clone(to_object_fields(call.value(2))?);
+    set_field_at_path(&mut fields, path, call.value(1).clone());
     Ok(fields.into())
 }
 
@@ -88,11 +88,11 @@ pub fn map_to_entries(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let entry = |(key, value): (&SmolStr, &Value)| {
         Value::object([("key", Value::Text(key.clone())), ("value", value.clone())])
     };
-    Ok(object(call.value(0))?.iter().map(entry).collect())
+    Ok(to_object_fields(call.value(0))?.iter().map(entry).collect())
 }
 
-pub fn object(value: &Value) -> Result<Arc<ObjectFields>, RuleFailure> {
-    match entered(value) {
+pub fn to_object_fields(value: &Value) -> Result<Arc<ObjectFields>, RuleFailure> {
+    match decode_if_json_string(value) {
         Value::Object(fields) => Ok(fields),
         Value::Null => Ok(Arc::default()),
         _ => Err(value.is_no("an object")),
@@ -100,12 +100,12 @@ pub fn object(value: &Value) -> Result<Arc<ObjectFields>, RuleFailure> {
 }
 
 /// Returns the names between the dots of the first argument.
-pub fn dotted_path(call: &SqlFunctionCall<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
+pub fn dotted_path_argument(call: &SqlFunctionCall<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
     Ok(call.text(0)?.splitn(EXPRESSION_DEPTH_MAX, '.').map(SmolStr::from).collect())
 }
 
 /// Returns the names in the first argument, which is one name or an array of them.
-pub fn listed_path(call: &SqlFunctionCall<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
+pub fn key_list_argument(call: &SqlFunctionCall<'_>) -> Result<Vec<SmolStr>, RuleFailure> {
     let names = if let Value::Array(names) = call.value(0) { names } else { &call.arguments[..1] };
     if !(1..=EXPRESSION_DEPTH_MAX).contains(&names.len()) {
         return Err(RuleFailure(format!("a path has 1 to {EXPRESSION_DEPTH_MAX} names")));

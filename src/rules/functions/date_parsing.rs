@@ -24,13 +24,13 @@ const UTC_OFFSET_SPECIFIERS: [(&str, usize); 3] = [("%z", 5), ("%:z", 6), ("%::z
 /// Takes `(unit, [offset,] pattern, text)`. The offset counts if the text has none.
 pub fn date_to_unix_ts(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (offset, pattern) = if call.has(3) { (offset_argument(call, 1)?.whole_seconds(), 2) } else { (0, 1) };
-    let time = parse(&call.text(pattern)?, &call.text(pattern + 1)?, offset);
+    let time = parse_date_to_unix_ns(&call.text(pattern)?, &call.text(pattern + 1)?, offset);
     Ok(Value::Int(time.ok_or("the string is not a date of this pattern")?.div_euclid(unit(call, 0)?.0)))
 }
 
 /// Returns nanoseconds since 1970. As in EMQX, any character stands for a separator, the text may go on after the
 /// pattern, and it may end before a fraction or an offset.
-fn parse(mut pattern: &str, mut text: &str, mut offset: i32) -> Option<i128> {
+fn parse_date_to_unix_ns(mut pattern: &str, mut text: &str, mut offset: i32) -> Option<i128> {
     let mut numbers = [None::<u32>; DATE_NUMBER_SPECIFIERS.len()];
     while let Some(first) = pattern.chars().next() {
         let mut length = first.len_utf8();

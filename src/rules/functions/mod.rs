@@ -20,10 +20,10 @@ use std::ops::RangeInclusive;
 
 use catalog::FUNCTIONS;
 pub(super) use catalog::IS_NULL;
-pub(super) use collections::{element, entered};
+pub(super) use collections::{decode_if_json_string, element};
 use regex_lite::Regex;
 
-use super::{RowId, RuleFailure, RuleInput, Value, nearest, operators};
+use super::{RowId, RuleFailure, RuleInput, Value, most_similar_name, operators};
 
 type FunctionResult = Result<Value, RuleFailure>;
 
@@ -59,9 +59,10 @@ pub(super) struct SqlFunctionCall<'a> {
 }
 
 /// Returns the function with this name, if it takes so many arguments.
-pub(super) fn find(name: &str, count: usize) -> Result<&'static SqlFunction, String> {
+pub(super) fn find_sql_function(name: &str, count: usize) -> Result<&'static SqlFunction, String> {
     let Some(function) = FUNCTIONS.iter().find(|function| function.name.eq_ignore_ascii_case(name)) else {
-        let known = nearest(name, FUNCTIONS.iter().map(|function| function.name)).unwrap_or_default();
+        let known =
+            most_similar_name(name, FUNCTIONS.iter().map(|function| function.name)).unwrap_or_default();
         return Err(match strsim::jaro_winkler(&name.to_lowercase(), known) > 0.85 {
             true => format!("there is no function {name}: did you mean {known}?"),
             false => format!("there is no function {name}: docs/reference/rules.md lists all"),
@@ -130,7 +131,7 @@ impl SqlFunctionCall<'_> {
     }
 
     fn array(&self, index: usize) -> Result<std::sync::Arc<[Value]>, RuleFailure> {
-        match entered(self.value(index)) {
+        match decode_if_json_string(self.value(index)) {
             Value::Array(elements) => Ok(elements),
             _ => Err(self.value(index).is_no("an array")),
         }

@@ -9,7 +9,7 @@ pub const FORMATTED_DECIMALS_MAX: usize = 253;
 
 pub fn str(value: &Value) -> FunctionResult {
     let Value::Float(number) = value else { return Ok(Value::of_bytes(&value.to_bytes()?)) };
-    Ok(compact(&format!("{number:.10}")))
+    Ok(trim_fraction_zeros(&format!("{number:.10}")))
 }
 
 pub fn str_utf8(call: &SqlFunctionCall<'_>) -> FunctionResult {
@@ -22,7 +22,7 @@ pub fn str_utf16_le(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 pub fn float2str(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    Ok(compact(&fixed(call.float(0)?, call.count(1)?.min(FORMATTED_DECIMALS_MAX))))
+    Ok(trim_fraction_zeros(&format_fixed_point(call.float(0)?, call.count(1)?.min(FORMATTED_DECIMALS_MAX))))
 }
 
 /// Returns the inverse hyperbolic sine. `f64::asinh` calls `hypot`, with which the packages would need glibc 2.35.
@@ -32,7 +32,7 @@ pub fn asinh(number: f64) -> f64 {
 }
 
 /// Returns a number with so many decimals. A half is rounded away from zero, as in Erlang.
-pub fn fixed(number: f64, decimals: usize) -> String {
+pub fn format_fixed_point(number: f64, decimals: usize) -> String {
     if decimals == 0 {
         return format!("{:.0}", number.round());
     }
@@ -45,7 +45,7 @@ pub fn fixed(number: f64, decimals: usize) -> String {
 }
 
 /// Removes the zeros at the end of a fraction, but for its first digit.
-fn compact(number: &str) -> Value {
+fn trim_fraction_zeros(number: &str) -> Value {
     let text = if number.contains('.') { number.trim_end_matches('0') } else { number };
     if text.ends_with('.') { format!("{text}0").into() } else { text.into() }
 }
@@ -61,12 +61,12 @@ pub fn bool(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 /// Applies a function of mathematics.
-pub fn real(call: &SqlFunctionCall<'_>, function: fn(f64) -> f64) -> FunctionResult {
+pub fn apply_float_function(call: &SqlFunctionCall<'_>, function: fn(f64) -> f64) -> FunctionResult {
     Value::finite(function(call.float(0)?))
 }
 
 /// Shifts to the left, or to the right if `bits` is negative.
-pub fn shifted(number: i128, bits: i128) -> FunctionResult {
+pub fn shift_bits_left(number: i128, bits: i128) -> FunctionResult {
     let distance = bits.unsigned_abs().min(127) as u32;
     if bits < 0 || number == 0 {
         return Ok(Value::Int(number >> distance));

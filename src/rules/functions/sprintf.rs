@@ -4,7 +4,7 @@ use std::io::Write;
 use std::iter::Peekable;
 use std::str::Chars;
 
-use super::numbers::{FORMATTED_DECIMALS_MAX, fixed};
+use super::numbers::{FORMATTED_DECIMALS_MAX, format_fixed_point};
 use super::{FunctionResult, SqlFunctionCall};
 use crate::rules::value::BoundedBuffer;
 use crate::rules::{ROW_BYTES_MAX, RuleFailure, Value};
@@ -60,7 +60,7 @@ impl SprintfReader<'_> {
             // The width of ~p is that of a line, and JSON needs no line breaks.
             'p' => return self.json(),
             'w' => self.json()?,
-            'f' | 'e' | 'g' => float(call.float(self.argument()?)?, letter, precision.unwrap_or(6))?,
+            'f' | 'e' | 'g' => sprintf_float(call.float(self.argument()?)?, letter, precision.unwrap_or(6))?,
             'b' | 'B' | 'x' | 'X' | '+' | '#' => self.integer(letter, precision.unwrap_or(10))?,
             _ => return Err(RuleFailure(format!("~{letter} has no meaning: write such as ~s, ~b or ~.2f"))),
         };
@@ -178,22 +178,22 @@ impl FormatSpec {
 }
 
 /// The precision counts decimals for `f`, and all digits for `e` and `g`.
-fn float(number: f64, letter: char, precision: usize) -> Formatted {
+fn sprintf_float(number: f64, letter: char, precision: usize) -> Formatted {
     if precision > FORMATTED_DECIMALS_MAX {
         return Err(RuleFailure(format!("a number has at most {FORMATTED_DECIMALS_MAX} decimals")));
     }
     let whole_digits = [1.0, 10.0, 100.0, 1000.0].iter().filter(|power| number.abs() >= **power).count();
     Ok(match letter {
-        'f' => fixed(number, precision),
+        'f' => format_fixed_point(number, precision),
         'g' if (0.1..10_000.0).contains(&number.abs()) && precision > whole_digits => {
-            fixed(number, precision - whole_digits)
+            format_fixed_point(number, precision - whole_digits)
         }
-        _ => scientific(number, precision.max(2) - 1),
+        _ => format_scientific(number, precision.max(2) - 1),
     })
 }
 
 /// Returns such as `1.23e+4`. A half is rounded away from zero, within the digits that a float has.
-fn scientific(number: f64, decimals: usize) -> String {
+fn format_scientific(number: f64, decimals: usize) -> String {
     let is_half = decimals < 14 && format!("{number:.*e}", decimals + 20).contains("50000000000000000000e");
     let number = if is_half { number.abs().next_up().copysign(number) } else { number };
     format!("{number:.decimals$e}").replace('e', "e+").replace("+-", "-")

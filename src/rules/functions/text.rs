@@ -79,7 +79,7 @@ pub fn pad(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 /// Returns the text from the first or the last place of a part on.
-pub fn find(call: &SqlFunctionCall<'_>) -> FunctionResult {
+pub fn substring_from_match(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (text, part) = (call.text(0)?, call.text(1)?);
     let is_leading = call.word(2, &["leading", "trailing"])? == "leading" || part.is_empty();
     let at = if is_leading { text.find(&*part) } else { text.rfind(&*part) };
@@ -101,7 +101,7 @@ pub fn unescape(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (mut result, mut rest) = (String::new(), &*text);
     while let Some((before, after)) = rest.split_once('\\') {
         let (character, length) =
-            escaped(after).ok_or("a backslash begins no sequence such as \\n or \\x41")?;
+            parse_escape_sequence(after).ok_or("a backslash begins no sequence such as \\n or \\x41")?;
         result.push_str(before);
         result.push(character);
         rest = &after[length..];
@@ -110,7 +110,7 @@ pub fn unescape(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 /// Returns the character that the text after a backslash begins with, and the bytes that it takes.
-fn escaped(text: &str) -> Option<(char, usize)> {
+fn parse_escape_sequence(text: &str) -> Option<(char, usize)> {
     let character = match text.chars().next()? {
         'a' => '\x07',
         'b' => '\x08',
@@ -174,7 +174,7 @@ pub fn regex_replace(call: &SqlFunctionCall<'_>) -> FunctionResult {
                 (_, Some(digit @ '1'..='9')) => {
                     result.extend(captures.get(digit as usize - '0' as usize).map(|it| it.as_str()))
                 }
-                (_, escaped) => result.push(escaped.unwrap_or(character)),
+                (_, parse_escape_sequence) => result.push(parse_escape_sequence.unwrap_or(character)),
             }
             if result.len() > ROW_BYTES_MAX {
                 return Err(RuleFailure::too_long());

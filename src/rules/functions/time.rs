@@ -29,12 +29,12 @@ pub(super) fn now_timestamp(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 pub(super) fn now_rfc3339(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    in_rfc3339(call.now_ns.into(), unit(call, 0)?.1)
+    rfc3339_with_fraction(call.now_ns.into(), unit(call, 0)?.1)
 }
 
 pub(super) fn unix_ts_to_rfc3339(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (factor, fraction) = unit(call, 1)?;
-    in_rfc3339(nanoseconds(call, 0, factor)?, fraction)
+    rfc3339_with_fraction(nanoseconds(call, 0, factor)?, fraction)
 }
 
 pub(super) fn rfc3339_to_unix_ts(call: &SqlFunctionCall<'_>) -> FunctionResult {
@@ -88,7 +88,7 @@ pub(super) fn offset_of(value: &Value) -> Option<UtcOffset> {
     UtcOffset::from_whole_seconds(seconds).ok()
 }
 
-fn in_rfc3339(nanoseconds: i128, fraction: &str) -> FunctionResult {
+fn rfc3339_with_fraction(nanoseconds: i128, fraction: &str) -> FunctionResult {
     format(nanoseconds, UtcOffset::UTC, &format!("%Y-%m-%dT%H:%M:%S{fraction}%:z"))
 }
 

@@ -55,7 +55,7 @@ const GENERATED_SECRET_LEN_MIN: usize = 20;
 pub fn literal_secrets(table: &SinkTable) -> Vec<String> {
     let by_reference = "write ${env:NAME} or ${file:/path} instead";
     let mut found = Vec::new();
-    for place in table.http.http.iter().flat_map(|address| places_in_address(address)) {
+    for place in table.http.http.iter().flat_map(|address| secret_locations_in_url(address)) {
         found.push(format!("{place} of http: {by_reference}"));
     }
     for (name, value) in table.headers.headers.iter().flatten() {
@@ -76,23 +76,25 @@ fn literal(text: &str) -> String {
         .collect()
 }
 
-fn decoded(text: &str) -> String {
+fn percent_decoded_lossy(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
-fn places_in_address(address: &str) -> Vec<String> {
+fn secret_locations_in_url(address: &str) -> Vec<String> {
     let address = literal(address);
     let (path, query) = address.split_once(['?', '#', ';']).unwrap_or((&address, ""));
     // Hexadecimal digits in a path usually name a resource.
-    let is_token = |segment: &str| !is_hexadecimal(segment) && looks_generated(&decoded(segment));
+    let is_token =
+        |segment: &str| !is_hexadecimal(segment) && looks_like_random_token(&percent_decoded_lossy(segment));
     let mut places = Vec::from_iter(path.split('/').skip(3).any(is_token).then(|| "the path".to_owned()));
     let pairs = query.split(['&', ';', '#', '?']).map(|pair| pair.split_once('=').unwrap_or((pair, "")));
-    let pairs: Vec<_> = pairs.map(|(name, value)| (decoded(name), decoded(value))).collect();
+    let pairs: Vec<_> =
+        pairs.map(|(name, value)| (percent_decoded_lossy(name), percent_decoded_lossy(value))).collect();
     let has_user = pairs.iter().any(|(name, _)| name == "u");
     for (name, value) in &pairs {
         // These are the key of Azure Functions, and the password of InfluxDB 1.
         let is_known = name.eq_ignore_ascii_case("code") || name == "p" && has_user;
-        if looks_generated(name) {
+        if looks_like_random_token(name) {
             places.push("the query".to_owned());
         } else if is_secret(name, value) || is_known && !value.trim().is_empty() {
             places.push(format!("the parameter {}", name.escape_debug()));
@@ -105,7 +107,10 @@ fn places_in_address(address: &str) -> Vec<String> {
 fn has_password(address: &str) -> bool {
     let login = address.split_once("://").and_then(|(_, rest)| rest.split_once('@'));
     login.is_some_and(|(login, _)| login.contains(':'))
-        || decoded(address).to_ascii_lowercase().replace(char::is_whitespace, "").contains("password=")
+        || percent_decoded_lossy(address)
+            .to_ascii_lowercase()
+            .replace(char::is_whitespace, "")
+            .contains("password=")
 }
 
 /// Returns whether the literal text of a header or a parameter is a secret.
@@ -114,7 +119,7 @@ fn is_secret(name: &str, value: &str) -> bool {
     let first =
         value.split_once(' ').filter(|(first, _)| HTTP_AUTH_SCHEMES.contains(&&*first.to_ascii_lowercase()));
     if let Some((_, rest)) = first {
-        return has_value(rest);
+        return has_value_besides_references(rest);
     }
     let is_description = words.last().is_some_and(|last| CREDENTIAL_METADATA_WORDS.contains(&last.as_str()));
     let names_credential = words.iter().enumerate().any(|(index, word)| {
@@ -125,13 +130,13 @@ fn is_secret(name: &str, value: &str) -> bool {
                 || CREDENTIAL_NAME_SUFFIXES.iter().any(|end| word.ends_with(end)))
     });
     match is_description {
-        true => !is_hexadecimal(value) && looks_generated(value),
-        false => names_credential && has_value(value) || looks_generated(value),
+        true => !is_hexadecimal(value) && looks_like_random_token(value),
+        false => names_credential && has_value_besides_references(value) || looks_like_random_token(value),
     }
 }
 
 /// Returns whether a literal text has more than the frame of references, such as `session=` before a space.
-fn has_value(text: &str) -> bool {
+fn has_value_besides_references(text: &str) -> bool {
     let is_value = |word: &str| {
         let is_label = word.ends_with(['=', ':']) && text.contains(&format!("{word} "));
         word.contains(char::is_alphanumeric) && !is_label && !["true", "false"].contains(&word)
@@ -161,7 +166,7 @@ fn is_hexadecimal(text: &str) -> bool {
 
 /// Returns whether a text has a long run of hexadecimal or Base64 digits. Small letters, capitals and digits take
 /// turns at almost every second position of such a run, and at every fifth or fewer in a name such as `JSONEachRow`.
-fn looks_generated(text: &str) -> bool {
+fn looks_like_random_token(text: &str) -> bool {
     text.split(|character: char| !character.is_ascii_alphanumeric() && !"-_+/".contains(character)).any(
         |run| {
             let class = |byte: &u8| (byte.is_ascii_lowercase(), byte.is_ascii_uppercase());

@@ -18,7 +18,7 @@ use zeroize::Zeroizing;
 pub(super) use self::literal::literal_secrets;
 pub(super) use self::redaction::SecretRedactor;
 pub(super) use self::reference::{
-    ResolvedSecretReferences, URL_ESCAPED_CHARS, references_in, replace_references,
+    ResolvedSecretReferences, URL_ESCAPED_CHARS, replace_references, secret_references_in,
 };
 use crate::http_client::ServiceHeaders;
 use crate::pki;

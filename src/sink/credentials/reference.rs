@@ -76,7 +76,7 @@ pub fn parts(mut text: &str) -> impl Iterator<Item = LiteralOrSecretReference<'_
 }
 
 /// Returns the files and variables to which a text refers.
-pub fn references_in(text: &str) -> impl Iterator<Item = SinkSecretSource> {
+pub fn secret_references_in(text: &str) -> impl Iterator<Item = SinkSecretSource> {
     parts(text).filter_map(|part| {
         if let LiteralOrSecretReference::Reference(secret) = part { Some(secret) } else { None }
     })

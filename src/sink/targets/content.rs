@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::times::in_rfc3339;
+use super::times::with_time_fields_as_rfc3339;
 use crate::rules::{Row, RowTemplate, RuleFailure};
 use crate::sink::keys::ContentKeys;
 
@@ -16,7 +16,7 @@ pub(super) struct SinkPayloadFormat {
 
 impl SinkPayloadFormat {
     pub fn of(keys: &ContentKeys) -> Result<SinkPayloadFormat, String> {
-        let value = keys.value.as_deref().map(field_named).transpose()?;
+        let value = keys.value.as_deref().map(single_field_template).transpose()?;
         Ok(SinkPayloadFormat { value, times: keys.times.clone().unwrap_or_default() })
     }
 
@@ -34,7 +34,7 @@ impl SinkPayloadFormat {
     pub fn bytes(&self, row: &Row) -> Result<Vec<u8>, RuleFailure> {
         let fields = match &self.times[..] {
             [] => Cow::Borrowed(&row.fields),
-            times => Cow::Owned(in_rfc3339(&row.fields, times)?),
+            times => Cow::Owned(with_time_fields_as_rfc3339(&row.fields, times)?),
         };
         match self.value.as_ref().and_then(|value| value.whole(&fields)) {
             Some(field) => Ok(field?.to_bytes()?.into_owned()),
@@ -44,7 +44,7 @@ impl SinkPayloadFormat {
 }
 
 /// Returns the template of the field that is sent in place of the whole row.
-fn field_named(value: &str) -> Result<RowTemplate, String> {
+fn single_field_template(value: &str) -> Result<RowTemplate, String> {
     let name = value.strip_prefix("${").and_then(|rest| rest.strip_suffix('}')).unwrap_or(value);
     match name.contains(['$', '{', '}']) {
         true => {

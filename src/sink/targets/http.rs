@@ -9,7 +9,7 @@ use super::service::{HttpErrorResponse, SinkHttpService, check_url};
 use crate::http_client::ServiceUrl;
 use crate::rules::{Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::config::one_of;
+use crate::sink::config::parse_keyword_or_first;
 use crate::sink::credentials::{SinkSecrets, URL_ESCAPED_CHARS, replace_references};
 use crate::sink::keys::{ContentKeys, HeaderKeys, HttpKeys, ServerKeys};
 use crate::sink::writing::{
@@ -70,8 +70,10 @@ impl HttpConfig {
             ("lines", HttpBodyFormat::Lines),
             ("row", HttpBodyFormat::Row),
         ];
-        let (format, content) =
-            (one_of("format", keys.format.as_deref(), &formats)?, SinkPayloadFormat::of(content)?);
+        let (format, content) = (
+            parse_keyword_or_first("format", keys.format.as_deref(), &formats)?,
+            SinkPayloadFormat::of(content)?,
+        );
         if !content.is_row() && format != HttpBodyFormat::Row {
             return Err("value needs format = \"row\"".to_owned());
         }
@@ -86,7 +88,7 @@ impl HttpConfig {
             headers.push((name, value));
         }
         Ok(HttpConfig {
-            method: one_of(
+            method: parse_keyword_or_first(
                 "method",
                 keys.method.as_deref(),
                 &[("POST", Method::POST), ("PUT", Method::PUT)],

@@ -19,7 +19,7 @@ use crate::machine::spawn_blocking;
 use crate::pki::{PkiFileError, files};
 use crate::rules::{ROW_BYTES_MAX, Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
-use crate::sink::config::one_of;
+use crate::sink::config::parse_keyword_or_first;
 use crate::sink::credentials::{SinkCredentials, SinkSecrets};
 use crate::sink::keys::{ContentKeys, HeaderKeys, KafkaKeys, ServerKeys};
 use crate::sink::writing::{
@@ -73,7 +73,7 @@ impl KafkaConfig {
             return Err("kafka is a list such as [\"host:9092\"]".to_owned());
         }
         let topic = RowTemplate::parse(keys.topic.as_deref().ok_or("kafka needs topic")?)?;
-        check_topic(topic.example("x").as_bytes()).map_err(|failure| failure.0)?;
+        check_kafka_topic_name(topic.example("x").as_bytes()).map_err(|failure| failure.0)?;
         let has_files = server.has_certificates();
         if keys.sasl.is_some() && server.username.is_none() || has_files && keys.tls == Some(false) {
             return Err("sasl needs username, and certificates need tls".to_owned());
@@ -97,13 +97,13 @@ impl KafkaConfig {
             content: SinkPayloadFormat::of(content)?,
             headers: constant_headers(headers)?,
             has_tls: keys.tls.unwrap_or(has_files),
-            login: one_of("sasl", keys.sasl.as_deref(), &logins)?,
-            compression: one_of("compression", keys.compression.as_deref(), &compressions)?,
+            login: parse_keyword_or_first("sasl", keys.sasl.as_deref(), &logins)?,
+            compression: parse_keyword_or_first("compression", keys.compression.as_deref(), &compressions)?,
         })
     }
 }
 
-fn check_topic(topic: &[u8]) -> Result<(), RuleFailure> {
+fn check_kafka_topic_name(topic: &[u8]) -> Result<(), RuleFailure> {
     let fits = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
     match (1..=249).contains(&topic.len()) && topic.iter().all(fits) && !topic.starts_with(b"__") {
         true => Ok(()),
@@ -215,7 +215,7 @@ impl SinkTarget for KafkaProducer {
 
     fn encode(&mut self, row: &Row) -> Result<Self::Item, RuleFailure> {
         let topic = self.config.topic.fill_as_is(&row.fields)?;
-        check_topic(&topic)?;
+        check_kafka_topic_name(&topic)?;
         let key = self.config.key.as_ref().map(|key| key.fill_as_is(&row.fields)).transpose()?;
         let record = Record::new(String::from_utf8_lossy(&topic), self.config.content.bytes(row)?);
         let record = record

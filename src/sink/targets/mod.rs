@@ -17,7 +17,7 @@ use std::time::Duration;
 use super::SinkConfig;
 use super::credentials::SinkSecrets;
 use super::keys::SinkTable;
-use super::writing::{TargetUnavailable, WriteAttemptOutcome, WritePurpose, attempt};
+use super::writing::{TargetUnavailable, WriteAttemptOutcome, WritePurpose, write_rows_until_failure};
 use crate::broker::Broker;
 use crate::machine::spawn_blocking;
 use crate::rules::Row;
@@ -101,16 +101,22 @@ impl TargetConnection {
         timeout: Duration,
     ) -> WriteAttemptOutcome {
         match self {
-            TargetConnection::Http(target) => attempt(target, rows, purpose, timeout).await,
-            TargetConnection::InfluxDb(target) => attempt(target, rows, purpose, timeout).await,
+            TargetConnection::Http(target) => write_rows_until_failure(target, rows, purpose, timeout).await,
+            TargetConnection::InfluxDb(target) => {
+                write_rows_until_failure(target, rows, purpose, timeout).await
+            }
             #[cfg(feature = "kafka")]
-            TargetConnection::Kafka(target) => attempt(&mut **target, rows, purpose, timeout).await,
+            TargetConnection::Kafka(target) => {
+                write_rows_until_failure(&mut **target, rows, purpose, timeout).await
+            }
             #[cfg(feature = "postgres")]
             TargetConnection::Postgres(target) => match within(timeout, target.refresh(rows)).await {
-                Ok(()) => attempt(target, rows, purpose, timeout).await,
+                Ok(()) => write_rows_until_failure(target, rows, purpose, timeout).await,
                 Err(away) => away.into(),
             },
-            TargetConnection::Republish(target) => attempt(target, rows, purpose, timeout).await,
+            TargetConnection::Republish(target) => {
+                write_rows_until_failure(target, rows, purpose, timeout).await
+            }
         }
     }
 

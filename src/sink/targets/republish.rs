@@ -66,7 +66,8 @@ impl SinkTarget for Republisher {
 
     fn encode(&mut self, row: &Row) -> Result<Self::Item, RuleFailure> {
         let RepublishConfig { topic, content, qos, retain, keeps_properties } = &self.config;
-        let topic = String::from_utf8(topic.fill(&row.fields, escape)?).unwrap_or_default();
+        let topic =
+            String::from_utf8(topic.fill(&row.fields, append_escaped_topic_part)?).unwrap_or_default();
         let topic =
             Topic::new(&topic).map_err(|error| RuleFailure(format!("the topic is not valid: {error}")))?;
         let mut kept =
@@ -119,7 +120,7 @@ impl SinkTarget for Republisher {
 }
 
 /// Appends a value as one level, or the field `topic` with its levels. No value adds a wildcard, or a `$` at the beginning.
-fn escape(name: &str, value: &[u8], topic: &mut Vec<u8>) -> Result<(), RuleFailure> {
+fn append_escaped_topic_part(name: &str, value: &[u8], topic: &mut Vec<u8>) -> Result<(), RuleFailure> {
     let is_topic = name == "topic";
     for chunk in value.utf8_chunks() {
         for piece in chunk.valid().split_inclusive(|_| true) {

@@ -7,7 +7,7 @@ pub(super) const EXPECTED_TIME_FORMATS_HINT: &str = "a time in RFC 3339, or a nu
 
 /// Returns the nanoseconds since 1970 of a time in RFC 3339, or of a number, which may be in a text. A number's size
 /// tells seconds from milli-, micro- and nanoseconds, for the times from 1973 to 5138.
-pub(super) fn nanoseconds(time: &Value) -> Option<i128> {
+pub(super) fn time_value_to_unix_ns(time: &Value) -> Option<i128> {
     let number = match time {
         Value::Text(text) if let Some(time) = parse_rfc3339(text) => return Some(time),
         _ => time.to_number()?,
@@ -24,11 +24,14 @@ pub(super) fn nanoseconds(time: &Value) -> Option<i128> {
 }
 
 /// Returns the fields, with those of these names in RFC 3339 and UTC.
-pub(super) fn in_rfc3339(fields: &ObjectFields, names: &[String]) -> Result<ObjectFields, RuleFailure> {
+pub(super) fn with_time_fields_as_rfc3339(
+    fields: &ObjectFields,
+    names: &[String],
+) -> Result<ObjectFields, RuleFailure> {
     let mut fields = fields.clone();
     for name in names {
         if let Some(time) = fields.get_mut(name.as_str()).filter(|time| !time.is_null()) {
-            let text = nanoseconds(time).and_then(rfc3339);
+            let text = time_value_to_unix_ns(time).and_then(rfc3339);
             *time = text
                 .ok_or_else(|| RuleFailure(format!("{name}: {}", time.is_no(EXPECTED_TIME_FORMATS_HINT))))?
                 .into();

@@ -50,7 +50,7 @@ pub struct LogEntry<'a> {
 impl LogEntryHead {
     /// Reads the head at the start of `bytes`. Returns `None` unless it was written to this offset with this salt.
     pub fn decode(bytes: &[u8], salt: u32, offset: u32) -> Option<LogEntryHead> {
-        LogEntryHead::unchecked(bytes).filter(|_| word(bytes, 0) == head_checksum(bytes, salt, offset))
+        LogEntryHead::unchecked(bytes).filter(|_| read_u32_at(bytes, 0) == head_checksum(bytes, salt, offset))
     }
 
     fn unchecked(bytes: &[u8]) -> Option<LogEntryHead> {
@@ -61,8 +61,8 @@ impl LogEntryHead {
         Some(LogEntryHead {
             kind,
             table: bytes[5].into(),
-            key: word(bytes, 6) as usize,
-            value: word(bytes, 10) as usize,
+            key: read_u32_at(bytes, 6) as usize,
+            value: read_u32_at(bytes, 10) as usize,
         })
     }
 
@@ -74,8 +74,8 @@ impl LogEntryHead {
     /// Reads the entry at the start of `bytes`. Returns `None` if it is cut off, or if table or key is damaged.
     pub fn entry(self, bytes: &[u8]) -> Option<LogEntry<'_>> {
         let entry = self.split(bytes.get(..self.len())?);
-        let value = entry.value.filter(|value| hash(value) == word(bytes, 18));
-        (hash(&bytes[LOG_ENTRY_HEAD_BYTES..self.len() - self.value]) == word(bytes, 14))
+        let value = entry.value.filter(|value| hash(value) == read_u32_at(bytes, 18));
+        (hash(&bytes[LOG_ENTRY_HEAD_BYTES..self.len() - self.value]) == read_u32_at(bytes, 14))
             .then_some(LogEntry { value, ..entry })
     }
 
@@ -95,8 +95,8 @@ impl LogBatch {
     pub fn push(&mut self, kind: LogEntryKind, table: &[u8], key: &[u8], value: &[u8]) {
         let start = self.0.len();
         self.0.extend_from_slice(&[0, 0, 0, 0, kind as u8, table.len() as u8]);
-        for word in [key.len() as u32, value.len() as u32, 0, hash(value)] {
-            self.0.extend_from_slice(&word.to_le_bytes());
+        for read_u32_at in [key.len() as u32, value.len() as u32, 0, hash(value)] {
+            self.0.extend_from_slice(&read_u32_at.to_le_bytes());
         }
         self.0.extend_from_slice(table);
         self.0.extend_from_slice(key);
@@ -142,6 +142,6 @@ fn head_checksum(bytes: &[u8], salt: u32, offset: u32) -> u32 {
 }
 
 /// Returns the number at a position.
-pub fn word(bytes: &[u8], at: usize) -> u32 {
+pub fn read_u32_at(bytes: &[u8], at: usize) -> u32 {
     u32::from_le_bytes([bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]])
 }

@@ -5,7 +5,7 @@
 
 use std::io;
 
-use super::entry::word;
+use super::entry::read_u32_at;
 use crate::store::StoreError;
 use crate::store::disk::DataDirIo;
 use crate::store::names::LOG_EXTENT_FILE;
@@ -33,7 +33,11 @@ impl CompleteLogExtent {
 
     fn decode(bytes: &[u8]) -> Option<CompleteLogExtent> {
         let bytes = bytes.get(..16)?;
-        let extent = CompleteLogExtent { first: word(bytes, 0), last: word(bytes, 4), end: word(bytes, 8) };
+        let extent = CompleteLogExtent {
+            first: read_u32_at(bytes, 0),
+            last: read_u32_at(bytes, 4),
+            end: read_u32_at(bytes, 8),
+        };
         (extent.encode() == bytes).then_some(extent)
     }
 

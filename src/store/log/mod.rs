@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 
-pub(super) use self::entry::{LogBatch, LogEntryKind, word};
+pub(super) use self::entry::{LogBatch, LogEntryKind, read_u32_at};
 use self::extent::CompleteLogExtent;
 use self::index::LogIndex;
 use super::disk::{DataDirIo, FsyncMode};

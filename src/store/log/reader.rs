@@ -17,7 +17,9 @@ impl SegmentLog {
     pub fn for_each(&mut self, table: &[u8], mut visit: impl FnMut(&[u8], &[u8])) -> Result<(), StoreError> {
         let positions = self.index.positions(table);
         let (mut keys, mut rows) = (Vec::new(), Vec::with_capacity(positions.len()));
-        self.read_entries(&positions, |at, key, _| rows.push((keep(&mut keys, key), positions[at])))?;
+        self.read_entries(&positions, |at, key, _| {
+            rows.push((append_and_get_range(&mut keys, key), positions[at]))
+        })?;
         rows.sort_by(|a, b| keys[a.0.clone()].cmp(&keys[b.0.clone()]));
         let mut rows = &rows[..];
         while !rows.is_empty() {
@@ -31,7 +33,9 @@ impl SegmentLog {
             order.sort_unstable_by_key(|row| part[*row].1);
             let positions: Vec<_> = order.iter().map(|row| part[*row].1).collect();
             let (mut values, mut ranges) = (Vec::new(), vec![None; part.len()]);
-            self.read_entries(&positions, |at, _, value| ranges[order[at]] = Some(keep(&mut values, value)))?;
+            self.read_entries(&positions, |at, _, value| {
+                ranges[order[at]] = Some(append_and_get_range(&mut values, value))
+            })?;
             for ((key, _), range) in part.iter().zip(ranges) {
                 range.into_iter().for_each(|range| visit(&keys[key.clone()], &values[range]));
             }
@@ -72,7 +76,7 @@ impl SegmentLog {
 }
 
 /// Appends bytes to a buffer, and returns where they are.
-fn keep(buffer: &mut Vec<u8>, bytes: &[u8]) -> Range<usize> {
+fn append_and_get_range(buffer: &mut Vec<u8>, bytes: &[u8]) -> Range<usize> {
     buffer.extend_from_slice(bytes);
     buffer.len() - bytes.len()..buffer.len()
 }

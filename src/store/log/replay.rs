@@ -3,7 +3,7 @@
 use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 
-use super::entry::{LOG_ENTRY_HEAD_BYTES, LogEntryKind, word};
+use super::entry::{LOG_ENTRY_HEAD_BYTES, LogEntryKind, read_u32_at};
 use super::extent::CompleteLogExtent;
 use super::scanner::{LogSegmentScanner, SegmentItem};
 use super::{LogSegment, SegmentLog};
@@ -69,7 +69,7 @@ impl SegmentLog {
         let (disk, file) = (self.disk.clone(), name.file());
         let mut scanner = LogSegmentScanner::open(&disk, name)?;
         let len = match known_end {
-            Some(known_end) => find_end(&mut scanner, known_end, &disk, &file)?,
+            Some(known_end) => find_last_complete_batch_end(&mut scanner, known_end, &disk, &file)?,
             None => scanner.size,
         };
         let (mut is_closed, mut damage) = (false, Vec::new());
@@ -111,7 +111,7 @@ impl SegmentLog {
 
 /// Returns the end of the last batch that was completed, like all before it. Only batches that were not synced can be
 /// torn.
-fn find_end(
+fn find_last_complete_batch_end(
     scanner: &mut LogSegmentScanner<'_>,
     known_end: u32,
     disk: &DataDirIo,
@@ -123,7 +123,7 @@ fn find_end(
             last_entry = offset + entry.len;
             match entry.value {
                 Some(value) if entry.kind == LogEntryKind::Commit && value.len() == 4 => {
-                    synced = synced.max(word(value, 0).min(offset));
+                    synced = synced.max(read_u32_at(value, 0).min(offset));
                     ends.push(last_entry);
                 }
                 Some(_) => {}

@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::{Mutex, MutexGuard};
-use rumormq::machine::{clock, simulate};
+use rumormq::machine::{clock, run_on_simulated_machine};
 use support::random::Random;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
@@ -69,7 +69,7 @@ impl Process {
     fn enter<T>(&self, run: impl FnOnce() -> T) -> T {
         RUNNING.set(Some((self.system.host, self.system.started.0, self.system.started.1)));
         let _runtime = self.runtime.enter();
-        let result = simulate(self.system.clone(), run);
+        let result = run_on_simulated_machine(self.system.clone(), run);
         RUNNING.set(None);
         result
     }
@@ -149,7 +149,7 @@ impl World {
         system.has_ended.store(true, Ordering::Relaxed);
         self.network().end_process(host);
         self.disk(host).end_process();
-        simulate(system, || drop(runtime));
+        run_on_simulated_machine(system, || drop(runtime));
     }
 
     /// Takes the power from a machine until a process is started on it.

@@ -5,7 +5,7 @@ use axum::extract::State;
 
 use crate::admin::handlers::diagnosis::blocking;
 use crate::admin::parameters::Scope;
-use crate::admin::parameters::{AuditParameters, part, time_of};
+use crate::admin::parameters::{AuditParameters, parse_time_parameter_ms, part};
 use crate::admin::question::{RollCall, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
@@ -19,7 +19,10 @@ pub(in crate::admin) async fn list(
 ) -> Result<Json<AuditPage>, ApiError> {
     let AuditParameters { operator, kind, node, text, since_ms, until_ms, since, until, limit, cursor } =
         given;
-    let (since_ms, until_ms) = (time_of("since", since, since_ms)?, time_of("until", until, until_ms)?);
+    let (since_ms, until_ms) = (
+        parse_time_parameter_ms("since", since, since_ms)?,
+        parse_time_parameter_ms("until", until, until_ms)?,
+    );
     let (filter, PageRange { after, limit }) =
         (AuditFilter { operator, kind, node, text, since_ms, until_ms }, part(limit, cursor)?);
     let node = inspection::of(&shared.view)?;

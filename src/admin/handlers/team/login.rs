@@ -13,9 +13,9 @@ use parking_lot::Mutex;
 use zeroize::Zeroizing;
 
 use crate::access::password::hashing::PasswordHashingQueue;
-use crate::access::{ConnectDenial, network_of};
+use crate::access::{ConnectDenial, single_user_network_of};
 use crate::admin::authorization::{CredentialCheckResult, LOGIN_COOKIE_NAME_PREFIX, Requester};
-use crate::admin::body::{json, whole_of};
+use crate::admin::body::{json, read_whole_body_up_to};
 use crate::admin::handlers::confirmation::{confirm_access, confirmed};
 use crate::admin::handlers::users::hash;
 use crate::admin::inspection::{self, Inspection};
@@ -47,7 +47,7 @@ pub(in crate::admin) async fn log_in(
     requester: Requester,
     body: Body,
 ) -> Result<Response, ApiError> {
-    let LoginRequest { name, password } = secret_json(body).await?;
+    let LoginRequest { name, password } = read_json_with_secrets(body).await?;
     let (name, node) = (name.trim().to_ascii_lowercase(), inspection::of(&shared.view)?);
     let (operator, login) = shared.logins.check(&*node, &requester, &name, password).await?;
     requester.begins("");
@@ -80,7 +80,7 @@ pub(in crate::admin) async fn set_password(
     body: Body,
 ) -> Result<Json<Confirmed<LoginView>>, ApiError> {
     let (PasswordRequest { password, current }, node) =
-        (secret_json(body).await?, inspection::of(&shared.view)?);
+        (read_json_with_secrets(body).await?, inspection::of(&shared.view)?);
     let name = match (&requester.principal().proof, current) {
         (CredentialCheckResult::Token(operator), _) => operator.name.clone(),
         (CredentialCheckResult::Login(operator, _), Some(current)) => {
@@ -106,8 +106,8 @@ pub(super) async fn hash_new_password(password: String) -> Result<String, ApiErr
 }
 
 /// Reads a body with a password. The error of the parser might quote it.
-async fn secret_json<T: serde::de::DeserializeOwned>(body: Body) -> Result<T, ApiError> {
-    json(&whole_of(body, LOGIN_BODY_BYTES_MAX).await?)
+async fn read_json_with_secrets<T: serde::de::DeserializeOwned>(body: Body) -> Result<T, ApiError> {
+    json(&read_whole_body_up_to(body, LOGIN_BODY_BYTES_MAX).await?)
         .map_err(|_| ApiError::bad_request("the body does not have the fields of this request, as strings"))
 }
 
@@ -145,7 +145,7 @@ impl LoginChecks {
             ApiError(status, why.to_owned())
         };
         let busy = || refuse(StatusCode::TOO_MANY_REQUESTS, "too many passwords were tried: wait a minute");
-        let key = (address.map(network_of), crc32fast::hash(name.as_bytes()));
+        let key = (address.map(single_user_network_of), crc32fast::hash(name.as_bytes()));
         if !self.may_try(key, clock::now()) {
             return Err(busy());
         }

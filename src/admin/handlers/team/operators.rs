@@ -8,7 +8,7 @@ use axum::http::StatusCode;
 
 use super::login::hash_new_password;
 use crate::admin::authorization::Requester;
-use crate::admin::body::{json, whole};
+use crate::admin::body::{json, read_whole_body};
 use crate::admin::handlers::confirmation::confirmed;
 use crate::admin::inspection;
 use crate::admin::refusal::ApiError;
@@ -36,7 +36,8 @@ pub(in crate::admin) async fn add(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<AddedOperatorView>>, ApiError> {
-    let OperatorRequest { name, role, payloads, password, verifier, replace } = json(&whole(body).await?)?;
+    let OperatorRequest { name, role, payloads, password, verifier, replace } =
+        json(&read_whole_body(body).await?)?;
     requester.is_about(Operators::name_in_token(&name).as_ref().unwrap_or(&name));
     let verifier = match (password, verifier) {
         (Some(_), Some(_)) => return Err(ApiError::bad_request("give either password or verifier")),

@@ -10,18 +10,18 @@ use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::IncarnationId;
 
-use super::replica::{FLAG_KEY_ON_DISK, HeldNodeReplica, key_in};
+use super::replica::{FLAG_KEY_ON_DISK, HeldNodeReplica, replica_entry_key};
 use super::{
     HELD_REPLICAS_TABLE, PUBLISHED_WILLS_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY,
-    REPLICATED_BODY_BLOCKS_TABLE, ReplicatedChange, append, place_of,
+    REPLICATED_BODY_BLOCKS_TABLE, ReplicatedChange, append_replicated_change, replicated_table_index,
 };
 use crate::backlog::{BlockRef, BlockStore};
 use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
-use crate::broker::persistence::entries::{read_number, write};
+use crate::broker::persistence::entries::{decode_number_key, write};
 use crate::broker::persistence::wills::WILLS_TABLE;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
-use crate::cluster::origin_of;
+use crate::cluster::origin_id_of;
 use crate::custody::{ReplicaId, ReplicaMetadata, ReplicaSummary, ReplicaTakeoverStage};
 use crate::store::{PackedMap, StateFile, StoreChanges, StoreError, StoreKey, StoreTable};
 use crate::thin::SmallCodeSort;
@@ -115,7 +115,9 @@ impl HeldReplicasLock {
             kept.remove_dropped(id, REPLICA_KEY_REMOVALS_PER_BATCH);
         }
         let mut for_disk = kept.for_disk.as_mut().map(std::mem::take).unwrap_or_default();
-        kept.replicas.iter_mut().for_each(|(id, replica)| take_unwritten(*id, replica, &mut for_disk));
+        kept.replicas
+            .iter_mut()
+            .for_each(|(id, replica)| collect_replica_changes(*id, replica, &mut for_disk));
         (for_disk, std::mem::take(&mut kept.for_keeper), is_filling)
     }
 }
@@ -184,7 +186,7 @@ impl HeldReplicas {
         is_first: bool,
         mut bytes: &[u8],
     ) -> Result<bool, MalformedSession> {
-        let id = combine(origin_of(of), series);
+        let id = hash_into_replica_id(origin_id_of(of), series);
         if is_first {
             self.forget(id);
             let head = ReplicaMetadata {
@@ -215,14 +217,15 @@ impl HeldReplicas {
         }
 
         // Insert the new blocks of message bodies first, so that the entries that refer to them do not fetch them.
-        let new =
-            changes.extract_if(.., |change| change.0 == const { place_of(REPLICATED_BODY_BLOCKS_TABLE) });
+        let new = changes.extract_if(.., |change| {
+            change.0 == const { replicated_table_index(REPLICATED_BODY_BLOCKS_TABLE) }
+        });
         let new = new.filter_map(|ReplicatedChange(_, name, bytes)| {
-            Some(self.blocks.insert(read_number(name)?, Bytes::copy_from_slice(bytes?)))
+            Some(self.blocks.insert(decode_number_key(name)?, Bytes::copy_from_slice(bytes?)))
         });
         let _kept_meanwhile: Vec<BlockRef> = new.collect();
         for ReplicatedChange(place, key, value) in changes {
-            match place == const { place_of(HELD_REPLICAS_TABLE) } {
+            match place == const { replicated_table_index(HELD_REPLICAS_TABLE) } {
                 true => self.apply_passed(id, key, value),
                 false => self.set(id, StoreKey::joined(&[place], key), value),
             }
@@ -234,14 +237,14 @@ impl HeldReplicas {
     /// node.
     fn apply_passed(&mut self, container: ReplicaId, key: &[u8], value: Option<&[u8]>) {
         let Some((id, key)) = key.split_first_chunk() else { return };
-        let id = combine(container, u64::from_be_bytes(*id));
+        let id = hash_into_replica_id(container, u64::from_be_bytes(*id));
         if !key.is_empty() {
             return self.set(id, key.into(), value);
         }
         let Some(head) = value.and_then(|value| postcard::from_bytes::<ReplicaMetadata>(value).ok()) else {
             return self.forget(id);
         };
-        let parent = head.parent.map(|parent| combine(container, parent)).filter(|it| *it != id);
+        let parent = head.parent.map(|parent| hash_into_replica_id(container, parent)).filter(|it| *it != id);
         let parent = parent.filter(|parent| self.replicas.contains_key(parent)).unwrap_or(container);
         if self
             .replicas
@@ -256,7 +259,7 @@ impl HeldReplicas {
     pub fn set(&mut self, id: ReplicaId, key: StoreKey, value: Option<&[u8]>) {
         if let Some(replica) = self.replicas.get_mut(&id) {
             if self.passed.contains_key(&id) {
-                append(
+                append_replicated_change(
                     &mut self.for_keeper,
                     HELD_REPLICAS_TABLE,
                     &StoreKey::joined(&id.to_be_bytes(), &key),
@@ -299,7 +302,12 @@ impl HeldReplicas {
     fn pass_head(&mut self, id: ReplicaId) {
         if let Some((replica, last)) = self.replicas.get(&id).zip(self.passed.get(&id)) {
             let head = ReplicaMetadata { is_arriving: last.is_some(), ..replica.head.clone() };
-            append(&mut self.for_keeper, HELD_REPLICAS_TABLE, &id.to_be_bytes(), Some(&write(&head)));
+            append_replicated_change(
+                &mut self.for_keeper,
+                HELD_REPLICAS_TABLE,
+                &id.to_be_bytes(),
+                Some(&write(&head)),
+            );
         }
     }
 
@@ -322,7 +330,7 @@ impl HeldReplicas {
         if self.following.contains(&id) && self.is_marked(id) != is_silent {
             self.set(
                 id,
-                key_in(LAST_SAVED_BATCH_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY),
+                replica_entry_key(LAST_SAVED_BATCH_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY),
                 is_silent.then_some(&[]),
             );
         }
@@ -347,7 +355,7 @@ impl HeldReplicas {
             self.passed.insert(id, Some(Box::default()));
             self.pass_head(id);
         } else if !is_passed && self.passed.remove(&id).is_some() {
-            append(&mut self.for_keeper, HELD_REPLICAS_TABLE, &id.to_be_bytes(), None);
+            append_replicated_change(&mut self.for_keeper, HELD_REPLICAS_TABLE, &id.to_be_bytes(), None);
         }
     }
 
@@ -365,7 +373,7 @@ impl HeldReplicas {
                 continue;
             };
             let last = replica.after(&last).find(|(key, value)| {
-                append(
+                append_replicated_change(
                     &mut self.for_keeper,
                     HELD_REPLICAS_TABLE,
                     &[&id.to_be_bytes(), *key].concat(),
@@ -397,7 +405,7 @@ impl HeldReplicas {
     /// Removes all entries of a replica, except those of the tables in `but`.
     pub fn clear(&mut self, id: ReplicaId, but: &[StoreTable]) {
         self.replicas.get(&id).inspect(|replica| self.blocks.lend(replica.runs.blocks().map(BlockRef::name)));
-        let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&key_in(*table, &[])));
+        let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&replica_entry_key(*table, &[])));
         let all = self.replicas.get(&id).into_iter().flat_map(|replica| replica.after(&[]));
         let keys: Vec<StoreKey> =
             all.map(|(key, _)| key).filter(|key| !stays(key)).map(StoreKey::from).collect();
@@ -407,7 +415,7 @@ impl HeldReplicas {
     /// Returns whether message bodies have still to arrive for replica number `series` of the node `of`, or for a
     /// replica that was passed on inside it.
     pub fn lacks_blocks(&mut self, of: &IncarnationId, series: u64) -> bool {
-        let mut ids = vec![combine(origin_of(of), series)];
+        let mut ids = vec![hash_into_replica_id(origin_id_of(of), series)];
         for _ in 0..=KEEPER_CHAIN_LENGTH_MAX {
             if ids
                 .iter()
@@ -443,13 +451,13 @@ impl HeldReplicas {
     }
 }
 
-fn take_unwritten(id: ReplicaId, replica: &mut HeldNodeReplica, changes: &mut StoreChanges) {
+fn collect_replica_changes(id: ReplicaId, replica: &mut HeldNodeReplica, changes: &mut StoreChanges) {
     replica.take_unwritten(|key, value| {
         changes.set(HELD_REPLICAS_TABLE, &StoreKey::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
     });
 }
 
 /// Hashes two numbers into the identifier of a replica.
-fn combine(one: u64, other: u64) -> ReplicaId {
+fn hash_into_replica_id(one: u64, other: u64) -> ReplicaId {
     (one.rotate_left(23) ^ other).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

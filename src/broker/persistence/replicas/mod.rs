@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use super::DELAYED_MESSAGES_TABLE;
 use super::batches::LAST_SAVED_BATCH_TABLE;
 use super::bundles::OFFLINE_MESSAGE_BUNDLES_TABLE;
-use super::entries::{write, write_after};
+use super::entries::{append_store_value, write};
 use super::forwards::{
     INHERITED_FORWARDS_TABLE, PAGED_FORWARDS_TABLE, PAGED_INHERITED_FORWARDS_TABLE, PENDING_FORWARDS_TABLE,
 };
@@ -85,26 +85,31 @@ struct ReplicatedChange<'a>(
 );
 
 /// Returns whether any of these changes is in a table that is replicated to the keeper.
-pub(super) fn are_replicated(changes: &StoreChanges) -> bool {
+pub(super) fn touches_replicated_table(changes: &StoreChanges) -> bool {
     TABLES_REPLICATED_TO_KEEPER.iter().any(|table| changes.has(*table))
 }
 
 /// Encodes the changes within `scope` for the keeper. Changes of the replicas that this node holds are left out.
-pub fn write_changes(changes: &StoreChanges, scope: ReplicaScope) -> Vec<u8> {
+pub fn encode_changes_for_keeper(changes: &StoreChanges, scope: ReplicaScope) -> Vec<u8> {
     let mut bytes = Vec::new();
     for (table, key, value) in changes.iter().filter(|(table, ..)| *table != HELD_REPLICAS_TABLE) {
         match scope {
-            ReplicaScope::Sessions => append(&mut bytes, table, key, value),
-            ReplicaScope::Wills if table == WILLS_TABLE => append(&mut bytes, table, key, value),
+            ReplicaScope::Sessions => append_replicated_change(&mut bytes, table, key, value),
+            ReplicaScope::Wills if table == WILLS_TABLE => {
+                append_replicated_change(&mut bytes, table, key, value)
+            }
             ReplicaScope::Wills if table == LAST_SAVED_BATCH_TABLE => {
-                append(&mut bytes, table, key, value);
-                append(&mut bytes, table, WILLS_ONLY_REPLICA_KEY, Some(&[]));
+                append_replicated_change(&mut bytes, table, key, value);
+                append_replicated_change(&mut bytes, table, WILLS_ONLY_REPLICA_KEY, Some(&[]));
             }
             // The keeper gets only the session's will. The key stays, because sessions and wills share one range of
             // numbers.
-            ReplicaScope::Wills if table == SESSION_HEADERS_TABLE => {
-                append(&mut bytes, WILLS_TABLE, key, value.and_then(will_of).as_deref())
-            }
+            ReplicaScope::Wills if table == SESSION_HEADERS_TABLE => append_replicated_change(
+                &mut bytes,
+                WILLS_TABLE,
+                key,
+                value.and_then(extract_saved_will).as_deref(),
+            ),
             ReplicaScope::Wills => {}
         }
     }
@@ -112,27 +117,27 @@ pub fn write_changes(changes: &StoreChanges, scope: ReplicaScope) -> Vec<u8> {
 }
 
 /// Appends new blocks of message bodies to an encoded batch for the keeper.
-pub fn write_blocks(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
+pub fn append_body_blocks_for_keeper(bytes: &mut Vec<u8>, blocks: &[(u64, Bytes)]) {
     blocks.iter().for_each(|(name, block)| {
-        append(bytes, REPLICATED_BODY_BLOCKS_TABLE, &name.to_be_bytes(), Some(block))
+        append_replicated_change(bytes, REPLICATED_BODY_BLOCKS_TABLE, &name.to_be_bytes(), Some(block))
     });
 }
 
-fn append(bytes: &mut Vec<u8>, table: StoreTable, key: &[u8], value: Option<&[u8]>) {
-    let place = place_of(table);
+fn append_replicated_change(bytes: &mut Vec<u8>, table: StoreTable, key: &[u8], value: Option<&[u8]>) {
+    let place = replicated_table_index(table);
     if place < u8::MAX {
-        *bytes = write_after(std::mem::take(bytes), &ReplicatedChange(place, key, value));
+        *bytes = append_store_value(std::mem::take(bytes), &ReplicatedChange(place, key, value));
     }
 }
 
 /// Returns the will of a saved session in the form of a will that is saved alone.
-fn will_of(session: &[u8]) -> Option<Vec<u8>> {
+fn extract_saved_will(session: &[u8]) -> Option<Vec<u8>> {
     let SessionSnapshotHeader { client, claim, will, .. } = postcard::from_bytes(session).ok()?;
     Some(write(&SavedWill { client, claim, will: will? }))
 }
 
 /// Returns the index of a table in [`TABLES_REPLICATED_TO_KEEPER`], or `u8::MAX`.
-const fn place_of(table: StoreTable) -> u8 {
+const fn replicated_table_index(table: StoreTable) -> u8 {
     let mut place = 0;
     while place < TABLES_REPLICATED_TO_KEEPER.len() {
         if TABLES_REPLICATED_TO_KEEPER[place].0.eq_ignore_ascii_case(table.0) {

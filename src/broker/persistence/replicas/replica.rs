@@ -7,17 +7,19 @@ use rumormq_gossip::{IncarnationId, Stamp};
 use serde::de::DeserializeOwned;
 
 use super::runs::ReplicaBodyBlocks;
-use super::{WILLS_ONLY_REPLICA_KEY, place_of};
+use super::{WILLS_ONLY_REPLICA_KEY, replicated_table_index};
 use crate::backlog::{BlockStore, MessageRun};
 use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
-use crate::broker::persistence::bundles::{OFFLINE_MESSAGE_BUNDLES_TABLE, additions, bundle_of};
-use crate::broker::persistence::entries::{read_number, write};
+use crate::broker::persistence::bundles::{
+    OFFLINE_MESSAGE_BUNDLES_TABLE, bundle_number_of_session, decode_bundled_messages,
+};
+use crate::broker::persistence::entries::{decode_number_key, write};
 use crate::broker::persistence::forwards::{PAGED_FORWARDS_TABLE, PAGED_INHERITED_FORWARDS_TABLE};
 use crate::broker::persistence::positions::STREAM_POSITIONS_TABLE;
 use crate::broker::persistence::saved_message::SavedMessage;
 use crate::broker::persistence::sessions::{
     PAGED_SESSION_MESSAGES_TABLE, SESSION_DELIVERY_PROGRESS_TABLE, SESSION_HEADERS_TABLE,
-    SESSION_MESSAGES_TABLE, SESSION_QUEUE_ENTRIES_TABLE, read_progress, read_queued_key,
+    SESSION_MESSAGES_TABLE, SESSION_QUEUE_ENTRIES_TABLE, decode_session_queue_entry_key, read_progress,
 };
 use crate::broker::persistence::shares::PAGED_GROUP_MESSAGES_TABLE;
 use crate::broker::persistence::stored_session::{StoredSession, StoredSessionQueueEntry};
@@ -59,20 +61,20 @@ const FLAG_VALUE_ON_DISK: u8 = 2;
 
 /// The indexes of the tables whose values are runs: paged-out ranges of a backlog's messages.
 const PAGED_MESSAGE_TABLE_INDEXES: [u8; 4] = [
-    place_of(PAGED_SESSION_MESSAGES_TABLE),
-    place_of(PAGED_FORWARDS_TABLE),
-    place_of(PAGED_INHERITED_FORWARDS_TABLE),
-    place_of(PAGED_GROUP_MESSAGES_TABLE),
+    replicated_table_index(PAGED_SESSION_MESSAGES_TABLE),
+    replicated_table_index(PAGED_FORWARDS_TABLE),
+    replicated_table_index(PAGED_INHERITED_FORWARDS_TABLE),
+    replicated_table_index(PAGED_GROUP_MESSAGES_TABLE),
 ];
 
 /// Returns the key of a table's entry within a replica: the table's index, followed by `key`.
-pub fn key_in(table: StoreTable, key: &[u8]) -> StoreKey {
-    StoreKey::joined(&[place_of(table)], key)
+pub fn replica_entry_key(table: StoreTable, key: &[u8]) -> StoreKey {
+    StoreKey::joined(&[replicated_table_index(table)], key)
 }
 
 /// Returns whether this key of a replica names a run (a paged-out range of messages) that belongs to a history.
-pub fn is_of_history(key: &[u8]) -> bool {
-    let backlog = key.strip_prefix(&[const { place_of(PAGED_GROUP_MESSAGES_TABLE) }]);
+pub fn is_history_run_key(key: &[u8]) -> bool {
+    let backlog = key.strip_prefix(&[const { replicated_table_index(PAGED_GROUP_MESSAGES_TABLE) }]);
     backlog
         .and_then(|it| postcard::from_bytes::<&str>(it).ok())
         .is_some_and(crate::cluster::shared::BacklogKey::is_of_records)
@@ -101,7 +103,9 @@ impl HeldNodeReplica {
             self.runs.replace(&key, self.values.get(&key), value);
         }
         let session = within.first_chunk().map(|number| u64::from_be_bytes(*number));
-        if place == const { place_of(LAST_SAVED_BATCH_TABLE) } && *within == write(&self.head.of) {
+        if place == const { replicated_table_index(LAST_SAVED_BATCH_TABLE) }
+            && *within == write(&self.head.of)
+        {
             let batch = value.and_then(|value| postcard::from_bytes(value).ok());
             // This is the first batch seen here, so assume that any batch up to it has removed a session.
             if self.batch.is_none() {
@@ -109,20 +113,20 @@ impl HeldNodeReplica {
             }
             self.batch = batch;
         } else if let Some(bundle) =
-            session.filter(|_| place == const { place_of(OFFLINE_MESSAGE_BUNDLES_TABLE) })
+            session.filter(|_| place == const { replicated_table_index(OFFLINE_MESSAGE_BUNDLES_TABLE) })
         {
             match value {
                 Some(_) => self.changed_bundles.insert(bundle, self.batch.unwrap_or(u64::MAX)),
                 None => self.changed_bundles.remove(&bundle),
             };
         } else if let Some(session) = session.filter(|_| {
-            place <= const { place_of(SESSION_QUEUE_ENTRIES_TABLE) }
-                || place == const { place_of(PAGED_SESSION_MESSAGES_TABLE) }
+            place <= const { replicated_table_index(SESSION_QUEUE_ENTRIES_TABLE) }
+                || place == const { replicated_table_index(PAGED_SESSION_MESSAGES_TABLE) }
         }) {
             if let Some(batch) = self.batch.filter(|_| is_new) {
                 self.changed.insert(&session.to_be_bytes(), &batch.to_be_bytes(), |_| 0);
             }
-            if place == const { place_of(SESSION_HEADERS_TABLE) } {
+            if place == const { replicated_table_index(SESSION_HEADERS_TABLE) } {
                 self.note_session(session, value);
             } else if value.is_none() && self.value(SESSION_HEADERS_TABLE, &session.to_be_bytes()).is_none() {
                 self.changed.remove(&session.to_be_bytes());
@@ -176,9 +180,11 @@ impl HeldNodeReplica {
 
     /// Returns the [bytes](ReplicaBodyBlocks::cost) that the replica's paged-out history records take on this node.
     pub fn cost_of_records(&self) -> usize {
-        let table = place_of(PAGED_GROUP_MESSAGES_TABLE);
+        let table = replicated_table_index(PAGED_GROUP_MESSAGES_TABLE);
         let runs = self.values.from(&[table]).take_while(|run| run.key[0] == table);
-        runs.filter(|run| is_of_history(run.key)).filter_map(|run| self.runs.cost(run.key, run.value)).sum()
+        runs.filter(|run| is_history_run_key(run.key))
+            .filter_map(|run| self.runs.cost(run.key, run.value))
+            .sum()
     }
 
     /// Returns the key of each run (paged-out range of messages) whose bodies this node keeps, in order, with the
@@ -198,17 +204,17 @@ impl HeldNodeReplica {
 
     /// Returns the number of a client's session, and its claim.
     fn session_of(&self, client: &str) -> Option<(u64, Stamp)> {
-        self.clients.get(client.as_bytes()).map(read_client)
+        self.clients.get(client.as_bytes()).map(decode_session_number_and_claim)
     }
 
     /// Returns the name of the client, group or sink that a backlog is for. `backlog` is the key prefix of its
     /// paged-out messages.
     pub fn receiver_of(&self, backlog: &[u8]) -> Option<String> {
         match backlog.split_first()? {
-            (&place, session) if place == place_of(PAGED_SESSION_MESSAGES_TABLE) => {
+            (&place, session) if place == replicated_table_index(PAGED_SESSION_MESSAGES_TABLE) => {
                 Some(self.read::<SessionSnapshotHeader>(SESSION_HEADERS_TABLE, session)?.client)
             }
-            (&place, share) if place == place_of(PAGED_GROUP_MESSAGES_TABLE) => {
+            (&place, share) if place == replicated_table_index(PAGED_GROUP_MESSAGES_TABLE) => {
                 Some(postcard::from_bytes::<SubscriptionFilter>(share).ok()?.to_string())
             }
             _ => None,
@@ -233,7 +239,7 @@ impl HeldNodeReplica {
     }
 
     fn value(&self, table: StoreTable, key: &[u8]) -> Option<&[u8]> {
-        self.values.get(&key_in(table, key))
+        self.values.get(&replica_entry_key(table, key))
     }
 
     fn read<T: DeserializeOwned>(&self, table: StoreTable, key: &[u8]) -> Option<T> {
@@ -242,7 +248,7 @@ impl HeldNodeReplica {
 
     /// Returns the keys and values of a table whose keys begin with `prefix`.
     pub fn values(&self, table: StoreTable, prefix: &[u8]) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
-        let prefix = key_in(table, prefix);
+        let prefix = replica_entry_key(table, prefix);
         let from = self.values.from(&prefix);
         from.take_while(move |entry| entry.key.starts_with(&prefix))
             .map(|entry| (&entry.key[1..], entry.value))
@@ -282,10 +288,10 @@ impl HeldNodeReplica {
         let skips = self.last_removal <= batch;
         if skips {
             for client in std::mem::take(&mut self.clients).from(&[]) {
-                let (session, _) = read_client(client.value);
-                let changed = self.changed.get(&session.to_be_bytes()).and_then(read_number);
+                let (session, _) = decode_session_number_and_claim(client.value);
+                let changed = self.changed.get(&session.to_be_bytes()).and_then(decode_number_key);
                 if changed.is_none_or(|changed| changed > batch)
-                    || self.changed_bundles.get(&bundle_of(session)) > Some(&batch)
+                    || self.changed_bundles.get(&bundle_number_of_session(session)) > Some(&batch)
                 {
                     self.clients.insert(client.key, client.value, |_| 0);
                 }
@@ -314,7 +320,7 @@ impl HeldNodeReplica {
         let Some(key) = self.session_of(client).map(|(number, _)| number.to_be_bytes()) else {
             return Vec::new();
         };
-        let keys = |table| self.values(table, &key).map(move |(key, _)| key_in(table, key));
+        let keys = |table| self.values(table, &key).map(move |(key, _)| replica_entry_key(table, key));
         [
             PAGED_SESSION_MESSAGES_TABLE,
             SESSION_QUEUE_ENTRIES_TABLE,
@@ -353,16 +359,16 @@ impl HeldNodeReplica {
         let (session, _) = self.session_of(client)?;
         let (key, bundle) = (
             session.to_be_bytes(),
-            self.value(OFFLINE_MESSAGE_BUNDLES_TABLE, &bundle_of(session).to_be_bytes()),
+            self.value(OFFLINE_MESSAGE_BUNDLES_TABLE, &bundle_number_of_session(session).to_be_bytes()),
         );
         let bundled: Vec<_> =
-            bundle.into_iter().flat_map(additions).filter(|it| it.session == session).collect();
+            bundle.into_iter().flat_map(decode_bundled_messages).filter(|it| it.session == session).collect();
         if !bundled.is_empty() {
             tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "taken over");
         }
         let single = self
             .values(SESSION_QUEUE_ENTRIES_TABLE, &key)
-            .filter_map(|(key, value)| Some((read_queued_key(key)?.1, value)));
+            .filter_map(|(key, value)| Some((decode_session_queue_entry_key(key)?.1, value)));
         let queued: BTreeMap<u64, &[u8]> =
             single.chain(bundled.iter().map(|it| (it.number, it.queued))).collect();
         let messages = queued.iter().filter_map(|(&in_session, value)| {
@@ -393,11 +399,11 @@ impl HeldNodeReplica {
         table: StoreTable,
     ) -> impl Iterator<Item = (u64, T)> + use<'_, T> {
         self.values(table, &[])
-            .filter_map(|(key, value)| Some((read_number(key)?, postcard::from_bytes(value).ok()?)))
+            .filter_map(|(key, value)| Some((decode_number_key(key)?, postcard::from_bytes(value).ok()?)))
     }
 }
 
-fn read_client(value: &[u8]) -> (u64, Stamp) {
+fn decode_session_number_and_claim(value: &[u8]) -> (u64, Stamp) {
     postcard::from_bytes(value)
         .map(|(number, claim)| (number, Stamp(claim)))
         .expect("the copy has encoded it")

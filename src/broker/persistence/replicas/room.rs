@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
 use rumormq_gossip::{IncarnationId, NodeName};
 
-use super::replica::{HeldNodeReplica, is_of_history};
-use super::runs::backlog_of;
+use super::replica::{HeldNodeReplica, is_history_run_key};
+use super::runs::backlog_name_of_run_key;
 use crate::broker::persistence::BrokerStorage;
 use crate::store::StoreKey;
 use crate::thin::SmallCodeSort;
@@ -62,7 +62,7 @@ impl BrokerStorage {
         bytes: usize,
         answers: impl Fn(&IncarnationId) -> bool,
     ) -> usize {
-        if bytes == 0 { 0 } else { self.decline(bytes, 0, answers, is_of_history) }
+        if bytes == 0 { 0 } else { self.decline(bytes, 0, answers, is_history_run_key) }
     }
 
     /// Returns the bytes that the records of histories take in each replica.
@@ -72,7 +72,7 @@ impl BrokerStorage {
             let declined: usize = replica
                 .runs
                 .declined()
-                .filter(|(key, _)| is_of_history(key))
+                .filter(|(key, _)| is_history_run_key(key))
                 .map(|(_, run)| run.block_bytes())
                 .sum();
             ReplicaHistorySize { of: replica.head.of.clone(), here, all: here + declined }
@@ -100,7 +100,10 @@ impl BrokerStorage {
                 .flat_map(|replica| replica.costs_of_runs())
                 .filter(|it| may_go(&it.0))
             {
-                backlogs.entry((id, StoreKey::from(backlog_of(&key)))).or_default().push_back((key, cost));
+                backlogs
+                    .entry((id, StoreKey::from(backlog_name_of_run_key(&key))))
+                    .or_default()
+                    .push_back((key, cost));
             }
         }
         let sized =
@@ -135,10 +138,9 @@ impl BrokerStorage {
         let mut all = Vec::new();
         for replica in self.replicas.lock().all_mut() {
             let mut counts: BTreeMap<&[u8], u64> = BTreeMap::new();
-            replica
-                .runs
-                .declined()
-                .for_each(|(key, run)| *counts.entry(backlog_of(key)).or_default() += run.count() as u64);
+            replica.runs.declined().for_each(|(key, run)| {
+                *counts.entry(backlog_name_of_run_key(key)).or_default() += run.count() as u64
+            });
             all.extend(counts.into_iter().map(|(name, messages)| UnderReplicatedBacklog {
                 node: replica.head.of.name.clone(),
                 receiver: replica.receiver_of(name),

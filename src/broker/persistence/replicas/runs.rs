@@ -23,7 +23,7 @@ pub struct ReplicaBodyBlocks {
 }
 
 /// Returns the backlog's name from the key of a paged-out range of its messages, by cutting off the message number.
-pub fn backlog_of(key: &[u8]) -> &[u8] {
+pub fn backlog_name_of_run_key(key: &[u8]) -> &[u8] {
     &key[..key.len().saturating_sub(size_of::<u64>())]
 }
 

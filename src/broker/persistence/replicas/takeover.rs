@@ -9,12 +9,12 @@ use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::PUBLISHED_WILLS_TABLE;
 use super::kept::HeldReplicas;
-use super::replica::key_in;
+use super::replica::replica_entry_key;
 use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
 use crate::broker::persistence::entries::write;
 use crate::broker::persistence::forwards::{
     INHERITED_FORWARDS_TABLE, PAGED_FORWARDS_TABLE, PAGED_INHERITED_FORWARDS_TABLE, PENDING_FORWARDS_TABLE,
-    PendingForwardEntry, read_buffered_key, read_inherited_key,
+    PendingForwardEntry, decode_inherited_forward_key, decode_pending_forward_key,
 };
 use crate::broker::persistence::positions::STREAM_POSITIONS_TABLE;
 use crate::broker::persistence::saved_message::SavedDelayedMessage;
@@ -41,12 +41,12 @@ impl BrokerStorage {
         let kept = self.replicas.lock();
         let Some(replica) = kept.get(id) else { return };
         let own = replica.values(PENDING_FORWARDS_TABLE, &[]).filter_map(|(key, value)| {
-            let (to, sequence) = read_buffered_key(key)?;
+            let (to, sequence) = decode_pending_forward_key(key)?;
             Some(((ForwardStreamId { origin: replica.head.of.clone(), to }, sequence), value))
         });
         let inherited = replica
             .values(INHERITED_FORWARDS_TABLE, &[])
-            .filter_map(|(key, value)| Some((read_inherited_key(key)?, value)));
+            .filter_map(|(key, value)| Some((decode_inherited_forward_key(key)?, value)));
         let forwards = own.chain(inherited).filter_map(|(key, value)| {
             let saved = PendingForwardEntry::read(value)?;
             let message = self.context.accept_message(replica.message(saved.message, clocks)?);
@@ -56,11 +56,14 @@ impl BrokerStorage {
         forwards
             .for_each(|((name, sequence), it)| streams.entry(name).or_default().loose.push((sequence, it)));
         let own = replica.runs(PAGED_FORWARDS_TABLE, &[]).filter_map(|(key, run)| {
-            Some((ForwardStreamId { origin: replica.head.of.clone(), to: read_buffered_key(key)?.0 }, run))
+            Some((
+                ForwardStreamId { origin: replica.head.of.clone(), to: decode_pending_forward_key(key)?.0 },
+                run,
+            ))
         });
         let inherited = replica
             .runs(PAGED_INHERITED_FORWARDS_TABLE, &[])
-            .filter_map(|(key, run)| Some((read_inherited_key(key)?.0, run)));
+            .filter_map(|(key, run)| Some((decode_inherited_forward_key(key)?.0, run)));
         own.chain(inherited).for_each(|(name, run)| streams.entry(name).or_default().runs.push(run));
         drop(kept);
         let me = cluster.context.me();
@@ -132,10 +135,10 @@ impl BrokerStorage {
             let is_published =
                 will.into_pending(now).is_some_and(|will| publish(&client, Stamp(claim), will));
             let (mut kept, key) = (self.replicas.lock(), number.to_be_bytes());
-            kept.set(replica, key_in(WILLS_TABLE, &key), None);
+            kept.set(replica, replica_entry_key(WILLS_TABLE, &key), None);
             kept.set(
                 replica,
-                key_in(PUBLISHED_WILLS_TABLE, &key),
+                replica_entry_key(PUBLISHED_WILLS_TABLE, &key),
                 is_published.then(|| write(&(client, claim))).as_deref(),
             );
             kept.advance(replica, ReplicaTakeoverStage::Used);
@@ -164,7 +167,8 @@ impl HeldReplicas {
 
     /// Notes that a replica's node knows that these wills are published.
     pub fn forget_published(&mut self, replica: ReplicaId, numbers: &[u64]) {
-        let keys = numbers.iter().map(|number| key_in(PUBLISHED_WILLS_TABLE, &number.to_be_bytes()));
+        let keys =
+            numbers.iter().map(|number| replica_entry_key(PUBLISHED_WILLS_TABLE, &number.to_be_bytes()));
         keys.for_each(|key| self.set(replica, key, None));
     }
 

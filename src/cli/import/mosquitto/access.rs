@@ -9,7 +9,7 @@ use super::files::{self, RewrittenFile};
 use super::lines::{ConfLine, ConfLines};
 use super::listeners::ListenerSkipReason;
 use super::output::MosquittoImportOutput;
-use super::parts::is_loaded_by;
+use super::parts::is_plugin_loaded_by;
 use crate::access::acl::Acl;
 use crate::cli::failure::CommandFailure;
 use crate::text_file::TextFileKind;
@@ -113,34 +113,36 @@ impl AuthPluginsAndFiles {
         line: &ConfLine,
         to: &mut MosquittoImportOutput,
     ) -> Result<ListenerAuthConfig, CommandFailure> {
-        let plugin = self.plugins.iter_mut().find(|(load, _)| is_loaded_by(line, load));
+        let plugin = self.plugins.iter_mut().find(|(load, _)| is_plugin_loaded_by(line, load));
         let place = plugin.as_ref().map_or(line, |(load, _)| load).to_string();
         if let Some(guards) = self.read.get(&place) {
             return Ok(guards.clone());
         }
         let guards = match (plugin, &*line.key) {
-            (Some((load, options)), _) => of_plugin(load, options, to)?,
-            (None, "password_file") => of_password_file(line.clone(), to)?,
-            (None, "acl_file") => of_acl_file(line.clone(), to)?,
+            (Some((load, options)), _) => import_auth_plugin(load, options, to)?,
+            (None, "password_file") => import_password_file(line.clone(), to)?,
+            (None, "acl_file") => import_acl_file(line.clone(), to)?,
             (None, _) => return Err(line.error("no plugin_load has this name")),
         };
         Ok(self.read.entry(place).or_insert(guards).clone())
     }
 }
 
-fn of_plugin(
+fn import_auth_plugin(
     load: &ConfLine,
     options: &mut ConfLines,
     to: &mut MosquittoImportOutput,
 ) -> Result<ListenerAuthConfig, CommandFailure> {
     let mut option = |key: &str| options.take(key).ok_or_else(|| load.error(&format!("it needs {key}")));
     match MosquittoPluginKind::of(load) {
-        Some(MosquittoPluginKind::PasswordFile) => of_password_file(option("plugin_opt_password_file")?, to),
-        Some(MosquittoPluginKind::AclFile) => of_acl_file(option("plugin_opt_acl_file")?, to),
+        Some(MosquittoPluginKind::PasswordFile) => {
+            import_password_file(option("plugin_opt_password_file")?, to)
+        }
+        Some(MosquittoPluginKind::AclFile) => import_acl_file(option("plugin_opt_acl_file")?, to),
         Some(MosquittoPluginKind::DynamicSecurity) => {
             let line = option("plugin_opt_config_file")?;
             let (path, text) = to.read(&line, TextFileKind::DYNAMIC_SECURITY)?;
-            let translated = dynamic_security::translate(&text)
+            let translated = dynamic_security::translate_dynamic_security(&text)
                 .map_err(|reason| line.error(&format!("{}: {reason}", path.display())))?;
             translated.notes.iter().for_each(|note| to.note(&line, note));
             Ok(ListenerAuthConfig {
@@ -158,23 +160,26 @@ fn of_plugin(
     }
 }
 
-fn of_password_file(
+fn import_password_file(
     line: ConfLine,
     to: &mut MosquittoImportOutput,
 ) -> Result<ListenerAuthConfig, CommandFailure> {
     let (path, text) = to.read(&line, TextFileKind::PASSWORDS)?;
-    let text = with_notes(files::passwords(&text), &path, to);
+    let text = report_notes_and_take_text(files::rewrite_password_file(&text), &path, to);
     if text.is_empty() {
         to.note(&line, "it has no user that can connect: `rumormq users add NAME` adds one");
     }
     Ok(ListenerAuthConfig { users: Some((line, text.into())), ..ListenerAuthConfig::default() })
 }
 
-fn of_acl_file(line: ConfLine, to: &mut MosquittoImportOutput) -> Result<ListenerAuthConfig, CommandFailure> {
+fn import_acl_file(
+    line: ConfLine,
+    to: &mut MosquittoImportOutput,
+) -> Result<ListenerAuthConfig, CommandFailure> {
     let (path, text) = to.read(&line, TextFileKind::ACL)?;
-    let text = with_notes(files::acl(&text), &path, to);
+    let text = report_notes_and_take_text(files::acl(&text), &path, to);
     Acl::parse(&text).map_err(|error| line.error(&format!("{}: {error}", path.display())))?;
-    let ordered = files::in_order_of_mosquitto(&text).inspect(|_| {
+    let ordered = files::reorder_acl_like_mosquitto(&text).inspect(|_| {
         to.note(&line, "the rules are sorted for `order first-match`, so that a user's own rule still beats a pattern that denies");
     });
     Ok(ListenerAuthConfig {
@@ -183,7 +188,7 @@ fn of_acl_file(line: ConfLine, to: &mut MosquittoImportOutput) -> Result<Listene
     })
 }
 
-fn with_notes(file: RewrittenFile, path: &Path, to: &mut MosquittoImportOutput) -> String {
+fn report_notes_and_take_text(file: RewrittenFile, path: &Path, to: &mut MosquittoImportOutput) -> String {
     file.notes.iter().for_each(|(number, note)| to.say(format_args!("{}:{number}: {note}", path.display())));
     file.text
 }

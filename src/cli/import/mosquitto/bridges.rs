@@ -5,7 +5,7 @@ use std::path::Path;
 use super::database::MosquittoDatabase;
 use super::lines::{ConfLine, ConfLines};
 use super::output::MosquittoImportOutput;
-use super::{TomlPairs, quoted};
+use super::{TomlPairs, toml_quoted};
 use crate::bridge::BridgeConfigEntry;
 use crate::broker::bridge_state_name;
 use crate::cli::failure::CommandFailure;
@@ -43,23 +43,23 @@ impl ImportedBridge {
         let is_fit = (1..=60).contains(&former_name.len()) && former_name.chars().all(is_plain);
         let name = if is_fit { former_name.to_owned() } else { format!("bridge.{number}") };
         let mut text = |key| lines.take(key).map(|line| to.text(&line)).transpose();
-        let id = text("remote_clientid")?.unwrap_or_else(|| default_id(former_name, database));
+        let id = text("remote_clientid")?.unwrap_or_else(|| default_bridge_client_id(former_name, database));
         let local_id = text("local_clientid")?.unwrap_or_else(|| format!("local.{id}"));
-        let mut keys = vec![("name", quoted(&name)), ("client_id", quoted(&id))];
+        let mut keys = vec![("name", toml_quoted(&name)), ("client_id", toml_quoted(&id))];
         if let Some(user) = text("remote_username")? {
-            keys.push(("username", quoted(user)));
+            keys.push(("username", toml_quoted(user)));
             let password = text("remote_password")?;
             keys.extend(
                 password.map(|it| ("password_file", to.add_file(&format!("{name}.password"), it + "\n"))),
             );
         }
         let address = lines.take("address").ok_or_else(|| first.error("it needs a line `address`"))?;
-        keys.push(("address", quoted(first_address(&address, to))));
-        keys.extend(take_session(&mut lines, to)?);
-        keys.extend(take_state_topics(&mut lines, &id, to)?);
-        let Some(tls) = take_tls(&mut lines, &name, to)? else { return Ok(None) };
+        keys.push(("address", toml_quoted(first_bridge_address(&address, to))));
+        keys.extend(take_bridge_session_settings(&mut lines, to)?);
+        keys.extend(take_bridge_state_topics(&mut lines, &id, to)?);
+        let Some(tls) = take_bridge_tls(&mut lines, &name, to)? else { return Ok(None) };
         keys.extend(tls);
-        let Some(topics) = take_topics(&mut lines, to)? else {
+        let Some(topics) = take_bridge_topics(&mut lines, to)? else {
             to.note(&first, "the bridge is left out: it has no topic");
             return Ok(None);
         };
@@ -77,7 +77,7 @@ fn check(keys: &str, line: &ConfLine) -> Result<(), CommandFailure> {
 }
 
 /// Returns Mosquitto's default identifier. It has the name of its machine, which its database tells.
-fn default_id(name: &str, database: &MosquittoDatabase<'_>) -> String {
+fn default_bridge_client_id(name: &str, database: &MosquittoDatabase<'_>) -> String {
     let ending = format!(".{name}");
     let stored =
         database.clients.keys().filter_map(|id| id.strip_prefix("local.")).filter(|id| id.ends_with(&ending));
@@ -85,7 +85,7 @@ fn default_id(name: &str, database: &MosquittoDatabase<'_>) -> String {
     stored.min_by_key(|id| id.len()).map_or_else(of_this_machine, str::to_owned)
 }
 
-fn first_address(line: &ConfLine, to: &mut MosquittoImportOutput) -> String {
+fn first_bridge_address(line: &ConfLine, to: &mut MosquittoImportOutput) -> String {
     if line.words().count() > 1 {
         to.note(line, "only the first address is used");
     }
@@ -96,7 +96,10 @@ fn first_address(line: &ConfLine, to: &mut MosquittoImportOutput) -> String {
     }
 }
 
-fn take_session(lines: &mut ConfLines, to: &mut MosquittoImportOutput) -> Result<TomlPairs, CommandFailure> {
+fn take_bridge_session_settings(
+    lines: &mut ConfLines,
+    to: &mut MosquittoImportOutput,
+) -> Result<TomlPairs, CommandFailure> {
     let mut version = "4";
     if let Some(line) = lines.take("bridge_protocol_version") {
         match line.one_of(&["mqttv31", "mqttv311", "mqttv50"])? {
@@ -122,7 +125,7 @@ fn take_session(lines: &mut ConfLines, to: &mut MosquittoImportOutput) -> Result
     Ok(keys)
 }
 
-fn take_state_topics(
+fn take_bridge_state_topics(
     lines: &mut ConfLines,
     id: &str,
     to: &mut MosquittoImportOutput,
@@ -145,11 +148,11 @@ fn take_state_topics(
         }
     }
     let sides = [("local_state_topic", is_local), ("remote_state_topic", is_valid && !is_local_only)];
-    Ok(sides.into_iter().filter(|(_, is_on)| *is_on).map(|(key, _)| (key, quoted(&topic))).collect())
+    Ok(sides.into_iter().filter(|(_, is_on)| *is_on).map(|(key, _)| (key, toml_quoted(&topic))).collect())
 }
 
 /// Returns `None` if the bridge is left out.
-fn take_tls(
+fn take_bridge_tls(
     lines: &mut ConfLines,
     name: &str,
     to: &mut MosquittoImportOutput,
@@ -177,7 +180,7 @@ fn take_tls(
         to.note(line, "only the bridge's own authorities are trusted");
     }
     let of_system =
-        || system.and(SYSTEM_CA_BUNDLE_PATHS.into_iter().find(|it| Path::new(it).exists())).map(quoted);
+        || system.and(SYSTEM_CA_BUNDLE_PATHS.into_iter().find(|it| Path::new(it).exists())).map(toml_quoted);
     let Some(authorities) = own.or_else(of_system) else {
         to.note(first, "its bridge is left out, because no authority is found: give it a bridge_cafile");
         return Ok(None);
@@ -188,14 +191,16 @@ fn take_tls(
     let check = if insecure.is_some() { "tls_insecure" } else { "tls_common_name" };
     let mut keys = vec![("tls_ca_file", authorities), (check, true.to_string())];
     for (old, key) in [("bridge_certfile", "tls_certificate_file"), ("bridge_keyfile", "tls_key_file")] {
-        keys.extend(lines.take(old).map(|line| to.path(&line)).transpose()?.map(|path| (key, quoted(path))));
+        keys.extend(
+            lines.take(old).map(|line| to.path(&line)).transpose()?.map(|path| (key, toml_quoted(path))),
+        );
     }
-    keys.extend(lines.take("bridge_alpn").map(|line| ("tls_alpn", quoted(line.first_word()))));
+    keys.extend(lines.take("bridge_alpn").map(|line| ("tls_alpn", toml_quoted(line.first_word()))));
     Ok(Some(keys))
 }
 
 /// Returns the topics as a value of TOML, if there are any.
-fn take_topics(
+fn take_bridge_topics(
     lines: &mut ConfLines,
     to: &mut MosquittoImportOutput,
 ) -> Result<Option<String>, CommandFailure> {
@@ -235,7 +240,7 @@ fn topic(line: &ConfLine) -> Result<Option<String>, CommandFailure> {
         .into_iter()
         .chain(keys.into_iter().zip(words))
         .filter(|(_, word)| !["", "\"\""].contains(word));
-    let named: String = named.map(|(key, word)| format!("{key} = {}, ", quoted(word))).collect();
+    let named: String = named.map(|(key, word)| format!("{key} = {}, ", toml_quoted(word))).collect();
     if named.contains('\u{fffd}') {
         line.text()?;
     }

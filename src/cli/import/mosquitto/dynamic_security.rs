@@ -87,7 +87,7 @@ struct DynSecUserRule {
     is_literal: bool,
 }
 
-pub(super) fn translate(text: &str) -> Result<DynSecTranslation, String> {
+pub(super) fn translate_dynamic_security(text: &str) -> Result<DynSecTranslation, String> {
     let unreadable = |error: serde_json::Error| {
         format!("its file cannot be read at line {}, column {}", error.line(), error.column())
     };
@@ -123,9 +123,11 @@ pub(super) fn translate(text: &str) -> Result<DynSecTranslation, String> {
             continue;
         }
         let of_groups = memberships.get(&*client.name).into_iter().flatten().copied().filter(|_| index > 0);
-        let own_groups = in_order(client.groups.iter().map(DynSecNameWithPriority::key).chain(of_groups));
+        let own_groups =
+            names_by_priority(client.groups.iter().map(DynSecNameWithPriority::key).chain(of_groups));
         let holders = std::iter::once(client).chain(own_groups.filter_map(|name| groups.get(name).copied()));
-        let own_roles = holders.flat_map(|it| in_order(it.roles.iter().map(DynSecNameWithPriority::key)));
+        let own_roles =
+            holders.flat_map(|it| names_by_priority(it.roles.iter().map(DynSecNameWithPriority::key)));
         let rules: Vec<&DynSecRule> = own_roles
             .filter_map(|name| roles.get(name))
             .flat_map(|it| &it.acls)
@@ -143,13 +145,13 @@ impl DynSecNameWithPriority {
 }
 
 /// Returns names by falling priority.
-fn in_order<'a>(all: impl Iterator<Item = (Option<i64>, &'a str)>) -> impl Iterator<Item = &'a str> {
+fn names_by_priority<'a>(all: impl Iterator<Item = (Option<i64>, &'a str)>) -> impl Iterator<Item = &'a str> {
     let all: BTreeSet<_> = all.map(|(priority, name)| (Reverse(priority.unwrap_or(-1)), name)).collect_set();
     all.into_iter().map(|(_, name)| name)
 }
 
 /// Returns whether a text stays the same as the end of a line.
-fn fits_a_line(text: &str) -> bool {
+fn is_safe_at_line_end(text: &str) -> bool {
     !text.is_empty() && text.trim() == text && !text.contains(char::is_control) && !text.contains(" #")
 }
 
@@ -162,13 +164,15 @@ impl DynSecTranslation {
             .encoded_password
             .clone()
             .or_else(older)
-            .filter(|it| fits_a_line(it) && !it.contains(':'))
+            .filter(|it| is_safe_at_line_end(it) && !it.contains(':'))
         {
             _ if client.disabled => "it is disabled",
             _ if client.clientid.as_ref().is_some_and(|id| !id.is_empty()) => {
                 "a user cannot be bound to one client identifier: remove its clientid, and import again"
             }
-            _ if !fits_a_line(name) || name.starts_with('#') => "a password file cannot have this name",
+            _ if !is_safe_at_line_end(name) || name.starts_with('#') => {
+                "a password file cannot have this name"
+            }
             verifier => {
                 match verifier.filter(|_| !name.contains(':')) {
 Some(verifier) => _ = writeln!(self.users, "{name}:{verifier}"),
@@ -226,7 +230,7 @@ None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and
             for step in subscribing.iter().filter(|_| received.allows) {
                 match (&step.filter, &received.filter) {
                     (Some(one), Some(other)) if step.allows || !step.is_literal => {
-                        intersection(one, other).into_iter().for_each(|both| {
+                        topic_filter_intersection(one, other).into_iter().for_each(|both| {
                             self.write(&DynSecUserRule { filter: Some(both), ..step.clone() }, "read")
                         });
                     }
@@ -259,7 +263,7 @@ None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and
         let is_unknown = |level: &str| ["%u", "%c", "${", "\""].iter().any(|it| level.contains(it));
         let filter =
             levels.clone().map(|it| if is_unknown(it) { "+" } else { it }).collect::<Vec<_>>().join("/");
-        let is_valid = fits_a_line(&filter) && TopicFilter::parse(&filter).is_ok();
+        let is_valid = is_safe_at_line_end(&filter) && TopicFilter::parse(&filter).is_ok();
         if is_valid && !levels.clone().any(is_unknown) {
             return Some(filter);
         }
@@ -285,7 +289,7 @@ None => _ = self.notes.insert(format!("user {name:?} keeps its access rules, and
 }
 
 /// Returns the filter for the topics that both filters match, if there are any.
-fn intersection(one: &str, other: &str) -> Option<String> {
+fn topic_filter_intersection(one: &str, other: &str) -> Option<String> {
     if one.starts_with('$') != other.starts_with('$') {
         return None;
     }
@@ -322,7 +326,7 @@ mod tests {
             ("a/b", "a/c", None),
         ] {
             assert_eq!(
-                [intersection(one, other), intersection(other, one)],
+                [topic_filter_intersection(one, other), topic_filter_intersection(other, one)],
                 [both.map(str::to_owned), both.map(str::to_owned)]
             );
         }
@@ -342,7 +346,7 @@ mod tests {
                                              rule("publishClientSend", "u/%c", true)]},
             ],
         });
-        let translated = translate(&file.to_string()).unwrap();
+        let translated = translate_dynamic_security(&file.to_string()).unwrap();
         assert_eq!(translated.users, "ann:$7$101$cw==$aA==\n");
         let rules = "topic denywrite a/b\ntopic write a/#\ntopic read a/c\ntopic denyread +/c\n";
         assert_eq!(translated.acl, format!("order first-match\n\nuser ann\n{rules}"));

@@ -13,7 +13,7 @@ pub(super) struct RewrittenFile {
 }
 
 /// Leaves out the lines that Mosquitto ignores.
-pub(super) fn passwords(text: &str) -> RewrittenFile {
+pub(super) fn rewrite_password_file(text: &str) -> RewrittenFile {
     let (mut file, mut entries, mut places) = (RewrittenFile::default(), Vec::new(), HashMap::new());
     for (number, line) in
         (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty() && !line.starts_with('#'))
@@ -82,7 +82,7 @@ pub(super) fn acl(text: &str) -> RewrittenFile {
 }
 
 /// Returns a valid ACL file in Mosquitto's order, if that matters: there, a user's own rule beats a pattern that denies.
-pub(super) fn in_order_of_mosquitto(acl: &str) -> Option<String> {
+pub(super) fn reorder_acl_like_mosquitto(acl: &str) -> Option<String> {
     let (mut user, mut rules) = ("", Vec::new());
     for line in acl.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let mut words = line.split_whitespace().map(str::to_ascii_lowercase);
@@ -118,7 +118,7 @@ pub(super) fn in_order_of_mosquitto(acl: &str) -> Option<String> {
 }
 
 /// Returns whether an ACL file has rules that depend on a user name.
-pub(super) fn names_users(acl: &str) -> bool {
+pub(super) fn acl_depends_on_username(acl: &str) -> bool {
     acl.lines().any(|line| match line.split_whitespace().next().map(str::to_ascii_lowercase).as_deref() {
         Some("user") => true,
         Some("pattern") => line.contains("%u"),

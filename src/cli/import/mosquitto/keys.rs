@@ -189,22 +189,22 @@ const MOSQUITTO_CONF_KEYS: &[(ConfKeyScope, &str, ConfKeyImportAction)] = &[
 ];
 
 /// Returns the usual spelling of a key with its owner and its fate, or `None` if Mosquitto does not have it.
-pub(super) fn find(key: &str) -> Option<(String, ConfKeyScope, ConfKeyImportAction)> {
-    all().find_map(|(written, meant, owner, fate)| match written.strip_suffix('*') {
+pub(super) fn look_up_conf_key(key: &str) -> Option<(String, ConfKeyScope, ConfKeyImportAction)> {
+    all_conf_keys().find_map(|(written, meant, owner, fate)| match written.strip_suffix('*') {
         Some(prefix) => Some((format!("plugin_opt_{}", key.strip_prefix(prefix)?), owner, fate)),
         None => (written == key).then(|| (meant.to_owned(), owner, fate)),
     })
 }
 
 /// Returns the key of which this one is a likely misspelling.
-pub(super) fn most_alike(key: &str) -> Option<&'static str> {
+pub(super) fn closest_known_conf_key(key: &str) -> Option<&'static str> {
     let distance = |known: &&str| strsim::damerau_levenshtein(key, known);
     (key.len() <= 60)
-        .then(|| all().map(|(written, ..)| written).min_by_key(distance))?
+        .then(|| all_conf_keys().map(|(written, ..)| written).min_by_key(distance))?
         .filter(|known| distance(known) <= 2)
 }
 
-fn all() -> impl Iterator<Item = (&'static str, &'static str, ConfKeyScope, ConfKeyImportAction)> {
+fn all_conf_keys() -> impl Iterator<Item = (&'static str, &'static str, ConfKeyScope, ConfKeyImportAction)> {
     MOSQUITTO_CONF_KEYS.iter().flat_map(|&(owner, keys, fate)| {
         keys.split(' ').map(move |key| {
             let (written, meant) = key.split_once('=').unwrap_or((key, key));

@@ -41,7 +41,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<ConfLine>, CommandFailure> {
         let (written, value) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
         let written = written.to_ascii_lowercase();
         let place = || format!("{}:{number}: {}", path.display(), shortened(&written));
-        match keys::find(&written) {
+        match keys::look_up_conf_key(&written) {
             _ if written.contains(['\0', '\u{fffd}']) => {
                 mistakes.push(format!("{}: it is not text in UTF-8", place()))
             }
@@ -58,7 +58,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<ConfLine>, CommandFailure> {
                 });
             }
             None => {
-                let remedy = keys::most_alike(&written)
+                let remedy = keys::closest_known_conf_key(&written)
                     .map_or("remove the line".to_owned(), |key| format!("did you mean {key}?"));
                 mistakes.push(format!(
                     "{}: Mosquitto 1.6 to 2.1 has no such key, and does not start with it: {remedy}",
@@ -141,7 +141,7 @@ impl ConfLines {
     /// Takes all lines with this key.
     pub fn take_all(&mut self, key: &str) -> Vec<ConfLine> {
         debug_assert!(
-            matches!(keys::find(key), Some((usual, _, ConfKeyImportAction::Carried)) if usual == key),
+            matches!(keys::look_up_conf_key(key), Some((usual, _, ConfKeyImportAction::Carried)) if usual == key),
             "{key}"
         );
         self.0.extract_if(.., |line| line.key == key).collect()

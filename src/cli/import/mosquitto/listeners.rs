@@ -10,7 +10,7 @@ use super::keys::{ConfKeyImportAction, ConfKeyScope};
 use super::lines::{ConfLine, ConfLines};
 use super::output::MosquittoImportOutput;
 use super::parts::MosquittoConfSections;
-use super::{TomlPairs, files, quoted, tls};
+use super::{TomlPairs, files, tls, toml_quoted};
 use crate::access::ListenerScope;
 use crate::cli::failure::CommandFailure;
 use crate::config::PageOrigin;
@@ -100,7 +100,7 @@ impl ImportedListeners {
         if is_local {
             to.say("The file names no listener, so only this machine can connect, as from Mosquitto 2.0 on. For a file from before, give --before-2");
         }
-        let all = with_default_listener(parts, has_address, to);
+        let all = take_listeners_with_default(parts, has_address, to);
         let mut defaults =
             MosquittoListenerDefaults { is_local, is_open: is_local || is_before_2, keeps_shut: false };
         let (mut listeners, mut sources) =
@@ -176,16 +176,16 @@ impl ImportedListeners {
         to: &mut MosquittoImportOutput,
     ) -> Result<(), ListenerSkipReason> {
         let first = lines.0.first().cloned();
-        let is_web_socket = take_protocol(lines)?;
+        let is_web_socket = take_uses_websocket(lines)?;
         lines
             .take_guard()
             .map_or(Ok(()), |(line, reason)| Err(ListenerSkipReason::Line(Box::new(line), reason)))?;
         let address = address(lines, defaults.is_local, to)?;
-        let tls = tls::translate(lines, address.port(), to)?;
+        let tls = tls::translate_listener_tls(lines, address.port(), to)?;
         let guards = sources.guards(lines, to)?;
         let entry = ListenerAccess::take(lines, guards, tls.has_client_certificates, (first, defaults), to)?;
         let mountpoint = take_mountpoint(lines, to)?;
-        let origins = if is_web_socket { take_origins(lines, to)? } else { None };
+        let origins = if is_web_socket { take_websocket_origins(lines, to)? } else { None };
         let differs = |line: &ConfLine, reason| Err(ListenerSkipReason::Line(Box::new(line.clone()), reason));
         match (&entry.users, &tls.revocations, &origins) {
             (Some((Some(line), own)), ..) if self.users.as_ref().is_some_and(|it| it != own) => {
@@ -229,7 +229,7 @@ impl ImportedListeners {
             ("authenticators", format!("[{authenticator}]")),
             ("allow_anonymous", is_open.to_string()),
         ]);
-        keys.extend(mountpoint.iter().map(|mountpoint| ("mountpoint", quoted(mountpoint))));
+        keys.extend(mountpoint.iter().map(|mountpoint| ("mountpoint", toml_quoted(mountpoint))));
         keys.extend(acl.map(|acl| ("acl_file", to.add_file(&format!("{name}.acl"), acl.to_string()))));
         keys.extend(take_limits(lines, to)?);
         if by_certificate {
@@ -311,8 +311,9 @@ impl ListenerAccess {
             };
         }
         let by_certificate = identity.is_some();
-        if let Some((line, _)) =
-            acl.as_ref().filter(|(_, acl)| !by_certificate && users.is_none() && files::names_users(acl))
+        if let Some((line, _)) = acl
+            .as_ref()
+            .filter(|(_, acl)| !by_certificate && users.is_none() && files::acl_depends_on_username(acl))
         {
             to.note(line, "without passwords, all clients get the access rules for anonymous ones, whichever user they name");
         }
@@ -327,7 +328,7 @@ impl ListenerAccess {
 }
 
 /// Takes the listeners, and the default one if Mosquitto opens it.
-fn with_default_listener(
+fn take_listeners_with_default(
     parts: &mut MosquittoConfSections,
     has_address: bool,
     to: &mut MosquittoImportOutput,
@@ -359,7 +360,7 @@ fn with_default_listener(
 }
 
 /// Returns whether the listener is for WebSocket.
-fn take_protocol(lines: &mut ConfLines) -> Result<bool, ListenerSkipReason> {
+fn take_uses_websocket(lines: &mut ConfLines) -> Result<bool, ListenerSkipReason> {
     if let Some(line) = lines.take("accept_protocol_versions")
         && !["3", "4", "5"]
             .iter()
@@ -441,7 +442,7 @@ fn take_mountpoint(
 }
 
 /// Returns the first line with an origin, and all origins as a value of TOML.
-fn take_origins(
+fn take_websocket_origins(
     lines: &mut ConfLines,
     to: &mut MosquittoImportOutput,
 ) -> Result<Option<(ConfLine, String)>, CommandFailure> {
@@ -449,7 +450,7 @@ fn take_origins(
     for line in &lines {
         line.first_word().parse::<PageOrigin>().map_err(|error| line.error(&format!("it is {error}")))?;
         to.note(line, "it holds for all listeners with WebSocket. A client that is no browser sends no origin, and is accepted");
-        origins.push(quoted(line.first_word()));
+        origins.push(toml_quoted(line.first_word()));
     }
     origins.thin_sort();
     Ok(lines.into_iter().next().map(|line| (line, format!("[{}]", origins.join(", ")))))

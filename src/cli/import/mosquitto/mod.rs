@@ -126,10 +126,12 @@ impl ImportMosquittoArgs {
         parts.general.take_all("plugin_load");
         to.leave_out(parts.general);
         if listeners.is_guarded {
-            settings::add_secrets(to)?;
+            settings::add_api_tokens_and_cookie(to)?;
         }
-        let mut config =
-            format!("# Written by `rumormq import mosquitto`\ndata_dir = {}\n", quoted(to.dir.join("data")));
+        let mut config = format!(
+            "# Written by `rumormq import mosquitto`\ndata_dir = {}\n",
+            toml_quoted(to.dir.join("data"))
+        );
         config.extend(
             [&to.sections(), &listeners.tables]
                 .into_iter()
@@ -145,7 +147,12 @@ impl ImportMosquittoArgs {
         }
         // The configuration gets its name last, so no node starts with a part of the data.
         let unfinished = to.dir.join(UNFINISHED_CONFIG_FILE_NAME);
-        state::restore(write(&unfinished, &config, to)?, &database, (&listeners, &bridges), to)?;
+        state::restore(
+            write_and_load_config(&unfinished, &config, to)?,
+            &database,
+            (&listeners, &bridges),
+            to,
+        )?;
         fs::rename(&unfinished, to.dir.join(IMPORTED_CONFIG_FILE_NAME))
             .map_err(|error| CommandFailure::File { path: unfinished, error })
     }
@@ -155,7 +162,11 @@ const IMPORTED_CONFIG_FILE_NAME: &str = "rumormq.toml";
 const UNFINISHED_CONFIG_FILE_NAME: &str = "unfinished.toml";
 
 /// Writes the configuration and its files, and reads them as a node does.
-fn write(path: &PathBuf, config: &str, to: &MosquittoImportOutput) -> Result<Config, CommandFailure> {
+fn write_and_load_config(
+    path: &PathBuf,
+    config: &str,
+    to: &MosquittoImportOutput,
+) -> Result<Config, CommandFailure> {
     let files = to.files.iter().map(|(path, text)| (path, &**text));
     for (path, text) in [(path, config)].into_iter().chain(files) {
         write_new(path, text).map_err(|error| CommandFailure::File { path: path.clone(), error })?;
@@ -175,7 +186,7 @@ fn write(path: &PathBuf, config: &str, to: &MosquittoImportOutput) -> Result<Con
 }
 
 /// Returns a text as a value of TOML.
-fn quoted(text: impl AsRef<Path>) -> String {
+fn toml_quoted(text: impl AsRef<Path>) -> String {
     basic_string(&text.as_ref().to_string_lossy())
 }
 
@@ -186,7 +197,7 @@ pub(crate) fn fuzz(data: &[u8]) {
         state::fuzz(&database);
     }
     let text = String::from_utf8_lossy(data);
-    let _ = dynamic_security::translate(&text);
-    crate::config::PasswordFile::parse(&files::passwords(&text).text).expect("a password file");
-    files::in_order_of_mosquitto(&files::acl(&text).text);
+    let _ = dynamic_security::translate_dynamic_security(&text);
+    crate::config::PasswordFile::parse(&files::rewrite_password_file(&text).text).expect("a password file");
+    files::reorder_acl_like_mosquitto(&files::acl(&text).text);
 }

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use super::keys::ConfKeyImportAction;
 use super::lines::{ConfLine, ConfLines};
 use super::paths::{PathLookup, SearchPaths};
-use super::quoted;
+use super::toml_quoted;
 use crate::cli::failure::CommandFailure;
 use crate::text_file::{self, TextFileKind};
 
@@ -55,7 +55,7 @@ impl MosquittoImportOutput {
         let same = self.files.iter().find(|(_, text)| **text == content && !content.is_empty());
         let path = same.map_or_else(|| self.dir.join(name), |(path, _)| path.clone());
         self.files.insert(path.clone(), content);
-        quoted(path)
+        toml_quoted(path)
     }
 
     /// Adds a line for the operator.
@@ -147,7 +147,7 @@ impl MosquittoImportOutput {
         let found =
             found.or_else(|missing| line.before_comment().map_or(Err(missing), |path| self.find(line, path)));
         found.map_err(|missing| {
-            line.error(&format!("{} is missing: {}", missing.display(), map_advice(&line.value)))
+            line.error(&format!("{} is missing: {}", missing.display(), missing_path_advice(&line.value)))
         })
     }
 
@@ -206,7 +206,9 @@ impl MosquittoImportOutput {
         folder: Option<&ConfLine>,
         name: &str,
     ) -> Result<Option<String>, CommandFailure> {
-        let Some(folder) = folder.filter(|_| !files.is_empty()) else { return Ok(files.first().map(quoted)) };
+        let Some(folder) = folder.filter(|_| !files.is_empty()) else {
+            return Ok(files.first().map(toml_quoted));
+        };
         let read = |path: &PathBuf| match text_file::read_bytes(path, TextFileKind::CERTIFICATES) {
             Ok(bytes) => Ok(format!("{}\n", String::from_utf8_lossy(&bytes))),
             Err(error) => Err(folder.error(&format!("cannot read {}: {error}", path.display()))),
@@ -221,7 +223,7 @@ impl MosquittoImportOutput {
 }
 
 /// Returns the remedy for a path that is not on this machine.
-pub(super) fn map_advice(path: &str) -> String {
+pub(super) fn missing_path_advice(path: &str) -> String {
     let first = path.strip_prefix('/').and_then(|rest| rest.split('/').next()).unwrap_or("mosquitto");
     format!(
         "if Mosquitto has seen it in a container or on another machine, give its path on this machine, as in --map /{first}=./volume"

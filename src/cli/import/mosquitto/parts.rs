@@ -75,7 +75,9 @@ impl MosquittoConfSections {
                 "plugin" | "global_plugin" | "plugin_load" => {
                     plugin = Some(push(&mut self.plugins, (line.clone(), ConfLines::default())))
                 }
-                "plugin_use" => plugin = self.plugins.iter().position(|(load, _)| is_loaded_by(&line, load)),
+                "plugin_use" => {
+                    plugin = self.plugins.iter().position(|(load, _)| is_plugin_loaded_by(&line, load))
+                }
                 _ => {}
             }
             let owner = match line.owner {
@@ -99,7 +101,7 @@ impl MosquittoConfSections {
 }
 
 /// Returns whether `load` is the line that loads the plug-in which `line` uses.
-pub(super) fn is_loaded_by(line: &ConfLine, load: &ConfLine) -> bool {
+pub(super) fn is_plugin_loaded_by(line: &ConfLine, load: &ConfLine) -> bool {
     match &*line.key {
         "plugin_use" => load.key == "plugin_load" && load.first_word() == line.first_word(),
         _ => load.to_string() == line.to_string(),

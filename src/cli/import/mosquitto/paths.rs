@@ -55,11 +55,15 @@ impl SearchPaths {
             .filter_map(|ImportPathMapping(from, to)| Some((path.strip_prefix(from).ok()?, to)));
         if let Some((rest, to)) = mapped.min_by_key(|(rest, _)| rest.components().count()) {
             let path: PathBuf = to.components().chain(rest.components()).collect();
-            return if is_there(&path) { PathLookup::Named(path, None) } else { PathLookup::Missing(path) };
+            return if is_present_or_unreadable(&path) {
+                PathLookup::Named(path, None)
+            } else {
+                PathLookup::Missing(path)
+            };
         }
         let named = [named_in.with_file_name(text), text.into()]
             .into_iter()
-            .find(|it| is_there(it))
+            .find(|it| is_present_or_unreadable(it))
             .map(|it| absolute(&it));
         match (named, self.nearby(&path)) {
             (Some(named), nearby) => {
@@ -93,7 +97,7 @@ impl SearchPaths {
 }
 
 /// Returns whether a path exists, or may exist in a folder that cannot be read. Reading it then fails with that reason.
-fn is_there(path: &Path) -> bool {
+fn is_present_or_unreadable(path: &Path) -> bool {
     path.metadata().map_or_else(|error| error.kind() == std::io::ErrorKind::PermissionDenied, |_| true)
 }
 

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use super::access::MosquittoPluginKind;
 use super::database::MosquittoDatabase;
 use super::lines::{ConfLine, ConfLines};
-use super::output::{MosquittoImportOutput, map_advice};
+use super::output::{MosquittoImportOutput, missing_path_advice};
 use super::parts::MosquittoConfSections;
 use crate::cli::cookie;
 use crate::cli::failure::CommandFailure;
@@ -26,7 +26,7 @@ pub(super) fn translate_limits(
     database: &MosquittoDatabase<'_>,
     to: &mut MosquittoImportOutput,
 ) -> Result<(), CommandFailure> {
-    make_room(database, to);
+    raise_limits_to_fit_database(database, to);
     to.set("broker", "overlapping_subscriptions", "\"each\"");
     for (old, key, most) in [
         ("max_inflight_messages", "max_inflight", 65_535),
@@ -47,8 +47,9 @@ pub(super) fn translate_limits(
     if lines.take_boolean("retain_available")? == Some(false) {
         to.set("broker", "retain_available", false);
     }
-    let secs =
-        lines.take("persistent_client_expiration").map_or(Ok(10 * YEAR_SECS), |line| seconds(&line))?;
+    let secs = lines
+        .take("persistent_client_expiration")
+        .map_or(Ok(10 * YEAR_SECS), |line| parse_duration_secs(&line))?;
     let secs = secs.min(100 * YEAR_SECS);
     to.set(
         "limits",
@@ -83,7 +84,7 @@ pub(super) fn translate_limits(
 }
 
 /// Raises the default limits that the content of the database exceeds.
-fn make_room(database: &MosquittoDatabase<'_>, to: &mut MosquittoImportOutput) {
+fn raise_limits_to_fit_database(database: &MosquittoDatabase<'_>, to: &mut MosquittoImportOutput) {
     let retained = || database.retained.iter().filter_map(|id| database.messages.get(id));
     let filters = || database.clients.values().flat_map(|client| &client.subscriptions).map(|it| it.filter);
     let levels = retained().map(|it| it.topic).chain(filters()).map(|it| it.split('/').count()).max();
@@ -104,7 +105,7 @@ fn make_room(database: &MosquittoDatabase<'_>, to: &mut MosquittoImportOutput) {
 }
 
 /// Reads a time, whose `m` is a month.
-fn seconds(line: &ConfLine) -> Result<i64, CommandFailure> {
+fn parse_duration_secs(line: &ConfLine) -> Result<i64, CommandFailure> {
     let units =
         [("s", 1), ("h", 3600), ("d", 86_400), ("w", 7 * 86_400), ("m", 30 * 86_400), ("y", YEAR_SECS)];
     let (count, unit) = line.number_with_rest()?;
@@ -114,14 +115,14 @@ fn seconds(line: &ConfLine) -> Result<i64, CommandFailure> {
 }
 
 /// Gives the API tokens and the cluster a cookie. Otherwise any user of the machine could read, publish, or join with a node.
-pub(super) fn add_secrets(to: &mut MosquittoImportOutput) -> Result<(), CommandFailure> {
+pub(super) fn add_api_tokens_and_cookie(to: &mut MosquittoImportOutput) -> Result<(), CommandFailure> {
     for (section, key, name) in [
         ("listen", "http_token_file", "token"),
         ("listen", "http_read_token_file", "read-token"),
         ("cluster", "cookie_file", "cookie"),
     ] {
-        let secret =
-            cookie::new_line().map_err(|error| CommandFailure::System("cannot make a secret", error))?;
+        let secret = cookie::generate_cookie_line()
+            .map_err(|error| CommandFailure::System("cannot make a secret", error))?;
         let file = to.add_file(name, secret.to_string());
         to.set(section, key, file);
     }
@@ -173,7 +174,7 @@ pub(super) fn read_database(
         Ok(path) => path,
         Err(missing) => {
             let Ok(folder) = place.map_or(Ok(PathBuf::new()), |place| to.find(&line, &place)) else {
-                let advice = map_advice(&named);
+                let advice = missing_path_advice(&named);
                 return Err(line.error(&format!(
                     "{} is missing: {advice}. --without-data imports only the configuration",
                     missing.display()

@@ -246,8 +246,9 @@ impl<'a> MosquittoStateConverter<'a> {
             let message = self.convert(&queued.message).map(Arc::new);
             self.made.insert(queued.message, message);
         }
-        let identifiers =
-            with_properties(queued.properties, |it| it.properties.subscription_identifiers.clone());
+        let identifiers = with_publish_of_properties(queued.properties, |it| {
+            it.properties.subscription_identifiers.clone()
+        });
         Some(QueuedMessage::new(
             self.made[&queued.message].clone()?,
             qos?,
@@ -267,7 +268,7 @@ impl<'a> MosquittoStateConverter<'a> {
         }
         let expires_at =
             left_ms.map(|ms| self.clocks.now + Duration::from_millis(ms.min(1000 * u64::from(u32::MAX))));
-        let message = with_properties(properties, |publish| {
+        let message = with_publish_of_properties(properties, |publish| {
             let plain = ApplicationMessage::plain(Topic::new(topic).ok()?, payload, QoS::from_bits(qos)?);
             let message = ApplicationMessage { retain, properties: &publish.properties, expires_at, ..plain };
             message.discouraged_character().is_none().then(|| message.to_message())
@@ -279,7 +280,7 @@ impl<'a> MosquittoStateConverter<'a> {
 }
 
 /// Calls `read` with a PUBLISH that has these encoded properties, if they are valid.
-fn with_properties<R>(properties: &[u8], read: impl FnOnce(&Publish<'_>) -> R) -> Option<R> {
+fn with_publish_of_properties<R>(properties: &[u8], read: impl FnOnce(&Publish<'_>) -> R) -> Option<R> {
     let body = [&b"\0\x01t"[..], if properties.is_empty() { b"\0" } else { properties }].concat();
     // A length in MQTT has the encoding of a number in postcard.
     let frame = [&[0x30][..], &postcard::to_stdvec(&body.len()).ok()?, &body].concat();

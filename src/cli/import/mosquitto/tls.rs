@@ -5,7 +5,7 @@ use std::path::Path;
 use super::lines::{ConfLine, ConfLines};
 use super::listeners::ListenerSkipReason;
 use super::output::MosquittoImportOutput;
-use super::{TomlPairs, quoted};
+use super::{TomlPairs, toml_quoted};
 use crate::cli::failure::CommandFailure;
 use crate::pki::{self, PkiFileError, files};
 
@@ -21,7 +21,7 @@ pub(super) struct ImportedTls {
 }
 
 /// Takes the lines about TLS.
-pub(super) fn translate(
+pub(super) fn translate_listener_tls(
     lines: &mut ConfLines,
     port: u16,
     to: &mut MosquittoImportOutput,
@@ -46,7 +46,7 @@ pub(super) fn translate(
     tls.keys.push(("tls_key_file", read(&key, to, |path| files::private_key(path, "keyfile"))?.0));
     if let Some(line) = lines.take("tls_version") {
         match line.one_of(&["tlsv1.3", "tlsv1.2", "tlsv1.1", "tlsv1"])? {
-            "tlsv1.3" => tls.keys.push(("tls_min_version", quoted("1.3"))),
+            "tlsv1.3" => tls.keys.push(("tls_min_version", toml_quoted("1.3"))),
             "tlsv1.2" => {}
             _ => to.note(&line, "clients need TLS 1.2 or 1.3"),
         }
@@ -61,7 +61,7 @@ pub(super) fn translate(
     }
     let has_root = trusted.iter().any(pki::is_root);
     // OpenSSL completes a single certificate from the authorities.
-    let needs_chain = chain.len() == 1 && pki::completed(chain, trusted).len() > 1;
+    let needs_chain = chain.len() == 1 && pki::complete_chain_from_pool(chain, trusted).len() > 1;
     if !needs_chain && required.is_none() {
         return Ok(tls);
     }
@@ -94,5 +94,5 @@ fn read<T>(
 ) -> Result<(String, T), CommandFailure> {
     let path = to.path(line)?;
     let content = read(&path).map_err(|error| line.error(&error.to_string()))?;
-    Ok((quoted(path), content))
+    Ok((toml_quoted(path), content))
 }

@@ -3,7 +3,7 @@
 use clap::ValueEnum;
 use ipnet::IpNet;
 
-use super::is_writable;
+use super::is_safe_in_acl_line;
 use super::notes::{AclImportDifference, AclImportNotes};
 use crate::access::emqx_topic::EmqxTopic;
 use crate::access::parse_network;
@@ -67,7 +67,7 @@ pub(super) fn read<'a>(
     profile: Option<EmqxSecurityProfile>,
     notes: &mut AclImportNotes,
 ) -> Result<EmqxRule<'a>, ErlangTermError> {
-    let (allows, parts) = match tagged(term) {
+    let (allows, parts) = match split_tagged_tuple(term) {
         Some(("allow", parts)) => (true, parts),
         Some(("deny", parts)) => (false, parts),
         _ => return Err(ErlangTermError::new(line, "a rule begins with {allow, or {deny,")),
@@ -81,7 +81,10 @@ pub(super) fn read<'a>(
         topics: vec![ALL_TOPICS],
     };
     match parts {
-        [who] if atom(who) == Some("all") || matches!(tagged(who), Some(("security_profile", _))) => {
+        [who]
+            if atom(who) == Some("all")
+                || matches!(split_tagged_tuple(who), Some(("security_profile", _))) =>
+        {
             rule.clients = reader.clients(who);
         }
         [who, action, topics] => {
@@ -124,7 +127,7 @@ impl EmqxRuleReader<'_> {
     }
 
     fn topics<'a>(&mut self, topics: &'a ErlangTerm) -> Vec<EmqxTopic<'a>> {
-        let topic = |term: &'a ErlangTerm| match (term, tagged(term)) {
+        let topic = |term: &'a ErlangTerm| match (term, split_tagged_tuple(term)) {
             (ErlangTerm::Text(text), _) => Some(EmqxTopic::parse(text)),
             (_, Some(("eq", [ErlangTerm::Text(text)]))) => Some(EmqxTopic { text, is_exact: true }),
             _ => None,
@@ -147,7 +150,7 @@ impl EmqxRuleReader<'_> {
                 ..EmqxClientCondition::ALL
             })
         };
-        match tagged(who) {
+        match split_tagged_tuple(who) {
             Some(("or", [ErlangTerm::List(ways)])) => ways.iter().flat_map(|way| self.clients(way)).collect(),
             Some(("and", [ErlangTerm::List(parts)])) => {
                 parts.iter().fold(vec![EmqxClientCondition::ALL], |all, part| {
@@ -163,8 +166,12 @@ impl EmqxRuleReader<'_> {
             }
             Some(("ipaddr", [network])) => vec![in_network(network)],
             Some(("ipaddrs", [ErlangTerm::List(networks)])) => networks.iter().map(in_network).collect(),
-            Some(("user" | "username", [name])) => vec![named(only_name(name).map(ClientSelector::User))],
-            Some(("client" | "clientid", [id])) => vec![named(only_name(id).map(ClientSelector::Client))],
+            Some(("user" | "username", [name])) => {
+                vec![named(single_matching_name(name).map(ClientSelector::User))]
+            }
+            Some(("client" | "clientid", [id])) => {
+                vec![named(single_matching_name(id).map(ClientSelector::Client))]
+            }
             Some(("security_profile", [profile])) => {
                 self.has_profile(profile).then_some(EmqxClientCondition::ALL).into_iter().collect()
             }
@@ -238,7 +245,7 @@ impl EmqxAccess {
 
 /// Returns the actions that a rule applies to, or `None` if they are not understood.
 fn access(action: &ErlangTerm) -> Option<EmqxAccess> {
-    let (word, options) = match tagged(action) {
+    let (word, options) = match split_tagged_tuple(action) {
         Some((word, [ErlangTerm::List(options)])) => (word, &options[..]),
         _ => (atom(action)?, &[][..]),
     };
@@ -251,7 +258,7 @@ fn access(action: &ErlangTerm) -> Option<EmqxAccess> {
     // All options `qos` count, and the first option `retain`.
     let (mut qos, mut retain) = (None::<Vec<u8>>, None);
     for option in options {
-        match tagged(option)? {
+        match split_tagged_tuple(option)? {
             ("qos", [value]) => {
                 let list =
                     if let ErlangTerm::List(list) = value { &list[..] } else { std::slice::from_ref(value) };
@@ -278,16 +285,16 @@ fn in_network(network: &ErlangTerm) -> EmqxClientCondition<'static> {
 }
 
 /// Returns the only name that matches, if a line can have it. A regular expression may match a single name, too.
-fn only_name(name: &ErlangTerm) -> Option<&str> {
+fn single_matching_name(name: &ErlangTerm) -> Option<&str> {
     let is_plain = |name: &&str| name.chars().all(|c| c.is_alphanumeric() || matches!(c, '-' | '_' | '@'));
-    let name = match (name, tagged(name)) {
+    let name = match (name, split_tagged_tuple(name)) {
         (ErlangTerm::Text(name), _) => name,
         (_, Some(("re", [ErlangTerm::Text(regex)]))) => {
             regex.strip_prefix('^')?.strip_suffix('$').filter(is_plain)?
         }
         _ => return None,
     };
-    (is_writable(name) && !name.split_whitespace().any(|word| word == "#")).then_some(name)
+    (is_safe_in_acl_line(name) && !name.split_whitespace().any(|word| word == "#")).then_some(name)
 }
 
 fn atom(term: &ErlangTerm) -> Option<&str> {
@@ -295,7 +302,7 @@ fn atom(term: &ErlangTerm) -> Option<&str> {
 }
 
 /// Splits a tuple into the atom at its beginning and the rest.
-fn tagged(term: &ErlangTerm) -> Option<(&str, &[ErlangTerm])> {
+fn split_tagged_tuple(term: &ErlangTerm) -> Option<(&str, &[ErlangTerm])> {
     let ErlangTerm::Tuple(parts) = term else { return None };
     let (tag, rest) = parts.split_first()?;
     Some((atom(tag)?, rest))

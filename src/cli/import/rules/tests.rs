@@ -5,7 +5,7 @@ use crate::access::acl::Acl;
 
 /// Returns the rules of the ACL file, and the lines and kinds of the notes.
 fn convert(text: &str, profile: Option<EmqxSecurityProfile>) -> (String, String) {
-    let EmqxAclTranslation { acl, notes } = translate(text, profile).expect("rules");
+    let EmqxAclTranslation { acl, notes } = translate_emqx_acl(text, profile).expect("rules");
     Acl::parse(&acl).expect("an ACL file");
     let lines: Vec<&str> = acl.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
     assert_eq!(lines[0], "order first-match");
@@ -100,7 +100,7 @@ fn each_kind_of_rule_has_its_counterpart_or_a_note() {
 
 #[test]
 fn a_file_that_cannot_be_converted_is_refused() {
-    let fault = |text: &str| translate(text, None).expect_err("no rules").to_string();
+    let fault = |text: &str| translate_emqx_acl(text, None).expect_err("no rules").to_string();
     assert_eq!(fault("{allow, all}.\n{Deny, all}."), "line 2: a rule begins with {allow, or {deny,");
     let (users, topic) = (["{user, \"a\"}"; 2300].join(","), "t".repeat(60_000));
     let huge = format!("{{allow, {{'or', [{users}]}}, all, [\"${{zone}}{topic}\"]}}.");
@@ -109,6 +109,6 @@ fn a_file_that_cannot_be_converted_is_refused() {
 
 #[test]
 fn a_note_stands_once_for_all_its_lines() {
-    let notes = translate(&"{allow, all}.\n".repeat(13), None).expect("rules").notes.texts();
+    let notes = translate_emqx_acl(&"{allow, all}.\n".repeat(13), None).expect("rules").notes.texts();
     assert!(matches!(&notes[..], [(1, text)] if text.ends_with("10, 11 and 2 more)")), "{notes:?}");
 }

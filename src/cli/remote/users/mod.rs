@@ -7,12 +7,12 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 
-use super::ask::tell;
+use super::ask::print_to_stderr;
 use crate::access::password::file::{PasswordFile, check_name};
 use crate::admin::view::{
     ChangedUsersView, Confirmed, RemovedUserView, UserChange, UserChanges, UserDetailsPage, UserDetailsView,
 };
-use crate::cli::client::{ApiClient, parse, percent_encoded, unparse};
+use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::passwd::verifiers;
 use crate::cli::passwd::verifiers_of;
@@ -127,15 +127,19 @@ impl AddUserArgs {
     fn execute(self) -> Result<(), CommandFailure> {
         let change = self.rights.change();
         let Some(name) = self.name else {
-            return change_all(&self.client, read_users(&self.file.unwrap_or_default(), &change)?, "added");
+            return send_user_changes(
+                &self.client,
+                read_users(&self.file.unwrap_or_default(), &change)?,
+                "added",
+            );
         };
         check_name(&name).map_err(|error| CommandFailure::Usage(error.to_string()))?;
         let body = self.client.target.post(
             USERS_API_PATH,
-            &unparse(&UserChange { name, verifiers: verifiers(self.scram)?, ..change })?,
+            &serialize_api_response(&UserChange { name, verifiers: verifiers(self.scram)?, ..change })?,
         )?;
         self.client.report(&body, |it: UserDetailsView| {
-            name_unknown(it.unknown_roles);
+            warn_of_unknown_roles(it.unknown_roles);
             let state = if it.disabled { "has the password, and stays disabled" } else { "can log in" };
             format!("{} {state}", it.user.name.escape_debug())
         })
@@ -151,7 +155,7 @@ impl UserRightsArgs {
 
 impl UserNamesArgs {
     fn change(self, change: &UserChange, state: &str) -> Result<(), CommandFailure> {
-        change_all(
+        send_user_changes(
             &self.client,
             self.names.into_iter().map(|name| UserChange { name, ..change.clone() }).collect(),
             state,
@@ -164,9 +168,11 @@ fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Comman
     let text = text_file::read(path, TextFileKind::PASSWORDS)
         .map_err(|error| CommandFailure::File { path: path.to_owned(), error })?;
     let wrong = |error: String| CommandFailure::Usage(format!("{}: {error}", path.display()));
-    if spreadsheet::is_meant(&text) {
-        let (mut users, unused) = spreadsheet::parse(&text, given).map_err(wrong)?;
-        unused.iter().for_each(|column| tell(&format!("rumormq: the column {column:?} is not used")));
+    if spreadsheet::is_user_csv(&text) {
+        let (mut users, unused) = spreadsheet::parse_user_csv(&text, given).map_err(wrong)?;
+        unused
+            .iter()
+            .for_each(|column| print_to_stderr(&format!("rumormq: the column {column:?} is not used")));
         for user in &mut users {
             user.verifiers = user.password.take().map_or(Ok(Vec::new()), |it| verifiers_of(&it, false))?;
         }
@@ -186,28 +192,30 @@ fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Comman
 }
 
 /// Sends changes in batches, and reports them together.
-fn change_all(client: &ApiClient, users: Vec<UserChange>, state: &str) -> Result<(), CommandFailure> {
+fn send_user_changes(client: &ApiClient, users: Vec<UserChange>, state: &str) -> Result<(), CommandFailure> {
     let (mut done, mut unknown_roles, mut missing) = (0, BTreeSet::new(), Vec::new());
     let mut unknown_users = Vec::new();
     for batch in users.chunks(USERS_PER_REQUEST_MAX) {
-        let answer = client.target.patch(USERS_API_PATH, &unparse(&UserChanges { users: batch.to_vec() })?);
+        let answer = client
+            .target
+            .patch(USERS_API_PATH, &serialize_api_response(&UserChanges { users: batch.to_vec() })?);
         let answer = answer.inspect_err(|_| {
             if done > 0 {
-                tell(&format!("rumormq: the first {done} users are {state}"));
+                print_to_stderr(&format!("rumormq: the first {done} users are {state}"));
             }
         });
-        let confirmed: Confirmed<ChangedUsersView> = parse(&answer?)?;
+        let confirmed: Confirmed<ChangedUsersView> = parse_api_response(&answer?)?;
         (done, missing) = (done + confirmed.change.users, confirmed.missing);
         unknown_roles.extend(confirmed.change.unknown_roles);
         unknown_users.extend(confirmed.change.unknown_users);
     }
     let change =
         ChangedUsersView { users: done, unknown_roles: unknown_roles.into_iter().collect(), unknown_users };
-    client.report(&unparse(&Confirmed { change, missing })?, |it: ChangedUsersView| {
-        name_unknown(it.unknown_roles);
+    client.report(&serialize_api_response(&Confirmed { change, missing })?, |it: ChangedUsersView| {
+        warn_of_unknown_roles(it.unknown_roles);
         if let [first, others @ ..] = &it.unknown_users[..] {
             let others = if others.is_empty() { String::new() } else { format!(" and {} others", others.len()) };
-            tell(&format!(
+            print_to_stderr(&format!(
                 "rumormq: there is no password for {first:?}{others}: check the name, unless it is one from a certificate or a JWT"
             ));
         }
@@ -218,9 +226,9 @@ fn change_all(client: &ApiClient, users: Vec<UserChange>, state: &str) -> Result
     })
 }
 
-fn name_unknown(roles: Vec<String>) {
+fn warn_of_unknown_roles(roles: Vec<String>) {
     for role in roles {
-        tell(&format!(
+        print_to_stderr(&format!(
             "rumormq: the access rules have no `role {role}` with rules, so that role allows nothing yet"
         ));
     }

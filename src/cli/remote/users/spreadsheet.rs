@@ -14,7 +14,7 @@ const MISSING_CSV_HEADINGS_ERROR: &str =
 const CSV_SEPARATORS: [char; 3] = [',', ';', '\t'];
 
 /// Returns whether a text is CSV, and no password file.
-pub(super) fn is_meant(text: &str) -> bool {
+pub(super) fn is_user_csv(text: &str) -> bool {
     text.lines().any(|line| {
         line.contains(CSV_SEPARATORS)
             && !line.contains(':')
@@ -23,13 +23,13 @@ pub(super) fn is_meant(text: &str) -> bool {
     })
 }
 
-fn plain(heading: &str) -> String {
+fn normalize_heading(heading: &str) -> String {
     heading.trim().to_lowercase().replace([' ', '_', '-', '"'], "")
 }
 
 /// Returns whether a row has the headings. A title or Excel's `sep=;` may stand above it.
 fn has_headings<'a>(cells: impl Iterator<Item = &'a str>) -> bool {
-    cells.filter(|it| USER_CSV_HEADINGS.concat().contains(&&*plain(it))).count() > 1
+    cells.filter(|it| USER_CSV_HEADINGS.concat().contains(&&*normalize_heading(it))).count() > 1
 }
 
 /// Returns the roles in a cell or a flag, such as `sensor, display`.
@@ -38,7 +38,10 @@ pub(super) fn roles_in(text: &str) -> Vec<String> {
 }
 
 /// Returns the users, and the headings of the columns that mean nothing here. `given` stands in for empty cells.
-pub(super) fn parse(text: &str, given: &UserChange) -> Result<(Vec<UserChange>, Vec<String>), String> {
+pub(super) fn parse_user_csv(
+    text: &str,
+    given: &UserChange,
+) -> Result<(Vec<UserChange>, Vec<String>), String> {
     let first = text
         .split(['\r', '\n'])
         .find(|line| has_headings(line.split(CSV_SEPARATORS)))
@@ -54,7 +57,7 @@ pub(super) fn parse(text: &str, given: &UserChange) -> Result<(Vec<UserChange>, 
     let headings = rows.find(|row| has_headings(row.iter())).ok_or(MISSING_CSV_HEADINGS_ERROR)?;
     let mut columns = [None; 4];
     for (column, names) in columns.iter_mut().zip(USER_CSV_HEADINGS) {
-        let mut found = (0..headings.len()).filter(|at| names.contains(&&*plain(&headings[*at])));
+        let mut found = (0..headings.len()).filter(|at| names.contains(&&*normalize_heading(&headings[*at])));
         *column = found.next();
         if found.next().is_some() {
             return Err(format!("two columns may have the {}: rename one", names[0]));

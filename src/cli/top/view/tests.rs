@@ -119,7 +119,7 @@ fn long_names_and_legends_fit_the_usual_terminal() {
     shows(&lines, &["rumormq-0 ", "alive", "12k", "yes"]);
     shows(&lines, &["rumormq-1 ", "alive", "12k", "yes"]);
     let same = ["n@a", "n@b"].map(str::to_owned);
-    assert_eq!(fitting(&same, 1), same, "without their hosts they would be one");
+    assert_eq!(fit_node_names_to_width(&same, 1), same, "without their hosts they would be one");
     for line in LINKS_LEGEND.iter().chain(&CONVERGENCE_LEGEND) {
         assert!(line.len() <= usize::from(USUAL.0), "{line}");
     }
@@ -196,7 +196,7 @@ fn numbers_are_short() {
         (12_345.0, "12k"),
         (5.5e6, "5.5M"),
     ] {
-        assert_eq!(short(number), text);
+        assert_eq!(format_compact_number(number), text);
     }
     assert_eq!(
         (seconds(0.0), seconds(1.25), seconds(75.0), seconds(1200.0)),

@@ -16,7 +16,7 @@ use super::{Peer, PeerState};
 use crate::cluster::host::confirm_all;
 use crate::cluster::link_state::{PathDelay, PathStatus};
 use crate::cluster::sites::SiteStreamPacer;
-use crate::cluster::wire::forward::append_small;
+use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::{RoutedHead, StreamPositionReply, StreamPositionRequest};
@@ -210,7 +210,7 @@ impl PeerState {
     fn begin_route(&mut self, route: RelayPath, now: Instant) {
         let mut queue = Vec::new();
         if let Some(former) = self.routed.take().filter(|former| former.route.head.to == route.head.to) {
-            carry_over(&former.queue, &mut queue);
+            copy_handover_and_goodbye_frames(&former.queue, &mut queue);
         }
         let (at_most_once, tokens) = (Vec::new(), self.last_token + 1..=self.last_token + 1);
         self.routed = Some(ActiveRelayPath {
@@ -231,7 +231,7 @@ impl PeerState {
         if let Some(routed) = self.routed.take()
             && self.link.as_ref().is_some_and(|link| link.incarnation_id == routed.route.head.to)
         {
-            carry_over(&routed.queue, &mut self.queue);
+            copy_handover_and_goodbye_frames(&routed.queue, &mut self.queue);
             self.wake_link();
         }
         self.stream.rewind();
@@ -283,7 +283,7 @@ impl PeerState {
         let Some(routed) = &mut self.routed else { return };
         self.last_token += 1;
         (routed.asked, routed.tokens) = (Some((now, times)), *routed.tokens.start()..=self.last_token);
-        append_small(
+        append_small_frame(
             &mut routed.queue,
             kind::ASK_POSITION,
             &StreamPositionRequest { token: self.last_token },
@@ -301,7 +301,7 @@ impl PeerState {
 }
 
 /// Copies the handover and goodbye frames from the queue of a former path to `to`, because nothing else repeats them.
-fn carry_over(mut queue: &[u8], to: &mut Vec<u8>) {
+fn copy_handover_and_goodbye_frames(mut queue: &[u8], to: &mut Vec<u8>) {
     while let Ok(Some((frame, length))) = LinkFrame::parse(queue) {
         let (frames, rest) = queue.split_at(length);
         if matches!(frame.kind, kind::HANDOVER | kind::GOODBYE) {
@@ -327,7 +327,10 @@ mod tests {
             queue
         };
         let mut next = queue(&[kind::PING]);
-        carry_over(&queue(&[kind::FORWARD, kind::HANDOVER, kind::SHARE_REPORT, kind::HANDOVER]), &mut next);
+        copy_handover_and_goodbye_frames(
+            &queue(&[kind::FORWARD, kind::HANDOVER, kind::SHARE_REPORT, kind::HANDOVER]),
+            &mut next,
+        );
         assert_eq!(next, queue(&[kind::PING, kind::HANDOVER, kind::HANDOVER]));
     }
 }

@@ -18,7 +18,7 @@ use std::time::Instant;
 
 use crate::backlog::{
     Backlog, BacklogItem, BacklogReceiver, BacklogRemovalReason, BlockStore, CountedPublishIds, LossReason,
-    MessageRun, MessageRunChanges, SavedMessageRuns, interleave,
+    MessageRun, MessageRunChanges, SavedMessageRuns, merge_entries_with_runs,
 };
 use crate::cluster::host::{DiskEntryHandle, GroupBacklogEntry, SharedMessage};
 use crate::history::{HistoryTrackPages, HistoryTracks};
@@ -168,7 +168,7 @@ impl NamedBacklogs {
     }
 
     fn group(&mut self, key: &BacklogKey) -> &mut NamedBacklog {
-        group_in((&mut self.groups, &mut self.parts), key)
+        get_or_create_backlog((&mut self.groups, &mut self.parts), key)
     }
 
     fn keys(&self) -> Vec<BacklogKey> {
@@ -193,7 +193,7 @@ impl NamedBacklogs {
     }
 
     fn change_group<T>(&mut self, key: &BacklogKey, change: impl FnOnce(&mut NamedBacklog) -> T) -> T {
-        let group = group_in((&mut self.groups, &mut self.parts), key);
+        let group = get_or_create_backlog((&mut self.groups, &mut self.parts), key);
         let is_owed = matches!(key, BacklogKey::Owed(_));
         let size = |backlog: &Backlog<_>| if is_owed { (backlog.len(), backlog.bytes()) } else { (0, 0) };
         let before = size(&group.backlog);
@@ -408,7 +408,8 @@ impl NamedBacklogs {
             })),
         };
         let mut items =
-            interleave(stored.loose.into_values().map(|(_, entry)| entry), stored.runs).peekable();
+            merge_entries_with_runs(stored.loose.into_values().map(|(_, entry)| entry), stored.runs)
+                .peekable();
         while let Some(item) = items.next() {
             match item {
                 BacklogItem::Loose(entry) => {
@@ -457,7 +458,8 @@ impl NamedBacklogs {
         held.filter(|it| it.entry.on_disk.is_some())
             .for_each(|it| unsaved.add((&it.share).into(), &mut it.entry));
         for key in keys {
-            let NamedBacklog { backlog, lent, .. } = group_in((&mut self.groups, &mut self.parts), &key);
+            let NamedBacklog { backlog, lent, .. } =
+                get_or_create_backlog((&mut self.groups, &mut self.parts), &key);
             backlog.loose_mut(0).chain(lent.values_mut()).for_each(|entry| unsaved.add(key.clone(), entry));
             unsaved.groups.insert(key);
         }
@@ -492,7 +494,8 @@ impl NamedBacklogs {
         }
         let resends_runs = std::mem::take(&mut unsaved.resends_runs);
         for key in std::mem::take(&mut unsaved.groups) {
-            let NamedBacklog { backlog, saved, .. } = group_in((&mut self.groups, &mut self.parts), &key);
+            let NamedBacklog { backlog, saved, .. } =
+                get_or_create_backlog((&mut self.groups, &mut self.parts), &key);
             let mut changes = saved.update(backlog);
             if resends_runs {
                 changes.added = saved.iter().cloned().collect();
@@ -504,7 +507,7 @@ impl NamedBacklogs {
 
 type BacklogsByKey<K> = BTreeMap<Arc<K>, NamedBacklog>;
 
-fn group_in<'a>(
+fn get_or_create_backlog<'a>(
     (groups, parts): (&'a mut BacklogsByKey<SubscriptionFilter>, &'a mut BacklogsByKey<HistoryTrackPages>),
     key: &BacklogKey,
 ) -> &'a mut NamedBacklog {

@@ -65,8 +65,9 @@ impl NamedBacklogs {
 
     /// Joins the small pages of the history backlogs that get no further records, and moves them into blocks.
     pub fn join_pages_of_ended_tracks(&mut self) {
-        let has_small_pages =
-            |it: &Backlog<GroupBacklogEntry>| it.loose().back().is_some_and(|last| is_small(it, last));
+        let has_small_pages = |it: &Backlog<GroupBacklogEntry>| {
+            it.loose().back().is_some_and(|last| is_unjoined_history_page(it, last))
+        };
         let ended =
             self.parts().filter(|(key, backlog)| has_small_pages(backlog) && !self.tracks.writes(key));
         let keys: Vec<_> = ended.map(|(key, _)| key.clone()).collect();
@@ -84,13 +85,13 @@ impl NamedBacklogs {
                 let (others, last) =
                     (pages[1..].iter().map(|it| &it.message.payload()[..]), &pages[pages.len() - 1]);
                 GroupBacklogEntry::new(
-                    message_of(HistoryPage::joined(&page_of(&pages[0]), others)),
+                    wrap_page_in_message(HistoryPage::joined(&page_of(&pages[0]), others)),
                     last.key,
                     last.place,
                 )
             });
             backlog.insert_loose(joined.collect());
-            (small, tombstone_of(backlog).is_some())
+            (small, history_deleted_up_to(backlog).is_some())
         });
         self.seal_at(&key.into(), usize::from(has_tombstone));
         if let Some(unsaved) = &mut self.unsaved {
@@ -112,7 +113,7 @@ impl NamedBacklogs {
     }
 
     fn insert_page(&mut self, key: &Arc<HistoryTrackPages>, page: HistoryPage, last: u64, place: u64) {
-        self.insert_at(&key.into(), GroupBacklogEntry::new(message_of(page), last, place));
+        self.insert_at(&key.into(), GroupBacklogEntry::new(wrap_page_in_message(page), last, place));
     }
 
     fn pages(&self, part: &HistoryTrackPages) -> Option<&Backlog<GroupBacklogEntry>> {
@@ -159,12 +160,19 @@ impl NamedBacklogs {
         let loose = backlog.loose().get(backlog.loose().partition_point(|entry| entry.key <= stamp));
         let loose =
             loose.map(|it| StoredHistoryPage { last: it.key, content: Ok(page_of(it)), place: it.place });
-        let sealed = backlog.first_run(|run| last_of(run.last_encoded_delivery()) > stamp).and_then(|run| {
-            let stub = run.stubs().into_iter().find(|stub| last_of(&stub.how) > stamp)?;
-            let alone =
-                if run.count() == 1 { run.clone() } else { run.without(|it| it != stub.number).pop()? };
-            Some(StoredHistoryPage { last: last_of(&stub.how), content: Err(alone), place: stub.number })
-        });
+        let sealed = backlog
+            .first_run(|run| decode_last_record_stamp(run.last_encoded_delivery()) > stamp)
+            .and_then(|run| {
+                let stub =
+                    run.stubs().into_iter().find(|stub| decode_last_record_stamp(&stub.how) > stamp)?;
+                let alone =
+                    if run.count() == 1 { run.clone() } else { run.without(|it| it != stub.number).pop()? };
+                Some(StoredHistoryPage {
+                    last: decode_last_record_stamp(&stub.how),
+                    content: Err(alone),
+                    place: stub.number,
+                })
+            });
         loose.into_iter().chain(sealed).min_by_key(|page| page.last)
     }
 
@@ -172,14 +180,15 @@ impl NamedBacklogs {
     /// of the recording, to the newest record.
     pub fn stamps_of(&self, key: &HistoryTrackPages) -> Option<(u64, u64)> {
         let backlog = self.pages(key)?;
-        let sealed = backlog.runs().next_back().map(|run| last_of(run.last_encoded_delivery()));
+        let sealed =
+            backlog.runs().next_back().map(|run| decode_last_record_stamp(run.last_encoded_delivery()));
         let last = sealed.max(backlog.loose().back().map(|entry| entry.key))?;
-        Some((tombstone_of(backlog).unwrap_or(key.born), last))
+        Some((history_deleted_up_to(backlog).unwrap_or(key.born), last))
     }
 
     /// Returns the oldest page of a history's backlog, other than the tombstone that stands for deleted records.
     pub fn oldest_page(&self, key: &HistoryTrackPages) -> Option<StoredHistoryPage> {
-        self.page_after(key, tombstone_of(self.pages(key)?).unwrap_or_default())
+        self.page_after(key, history_deleted_up_to(self.pages(key)?).unwrap_or_default())
     }
 
     /// Replaces the oldest page of a history's backlog by a tombstone dated `now`. Returns the freed bytes, which are
@@ -206,7 +215,7 @@ impl NamedBacklogs {
 
 /// Wraps a page in a message whose publish number is the count of its records. That number is stored outside the block,
 /// so the count is known even if the block is lost.
-fn message_of(page: HistoryPage) -> Arc<Message> {
+fn wrap_page_in_message(page: HistoryPage) -> Arc<Message> {
     let name = PublishId { origin: 0, number: page.records() as u64 };
     let mut message = Message::of_row(page.0, clock::now());
     message.publish = Some(name);
@@ -218,16 +227,16 @@ fn page_of(entry: &GroupBacklogEntry) -> HistoryPage {
 }
 
 /// Returns whether a page is still to be joined with others: it is newer than all pages in blocks, and is no tombstone.
-fn is_small(backlog: &Backlog<GroupBacklogEntry>, entry: &GroupBacklogEntry) -> bool {
+fn is_unjoined_history_page(backlog: &Backlog<GroupBacklogEntry>, entry: &GroupBacklogEntry) -> bool {
     backlog.runs().next_back().is_none_or(|run| run.last() < entry.place) && page_of(entry).ended().is_none()
 }
 
 /// Returns the timestamp up to which the records of a history's backlog were deleted, if any were.
-fn tombstone_of(backlog: &Backlog<GroupBacklogEntry>) -> Option<u64> {
+fn history_deleted_up_to(backlog: &Backlog<GroupBacklogEntry>) -> Option<u64> {
     backlog.loose().front().filter(|first| page_of(first).ended().is_some()).map(|first| first.key)
 }
 
 /// Decodes the timestamp of a page's last record from the metadata that is kept while the page is in a block.
-fn last_of(how: &[u8]) -> u64 {
+fn decode_last_record_stamp(how: &[u8]) -> u64 {
     how.try_into().map_or(0, u64::from_le_bytes)
 }

@@ -33,7 +33,7 @@ impl HealthFindings<'_> {
         let worst =
             self.reports().filter_map(|it| it.wrong_clock_ms).max_by_key(|it| it.unsigned_abs()).unwrap_or(0);
         let (time, side) = (
-            super::counted(worst.unsigned_abs() / 1000, "second"),
+            super::format_count_with_noun(worst.unsigned_abs() / 1000, "second"),
             if worst < 0 { "behind" } else { "ahead of" },
         );
         let text = format!(
@@ -65,8 +65,9 @@ impl HealthFindings<'_> {
             .filter(|node| is_gone(&node.site))
             .map(|node| format!("Site {}", node.site))
             .collect_set();
-        let singles =
-            Vec::from_iter(with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(with_address));
+        let singles = Vec::from_iter(
+            with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(node_name_with_address),
+        );
         if let Some(away) = names(sites.iter().chain(&singles).map(String::as_str)) {
             let (gone, argument) = if sites.is_empty() { ("node", "NODE") } else { ("site", "--site NAME") };
             let advice = &format!(
@@ -80,7 +81,7 @@ impl HealthFindings<'_> {
                 advice,
             );
         }
-        let stopped = Vec::from_iter(with(MemberState::Stopped).map(with_address));
+        let stopped = Vec::from_iter(with(MemberState::Stopped).map(node_name_with_address));
         if let Some(stopped) = names(stopped.iter().map(String::as_str)) {
             self.add(
                 false,
@@ -161,7 +162,7 @@ impl HealthFindings<'_> {
 }
 
 /// Returns the name of a node, with its address unless the name has that.
-fn with_address(node: &NodeOverview) -> String {
+fn node_name_with_address(node: &NodeOverview) -> String {
     match node.address.as_ref().filter(|it| NodeOverview::adds_to_name(&node.name, it)) {
         Some(address) => format!("{} ({address})", node.name),
         None => node.name.clone(),

@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use crate::rules::{ObjectFields, Row, RowTemplate, RuleFailure, Value};
 use crate::sink::keys::InfluxKeys;
-use crate::sink::targets::times::{EXPECTED_TIME_FORMATS_HINT, nanoseconds};
+use crate::sink::targets::times::{EXPECTED_TIME_FORMATS_HINT, time_value_to_unix_ns};
 
 /// The longest name of a nested value, in bytes. A longer one is only in its object's JSON.
 const INFLUX_NESTED_NAME_LEN_MAX: usize = 256;
@@ -69,7 +69,7 @@ impl InfluxLineFormat {
         }
         let time = match time.and_then(|name| row.fields.get_key_value(name)).filter(|(_, it)| !it.is_null())
         {
-            Some((name, time)) => nanoseconds(time)
+            Some((name, time)) => time_value_to_unix_ns(time)
                 .ok_or_else(|| RuleFailure(format!("{name}: {}", time.is_no(EXPECTED_TIME_FORMATS_HINT))))?,
             None => row.id.at_ns.into(),
         };

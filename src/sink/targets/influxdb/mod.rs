@@ -96,7 +96,7 @@ impl SinkTarget for InfluxDb {
             else {
                 return Ok(sent);
             };
-            let mut named = named_lines(&declined);
+            let mut named = rejected_lines_with_reasons(&declined);
             named.retain(|number, _| (1..=left.len()).contains(number));
             if named.is_empty() || named.len() == left.len() {
                 return Err(declined.failure(declined.blame(), lines.len()));
@@ -111,7 +111,7 @@ impl SinkTarget for InfluxDb {
 
 /// Returns the lines that an answer calls bad, by their numbers from 1 on, with the reasons. Version 3 has a list of them.
 /// Version 2 and the cloud have a text with one on each line, which no row can forge, because rows have no line ends.
-fn named_lines(declined: &HttpErrorResponse) -> BTreeMap<usize, String> {
+fn rejected_lines_with_reasons(declined: &HttpErrorResponse) -> BTreeMap<usize, String> {
     let answer = Some(&declined.text).filter(|_| matches!(declined.status, 400 | 422));
     let answer: serde_json::Value =
         answer.and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default();

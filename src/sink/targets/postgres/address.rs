@@ -33,7 +33,7 @@ static FILE_PARAMETER: LazyLock<Regex> = LazyLock::new(|| {
 pub(super) struct PostgresServers(Config);
 
 /// Moves libpq's parameters for certificates from the address to the keys that mean the same.
-pub(in crate::sink) fn move_files_to_keys(
+pub(in crate::sink) fn move_tls_url_params_to_keys(
     keys: &mut PostgresKeys,
     server: &mut ServerKeys,
 ) -> Result<(), String> {

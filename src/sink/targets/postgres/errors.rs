@@ -17,7 +17,7 @@ pub(super) fn blame(error: &tokio_postgres::Error, made_ns: u64) -> WriteFailure
     match error.code().code().split_at_checked(2).unwrap_or_default() {
         // Rows with older times may still pass, and yet those of the present are not at fault.
         _ if error.routine() == Some("ExecFindPartition") => {
-            match lacks_present_partition(error, made_ns.into()) {
+            match lacks_table_partition_for_now(error, made_ns.into()) {
                 true => WriteFailureBlame::Target,
                 false => WriteFailureBlame::Unclear,
             }
@@ -35,7 +35,7 @@ pub(super) fn blame(error: &tokio_postgres::Error, made_ns: u64) -> WriteFailure
 }
 
 /// Returns whether the key for which there is no partition is the present. The detail ends with `= (KEY).`
-fn lacks_present_partition(error: &DbError, made_ns: i128) -> bool {
+fn lacks_table_partition_for_now(error: &DbError, made_ns: i128) -> bool {
     let key = error.detail().and_then(|detail| detail.rsplit_once("= (")).map_or("", |(_, key)| key);
     key.split([',', ')']).any(|part| is_present(part.trim(), made_ns))
 }
@@ -64,7 +64,7 @@ pub(super) fn cause(error: &tokio_postgres::Error) -> String {
             )
         }
         (Some(error), _) => format!("{} (SQLSTATE {})", error.message(), error.code().code()),
-        (None, Some(cause)) => format!("{error}: {}", crate::pki::explain(cause)),
+        (None, Some(cause)) => format!("{error}: {}", crate::pki::explain_tls_error(cause)),
         (None, None) => error.to_string(),
     }
 }

@@ -4,7 +4,7 @@ use serde::de::IgnoredAny;
 
 use super::table::{ColumnKind, TableSchema};
 use crate::rules::{Row, RuleFailure, Value, rfc3339};
-use crate::sink::targets::times::nanoseconds;
+use crate::sink::targets::times::time_value_to_unix_ns;
 
 pub struct EncodedPostgresRow {
     pub(super) shape: RowShape,
@@ -81,8 +81,11 @@ fn append_value(out: &mut Vec<u8>, kind: ColumnKind, value: &Value) -> Result<()
         (_, Value::Text(text)) if text.contains('\0') => {
             return Err("it has a NUL, and its column is no bytea".into());
         }
-        (ColumnKind::Time | ColumnKind::Date, _) if counts_from_1970(value) => {
-            append_json(out, &nanoseconds(value).and_then(rfc3339).ok_or("the time is out of range")?);
+        (ColumnKind::Time | ColumnKind::Date, _) if is_unix_timestamp(value) => {
+            append_json(
+                out,
+                &time_value_to_unix_ns(value).and_then(rfc3339).ok_or("the time is out of range")?,
+            );
         }
         (ColumnKind::Integer, Value::Float(number)) if number.fract() == 0.0 => {
             append_json(out, &(*number as i128))
@@ -93,7 +96,7 @@ fn append_value(out: &mut Vec<u8>, kind: ColumnKind, value: &Value) -> Result<()
 }
 
 /// Returns whether a time is a number. The server reads other texts itself, and takes up to eight digits for a date.
-fn counts_from_1970(time: &Value) -> bool {
+fn is_unix_timestamp(time: &Value) -> bool {
     match time {
         Value::Text(text) => {
             text.bytes().take_while(u8::is_ascii_digit).count() > 8 && text.parse::<f64>().is_ok()

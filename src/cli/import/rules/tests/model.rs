@@ -11,7 +11,7 @@ use crate::access::actions::TopicActionSet;
 use crate::access::origin::ClientConnectionInfo;
 use crate::access::rules::ClientAccessRules;
 use crate::cli::import::rules::notes::AclImportDifference;
-use crate::cli::import::rules::{EmqxAclTranslation, translate};
+use crate::cli::import::rules::{EmqxAclTranslation, translate_emqx_acl};
 use crate::topic::{Topic, TopicFilter};
 
 #[derive(Clone, Copy, Debug)]
@@ -152,7 +152,7 @@ impl Case {
         };
         let rules: Vec<Rule> = (0..6).map(rule).collect();
         let text: String = rules.iter().map(Rule::text).collect();
-        let mut translation = translate(&text, None).expect("rules");
+        let mut translation = translate_emqx_acl(&text, None).expect("rules");
         spoil(&mut translation);
         let acl = Arc::new(Acl::parse(&translation.acl).expect("an ACL file"));
         Case { rules, text, translation, acl }
